@@ -1,0 +1,17 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { chromium } from 'playwright-core';
+import type { Browser } from 'playwright-core';
+
+const programs = ['chromium', 'chromium-browser', 'google-chrome'];
+
+/** Starts a headless Chromium: the one that CHROMIUM names, or the first on the PATH. */
+export async function launchBrowser(): Promise<Browser> {
+  const folders = (process.env['PATH'] ?? '').split(delimiter);
+  const candidates = folders.flatMap((folder) => programs.map((program) => join(folder, program)));
+  const executablePath = process.env['CHROMIUM'] ?? candidates.find((path) => existsSync(path));
+  if (executablePath === undefined) {
+    throw new Error('This test needs Chromium. Install it, or set CHROMIUM to the path of the program.');
+  }
+  return await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic'] });
+}
