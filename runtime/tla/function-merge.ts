@@ -2,7 +2,8 @@ import { asFunction } from './coerce.ts';
 import { fail } from './errors.ts';
 import { TlaFunction, canonicalFunction } from './function.ts';
 import type { TlaFunctionLike } from './function-like.ts';
-import { TlaRecord } from './record.ts';
+import { MAX_RECORD_FIELDS, TlaRecord } from './record.ts';
+import { mergeRecords } from './record-merge.ts';
 import type { Site } from './site.ts';
 import { sortDistinct } from './sorted-array.ts';
 import { TlaTuple } from './tuple.ts';
@@ -27,7 +28,22 @@ export function mergeFunctions(f: Value, g: Value, at?: Site): Value {
   } else if (right.size <= KEYWISE_MERGE_LIMIT && left instanceof TlaFunction) {
     return addMissingKeys(left, right, at);
   }
-  return mergeAll(left, right, at);
+  if (
+    left instanceof TlaRecord &&
+    right instanceof TlaRecord &&
+    left.size + right.size <= MAX_RECORD_FIELDS
+  ) {
+    return mergeRecords(left, right);
+  }
+  return joinedInOrder(left, right) ?? mergeAll(left, right, at);
+}
+
+/** Joins two functions on strings without comparing each key, if all keys of the first come before those of the second. */
+function joinedInOrder(left: TlaFunctionLike, right: TlaFunctionLike): Value | undefined {
+  if (!(left instanceof TlaFunction && right instanceof TlaFunction)) return undefined;
+  if (typeof left.keyAt(0) !== 'string' || typeof right.keyAt(right.size - 1) !== 'string') return undefined;
+  if (compare(left.keyAt(left.size - 1), right.keyAt(0)) >= 0) return undefined;
+  return canonicalFunction(left.keys().concat(right.keys()), left.values().concat(right.values()));
 }
 
 /** base with the pairs of a small function added or replaced, where base has a representation for that. */

@@ -104,7 +104,7 @@ export {
   unionWith,
 } from './fused.ts';
 export { singletonFunction } from './function-literals.ts';
-export { mergeFunctions } from './function-merge.ts';
+export { mergeFunctions, withoutKey } from './function-merge.ts';
 export { applyFunction, domain, except, exceptPath, fieldOf } from './functions.ts';
 export { append, concat, head, len, selectSeq, subSeq, tail } from './sequences.ts';
 export { lazy } from './lazy.ts';
