@@ -1,48 +1,49 @@
-import { randomUUID } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type { Level } from 'level';
 import { ResourceError } from './errors.ts';
+import type { IdentifiedStorage } from './identified-storage.ts';
+import { locationOf } from './leveldb/location.ts';
 
-/** What is stored is apart from what the storage keeps about itself. */
+/** Keeps the keys of users apart from the storage's own. */
 export const dataPrefix = 'data:';
 const ownerKey = 'meta:identity';
 const incarnationKey = 'meta:incarnation';
 
 export type Database = Level<string, Uint8Array>;
 
-interface Identity {
-  readonly incarnation: string;
-  readonly isNew: boolean;
-}
+type Identity = Pick<IdentifiedStorage, 'incarnation' | 'origin'>;
 
 /**
- * Reads whose data a database holds and which, and says so in a new one.
+ * Reads the owner and the incarnation of a database. Writes them into a new one, and gives a copy a new incarnation.
  * @param owner Fails with STORAGE_IDENTITY_MISMATCH if the data are somebody else's; undefined if anybody may use them.
- * @param writes How many puts and deletes the database has seen.
  */
 export async function identify(
   database: Database,
   directory: string,
   owner: string | undefined,
-  writes: number,
 ): Promise<Identity> {
-  const [foundOwner, foundIncarnation] = (await database.getMany([ownerKey, incarnationKey])).map(textOf);
-  // Each of the two is written once.
-  const isNew = writes === [foundOwner, foundIncarnation].filter((found) => found !== undefined).length;
+  const [foundOwner, found] = (await database.getMany([ownerKey, incarnationKey])).map(textOf);
+  const keys = await database.keys({ limit: 3 }).all();
+  const hasData = keys.some((key) => key !== ownerKey && key !== incarnationKey);
+  const put = (key: string, text: string): Promise<void> =>
+    database.put(key, new TextEncoder().encode(text), { sync: true });
   if (owner !== undefined && foundOwner !== owner) {
     if (foundOwner !== undefined) {
       throw mismatch(directory, `belongs to "${foundOwner}", but "${owner}" was to use it`);
     }
-    if (!isNew) throw mismatch(directory, `does not say whose data it holds, but "${owner}" was to use it`);
+    if (hasData) throw mismatch(directory, `does not say whose data it holds, but "${owner}" was to use it`);
+    await put(ownerKey, owner);
   }
-  const incarnation = foundIncarnation ?? randomUUID();
-  const missing: { type: 'put'; key: string; value: Uint8Array }[] = [];
-  const encoder = new TextEncoder();
-  if (owner !== undefined && foundOwner === undefined)
-    missing.push({ type: 'put', key: ownerKey, value: encoder.encode(owner) });
-  if (foundIncarnation === undefined)
-    missing.push({ type: 'put', key: incarnationKey, value: encoder.encode(incarnation) });
-  if (missing.length > 0) await database.batch(missing, { sync: true });
-  return { incarnation, isNew };
+  const location = locationOf(directory);
+  const [incarnation = '', origin, foundLocation] = found?.split('\n') ?? [];
+  if (foundLocation === location) return { incarnation, origin: origin as Identity['origin'] };
+  const inherited = found === undefined ? 'upgrade' : 'copy';
+  const identity: Identity = {
+    incarnation: randomBytes(8).toString('hex'),
+    origin: hasData ? inherited : 'empty',
+  };
+  await put(incarnationKey, [identity.incarnation, identity.origin, location].join('\n'));
+  return identity;
 }
 
 function textOf(bytes: Uint8Array | undefined): string | undefined {

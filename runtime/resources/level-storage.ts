@@ -28,7 +28,7 @@ export interface LevelStorageOptions {
 /** Durable storage in a LevelDB database. Every batch is atomic and synced before its promise resolves. */
 export class LevelStorage implements IdentifiedStorage {
   readonly incarnation: string;
-  readonly isNew: boolean;
+  readonly origin: IdentifiedStorage['origin'];
   /** A write that a crash interrupted before it was synced, and that was left out when the database was opened. */
   readonly interrupted: string | undefined;
   private readonly database: Database;
@@ -43,12 +43,12 @@ export class LevelStorage implements IdentifiedStorage {
   constructor(
     database: Database,
     directory: string,
-    found: Pick<LevelStorage, 'incarnation' | 'isNew' | 'interrupted'>,
+    found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'>,
   ) {
     this.database = database;
     this.directory = directory;
     this.incarnation = found.incarnation;
-    this.isNew = found.isNew;
+    this.origin = found.origin;
     this.interrupted = found.interrupted;
     this.syncMark = new SyncMarkWriter(directory);
     this.guard = new DirectoryGuard(directory, () => void this.signal.fail(this.removed()));
@@ -154,7 +154,7 @@ export async function openLevelStorage(
   options: LevelStorageOptions = {},
 ): Promise<LevelStorage> {
   await prepareDirectory(directory);
-  const { writes, interrupted } = await inspect(directory);
+  const { interrupted } = await inspect(directory);
   const LevelDatabase = await loadLevel();
   const database: Database = new LevelDatabase(directory, { keyEncoding: 'utf8', valueEncoding: 'view' });
   try {
@@ -163,7 +163,7 @@ export async function openLevelStorage(
     throw databaseFailure(directory, 'opened', error);
   }
   try {
-    const identity = await identify(database, directory, options.identity, writes);
+    const identity = await identify(database, directory, options.identity);
     return new LevelStorage(database, directory, { ...identity, interrupted });
   } catch (error) {
     await database.close();

@@ -14,7 +14,7 @@ interface HeldWrite {
  */
 export class MemoryStorage implements IdentifiedStorage {
   readonly incarnation: string;
-  readonly isNew: boolean;
+  readonly origin = 'empty';
   private readonly disk: Map<string, Uint8Array>;
   private held: HeldWrite[] = [];
   private holding = false;
@@ -29,11 +29,9 @@ export class MemoryStorage implements IdentifiedStorage {
   constructor(
     disk: Map<string, Uint8Array> = new Map<string, Uint8Array>(),
     incarnation: string = randomUUID(),
-    isNew: boolean = disk.size === 0,
   ) {
     this.disk = disk;
     this.incarnation = incarnation;
-    this.isNew = isNew;
   }
 
   /** Number of batches that became durable. */
@@ -107,7 +105,7 @@ export class MemoryStorage implements IdentifiedStorage {
     for (const { batch } of this.held.slice(0, reached)) this.apply(batch);
     this.held = [];
     this.state = 'crashed';
-    return new MemoryStorage(new Map(this.disk), this.incarnation, this.isNew && this.synced === 0);
+    return new MemoryStorage(new Map(this.disk), this.incarnation);
   }
 
   private apply(batch: readonly StorageOperation[]): void {

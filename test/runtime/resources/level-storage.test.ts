@@ -1,9 +1,8 @@
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, writeFile, cp, rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Level } from 'level';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { StorageOperation } from '../../../runtime/kernel/seams.ts';
 import { openLevelStorage } from '../../../runtime/resources/level-storage.ts';
 import { newPersistentLog } from '../../../runtime/resources/persistent-log.ts';
 import { makeRecordFromObject, makeTuple, toTlaString } from '../../../runtime/tla/index.ts';
@@ -132,26 +131,34 @@ describe('a LevelDB database', () => {
         incarnations.push(storage.incarnation);
         await storage.close();
       }
-      expect(incarnations[0]).toMatch(/^[0-9a-f-]{36}$/);
+      expect(incarnations[0]).toMatch(/^[0-9a-f]{16}$/);
       expect(incarnations[1]).toBe(incarnations[0]);
       expect(incarnations[2]).not.toBe(incarnations[0]);
     });
 
-    it('and is new until something was stored, even if it is deleted again', async () => {
-      const states: boolean[] = [];
-      const batches: StorageOperation[][] = [
-        [],
-        [{ kind: 'put', key: 'a', value: bytes }],
-        [{ kind: 'delete', key: 'a' }],
-        [],
+    it('that changes when the directory is restored from a copy, but not when it is renamed', async () => {
+      const [first, second, copy] = ['first', 'second', 'copy'].map((name) => join(directory, name)) as [
+        string,
+        string,
+        string,
       ];
-      for (const batch of batches) {
-        const storage = await openLevelStorage(directory, { identity: 'cluster/1' });
-        states.push(storage.isNew);
-        if (batch.length > 0) await storage.write(batch);
+      const identityOf = async (path: string): Promise<readonly string[]> => {
+        const storage = await openLevelStorage(path);
+        await storage.write([{ kind: 'put', key: 'a', value: bytes }]);
         await storage.close();
-      }
-      expect(states).toEqual([true, true, false, false]);
+        return [storage.origin, storage.incarnation];
+      };
+      const original = await identityOf(first);
+      expect(original[0]).toBe('empty');
+      await cp(first, copy, { recursive: true, preserveTimestamps: true });
+      await rename(first, second);
+      expect(await identityOf(second)).toEqual(original);
+      await rm(second, { recursive: true });
+      await cp(copy, second, { recursive: true, preserveTimestamps: true });
+      const restored = await identityOf(second);
+      expect(restored[0]).toBe('copy');
+      expect(restored[1]).not.toBe(original[1]);
+      expect(await identityOf(second)).toEqual(restored);
     });
 
     it('also if it was made before there were any', async () => {
@@ -160,10 +167,10 @@ describe('a LevelDB database', () => {
       await database.put('data:a', bytes, { sync: true });
       await database.close();
       const first = await openLevelStorage(directory, { identity: 'cluster/1' });
-      expect([first.isNew, (await first.entries('')).length]).toEqual([false, 1]);
+      expect([first.origin, (await first.entries('')).length]).toEqual(['upgrade', 1]);
       await first.close();
       const second = await openLevelStorage(directory, { identity: 'cluster/1' });
-      expect([second.isNew, second.incarnation]).toEqual([false, first.incarnation]);
+      expect([second.origin, second.incarnation]).toEqual(['upgrade', first.incarnation]);
       await second.close();
     });
   });

@@ -74,15 +74,9 @@ describe('a memory storage', () => {
     expect(await contents(storage)).toEqual({ a: [1] });
   });
 
-  it('is the same data after a crash, and new until something is on disk', async () => {
+  it('keeps its incarnation after a crash', () => {
     const storage = newMemoryStorage();
-    expect([storage.isNew, storage.crash().isNew]).toEqual([true, true]);
     expect(storage.crash().incarnation).toBe(storage.incarnation);
     expect(newMemoryStorage().incarnation).not.toBe(storage.incarnation);
-    const written = newMemoryStorage('first');
-    await written.write([{ kind: 'put', key: 'a', value: new Uint8Array() }]);
-    await written.write([{ kind: 'delete', key: 'a' }]);
-    const restarted = written.crash();
-    expect([restarted.isNew, restarted.incarnation]).toEqual([false, 'first']);
   });
 });
