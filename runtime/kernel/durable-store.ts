@@ -62,6 +62,7 @@ export class DurableStore {
   private openBatch = 1;
   private syncedBatch = 0;
   private writing = false;
+  private writingSinceMilliseconds = 0;
   private flushIsDue = false;
   private closing: Promise<void> | undefined = undefined;
   private isClosed = false;
@@ -77,6 +78,12 @@ export class DurableStore {
   /** The error that ended durability, if it has ended. */
   get failure(): DurabilityError | undefined {
     return this.signal.failure;
+  }
+
+  /** The time that the batch under way has taken so far; 0 if there is none. */
+  get writingMilliseconds(): number {
+    const { clock } = this.scheduler.environment;
+    return this.writing ? clock.nowMilliseconds() - this.writingSinceMilliseconds : 0;
   }
 
   /** Calls `listener` once when durability is lost; answers how to stop listening. */
@@ -145,6 +152,7 @@ export class DurableStore {
     this.dirty.clear();
     this.openBatch += 1;
     this.writing = true;
+    this.writingSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
     const unfinished: Iterator<void, void>[] = [];
     try {
       for (const participant of participants) {

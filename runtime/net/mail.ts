@@ -13,6 +13,8 @@ export interface OutgoingChannel {
   subscribe(listener: () => void): () => void;
   /** One of those who opened the channel will not send any more. */
   leave?(): void;
+  /** Opens a connection, unless there is one or the last attempt has just failed. */
+  connect?(): void;
 }
 
 /** The receiving end: a mailbox of this process. */

@@ -73,8 +73,11 @@ export class RelaxedLink {
     const known = this.channels.get(id);
     if (known !== undefined) return known;
     this.channelCount += 1;
-    const channel = new RelaxedChannel(this.channelCount, encodeValue(id), (sender, payload) =>
-      this.enqueue(sender, payload),
+    const channel = new RelaxedChannel(
+      this.channelCount,
+      encodeValue(id),
+      (sender, payload) => this.enqueue(sender, payload),
+      () => void this.dialer.requestNow(),
     );
     this.channels.set(id, channel);
     return channel;
@@ -216,13 +219,16 @@ class RelaxedChannel implements OutgoingChannel {
   readonly id: Uint8Array;
   /** The connection that has been told of this channel. */
   openedOn = 0;
+  readonly connect: () => void;
   private readonly enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void;
 
   constructor(
     number: number,
     id: Uint8Array,
     enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void,
+    connect: () => void,
   ) {
+    this.connect = connect;
     this.number = number;
     this.id = id;
     this.enqueued = enqueued;

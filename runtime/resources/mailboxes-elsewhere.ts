@@ -2,6 +2,7 @@ import type { Hub, OutgoingChannel } from '../net/index.ts';
 import { ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { RemoteMailbox } from './mailboxes-remote.ts';
+import type { SendingRules } from './mailboxes-remote.ts';
 
 /** Mailboxes of processes without an address that are kept at the same time. */
 const routedLimit = 4096;
@@ -13,15 +14,15 @@ export type OpenWay = (id: Value, address: string | undefined) => OutgoingChanne
 export class MailboxesElsewhere {
   private readonly hub: Hub;
   private readonly open: OpenWay;
-  private readonly readsClocks: (id: Value) => boolean;
+  private readonly rules: SendingRules;
   private readonly addressed = new ValueMap<RemoteMailbox>();
   private routed = new ValueMap<RemoteMailbox>();
   private routedCount = 0;
 
-  constructor(hub: Hub, open: OpenWay, readsClocks: (id: Value) => boolean) {
+  constructor(hub: Hub, open: OpenWay, rules: SendingRules) {
     this.hub = hub;
     this.open = open;
-    this.readsClocks = readsClocks;
+    this.rules = rules;
   }
 
   get(id: Value): RemoteMailbox | undefined {
@@ -34,10 +35,16 @@ export class MailboxesElsewhere {
   }
 
   add(id: Value, address: string | undefined): RemoteMailbox {
-    const mailbox = new RemoteMailbox(id, this.open(id, address), this.hub, () => this.readsClocks(id));
+    const mailbox = new RemoteMailbox(id, this.open(id, address), this.hub, this.rules);
     if (address === undefined) this.keepRouted(id, mailbox);
     else this.addressed.set(id, mailbox);
     return mailbox;
+  }
+
+  forget(id: Value): void {
+    void this.get(id)?.close();
+    this.addressed.delete(id);
+    this.routed.delete(id);
   }
 
   /** Clients come and go, so their mailboxes are not kept for ever: they hold nothing that could not be made again. */

@@ -8,20 +8,27 @@ import { sealed } from '../tracing/index.ts';
 import type { Clock, Witness } from '../tracing/index.ts';
 import { closedError } from './errors.ts';
 
+/** Questions that a remote mailbox asks of its set when a section commits. */
+export interface SendingRules {
+  /** The process with mailbox `id` is known to understand messages with clocks. */
+  readonly readsClocks: (id: Value) => boolean;
+  /** Messages may leave before the durable changes of their section are synced. */
+  readonly skipsDisk: (() => boolean) | undefined;
+}
+
 /** A mailbox of another process: what is written leaves when the section's durable changes are synced. It cannot be read. */
 export class RemoteMailbox extends Resource {
   private readonly id: Value;
   private readonly channel: OutgoingChannel;
   private readonly hub: Hub;
-  private readonly readsClocks: () => boolean;
+  private readonly rules: SendingRules;
   private readonly unsubscribe: () => void;
   private written: Uint8Array[] = [];
   private closed = false;
 
-  /** `readsClocks` says whether the process with the mailbox is known to understand messages with clocks. */
-  constructor(id: Value, channel: OutgoingChannel, hub: Hub, readsClocks: () => boolean) {
+  constructor(id: Value, channel: OutgoingChannel, hub: Hub, rules: SendingRules) {
     super();
-    this.readsClocks = readsClocks;
+    this.rules = rules;
     this.id = id;
     this.channel = channel;
     this.hub = hub;
@@ -33,19 +40,25 @@ export class RemoteMailbox extends Resource {
     const { channel } = this;
     const written = scope.clock === undefined ? this.written : this.withClock(this.written, scope.clock);
     this.written = [];
-    scope.release(
-      () => {
-        for (const payload of written) channel.send(payload);
-      },
-      () => {
-        for (const payload of written) channel.unreserve(payload.length);
-      },
-    );
+    const send = (): void => {
+      for (const payload of written) channel.send(payload);
+    };
+    if (this.rules.skipsDisk?.() === true) {
+      send();
+      return;
+    }
+    scope.release(send, () => {
+      for (const payload of written) channel.unreserve(payload.length);
+    });
+  }
+
+  connect(): void {
+    this.channel.connect?.();
   }
 
   private withClock(written: readonly Uint8Array[], clock: Clock): Uint8Array[] {
     return written.map((payload) => {
-      const whole = this.readsClocks() ? sealed(payload, clock) : payload;
+      const whole = this.rules.readsClocks(this.id) ? sealed(payload, clock) : payload;
       if (whole === payload || whole.length > this.hub.messageLimitBytes) return payload;
       this.channel.unreserve(payload.length);
       this.channel.reserve(whole.length);

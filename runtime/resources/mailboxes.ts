@@ -21,7 +21,7 @@ export interface MailboxesOptions {
    * processes must give a set the same name, or none.
    */
   readonly name?: string;
-  /** Where the hub of the process with mailbox `id` listens, `host:port`; undefined for an id that nobody has. Asked once per id. */
+  /** Where the hub of the process with mailbox `id` listens, `host:port`; undefined for an id that nobody has. Asked once per id; see `readdress`. */
   readonly addressOf: (id: Value) => string | undefined;
   /**
    * Relaxed mailboxes: ids without an address belong to processes that connect to us, such as clients. Messages to them return on the connection that has
@@ -52,6 +52,10 @@ export interface MailboxesOptions {
    *     isUrgent: (message) => fieldOf(message, 'mtype') === 'heartbeat'
    */
   readonly isUrgent?: (message: Value) => boolean;
+  /**
+   * While this answers true, urgent messages do not wait for the disk either. Give it only if they promise nothing that a crash could take back.
+   */
+  readonly urgentSkipsDisk?: () => boolean;
   /**
    * Whether the archetypes of this process can work with a message; all are taken unless given. If it answers false or throws, the message is
    * left out, counted under `messagesRefused` and reported as a warning; the others arrive. A connection that brings nothing else is dropped.
@@ -112,7 +116,7 @@ export class Mailboxes extends Resource {
       forgetAfterMilliseconds,
     };
     this.usual = this.newGroup(channelOptions);
-    this.urgent = this.newGroup({ ...channelOptions, isUrgent: true });
+    this.urgent = this.newGroup({ ...channelOptions, isUrgent: true }, options.urgentSkipsDisk);
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
@@ -155,6 +159,18 @@ export class Mailboxes extends Resource {
     return address === undefined ? hub.featuresOfMailbox(this.hubIdOf(id)) : hub.featuresOf(address);
   }
 
+  /** Relaxed mailboxes: tries to connect to the process with mailbox `id` without sending a message, so that its features become known. */
+  connect(id: Value): void {
+    if (!this.isRelaxed) throw new NetworkError('OPTION_INVALID', 'connect is for relaxed mailboxes only');
+    if (this.locals.get(id) === undefined) (this.usual.get(id) ?? this.openRemote(id, this.usual)).connect();
+  }
+
+  /** Asks `addressOf` again before the next message to `id`. Messages that were sent before go to the old address. */
+  readdress(id: Value): void {
+    this.usual.forget(id);
+    this.urgent.forget(id);
+  }
+
   /** Calls `listener` whenever an answer of `featuresOf` may have changed; answers how to stop that. */
   onFeaturesChange(listener: () => void): () => void {
     return this.options.hub.onFeaturesChange(listener);
@@ -191,7 +207,7 @@ export class Mailboxes extends Resource {
     return group.add(id, address);
   }
 
-  private newGroup(channelOptions: ChannelOptions): MailboxesElsewhere {
+  private newGroup(channelOptions: ChannelOptions, skipsDisk?: () => boolean): MailboxesElsewhere {
     const { hub } = this.options;
     const open: OpenWay = (id, address) => {
       const hubId = this.hubIdOf(id);
@@ -200,7 +216,8 @@ export class Mailboxes extends Resource {
         ? hub.openRelaxed(address, hubId, channelOptions)
         : hub.openReliable(address, hubId, channelOptions);
     };
-    return new MailboxesElsewhere(hub, open, (id) => this.featuresOf(id)?.includes(clocksFeature) === true);
+    const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;
+    return new MailboxesElsewhere(hub, open, { readsClocks, skipsDisk });
   }
 
   /** The id of a mailbox on its hub. */

@@ -80,6 +80,12 @@ export class TimerResource extends Resource {
     this.ring();
   }
 
+  /** The time from a reset until the timer is due. */
+  protected drawMilliseconds(): number {
+    // Without a bound, 0 times Infinity is no number.
+    return this.timeoutMilliseconds + (this.environment.random() * this.offsetMilliseconds || 0);
+  }
+
   private ring(): void {
     if (this.closed || !this.hasParked) return;
     if (this.isDue()) this.wake();
@@ -91,9 +97,7 @@ export class TimerResource extends Resource {
   }
 
   private reset(nowMilliseconds: number): void {
-    // Without a bound, 0 times Infinity is no number.
-    const drawn = this.environment.random() * this.offsetMilliseconds || 0;
-    this.dueMilliseconds = nowMilliseconds + this.timeoutMilliseconds + drawn;
+    this.dueMilliseconds = nowMilliseconds + this.drawMilliseconds();
   }
 }
 
