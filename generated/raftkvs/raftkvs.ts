@@ -3,12 +3,12 @@
 
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, cardinality, choose, concat, countWhere,
-  defaultInitValue, differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple, equals,
-  except, exceptPath, exists, fail, failAssertion, fieldOf, greaterOrEqual, greaterThan, head,
-  inDomain, intersection, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord,
-  makeSet, makeTuple, memberOf, mergeFunctions, multiply, negate, notEquals, notMemberOf, recordMaker,
-  recordShape, selectSeq, setFilter, setMap, singletonFunction, site, subSeq, subsetOf, subtract, tail,
-  toStringOf, union, unionWith,
+  defaultInitValue, difference, differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple,
+  equals, except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, greaterOrEqual,
+  greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len, lessOrEqual, lessThan,
+  makeFunction, makeRecord, makeSet, makeTuple, memberOf, mergeFunctions, multiply, negate, notEquals,
+  notMemberOf, recordMaker, recordShape, selectSeq, setFilter, setMap, singletonFunction, site, subSeq,
+  subsetOf, subtract, tail, toStringOf, union, unionWith,
 } from 'mpcal-ts/runtime';
 import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
 
@@ -21,6 +21,8 @@ export const mpcalModule: MPCalModule = {
     'MaxAppendEntries',
     'MaxApply',
     'MaxSessions',
+    'AddedServers',
+    'SendPulses',
     'Debug',
     'LeaderTimeoutReset',
     'LogConcat',
@@ -40,7 +42,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  constantOperatorNames: ['Fitting', 'SnapshotPart', 'KeysIn'],
+  constantOperatorNames: ['Fitting', 'SnapshotPart', 'Listing', 'WithoutKey'],
   optionalConstantNames: [
     'NumClients',
     'PerfectDetector',
@@ -55,7 +57,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 19,
+  memoSize: 24,
 };
 
 const literal$1 = recordMaker(['index', 'term', 'entries'])([0, 0, emptyTuple]);
@@ -67,26 +69,27 @@ const record$2 = (index: Value, term: Value, entries: Value): Value => makeRecor
   [entries, index, term]
 );
 const literal$2 = makeSet([0]);
-const shape$3 = recordShape(['incarnations', 'index', 'servers', 'voters']);
-const record$3 = (index: Value, servers: Value, incarnations: Value, voters: Value): Value => makeRecord(
-  shape$3,
-  [incarnations, index, servers, voters]
-);
+const shape$3 = recordShape(['index', 'name']);
+const record$3 = (name: Value, index: Value): Value => makeRecord(shape$3, [index, name]);
+const shape$4 = recordShape(['cluster', 'incarnations', 'index', 'leaving', 'servers', 'voters']);
+const record$4 = (
+  index: Value,
+  cluster: Value,
+  servers: Value,
+  incarnations: Value,
+  voters: Value,
+  leaving: Value
+): Value => makeRecord(shape$4, [cluster, incarnations, index, leaving, servers, voters]);
 const literal$3 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
-const shape$4 = recordShape(['data', 'domain', 'ok', 'value']);
-const record$4 = (data: Value, domain_2: Value, value: Value, ok: Value): Value => makeRecord(
-  shape$4,
-  [data, domain_2, ok, value]
-);
-const shape$5 = recordShape(['data', 'opened', 'sessions']);
-const record$5 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
+const shape$5 = recordShape(['idx', 'nonce', 'ok', 'session']);
+const record$5 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
   shape$5,
-  [data, opened, sessions]
+  [idx, nonce, ok, session]
 );
-const shape$6 = recordShape(['idx', 'ok', 'session', 'value']);
-const record$6 = (session: Value, idx: Value, value: Value, ok: Value): Value => makeRecord(
+const shape$6 = recordShape(['data', 'opened', 'sessions']);
+const record$6 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
   shape$6,
-  [idx, ok, session, value]
+  [data, opened, sessions]
 );
 const shape$7 = recordShape(['index', 'members', 'sm', 'start', 'term']);
 const record$7 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
@@ -94,25 +97,25 @@ const record$7 = (index: Value, term: Value, start: Value, members_2: Value, sm:
   [index, members_2, sm, start, term]
 );
 const literal$4 = recordMaker(['index', 'term'])([0, 0]);
-const shape$8 = recordShape(['from', 'hasArrived', 'isLast', 'part', 'snapshot', 'to']);
-const record$8 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value, hasArrived: Value): Value => makeRecord(
+const shape$8 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
+const record$8 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
   shape$8,
-  [from_, hasArrived, isLast, part, snapshot, to]
+  [from_, isLast, part, snapshot, to]
 );
 const shape$9 = recordShape(['idx', 'key', 'session', 'type', 'value']);
 const record$9 = (session: Value, idx: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
   shape$9,
   [idx, key, session, type_, value]
 );
-const shape$10 = recordShape(['members']);
-const record$10 = (members_2: Value): Value => makeRecord(shape$10, [members_2]);
-const shape$11 = recordShape(['unused']);
-const record$11 = (unused: Value): Value => makeRecord(shape$11, [unused]);
-const shape$12 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
-const record$12 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
-  shape$12,
+const shape$10 = recordShape(['unused']);
+const record$10 = (unused: Value): Value => makeRecord(shape$10, [unused]);
+const shape$11 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
+const record$11 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
+  shape$11,
   [data, index, part, sessions, term]
 );
+const shape$12 = recordShape(['mcluster', 'mlearner']);
+const record$12 = (mcluster: Value, mlearner: Value): Value => makeRecord(shape$12, [mcluster, mlearner]);
 const shape$13 = recordShape(['mdest', 'mlastLogIndex', 'mlastLogTerm', 'msource', 'mterm', 'mtype']);
 const record$13 = (
   mtype: Value,
@@ -204,15 +207,20 @@ const record$18 = (
   shape$18,
   [mcontent, mdest, mindex, mindexTerm, mmembers, mopened, mpart, msource, mterm, mtype]
 );
-const shape$19 = recordShape(['mdest', 'mindex', 'mpart', 'msource', 'mterm', 'mtype']);
-const record$19 = (mtype: Value, mterm: Value, mindex: Value, mpart: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$19,
-  [mdest, mindex, mpart, msource, mterm, mtype]
-);
-const shape$20 = recordShape(['mdest', 'mincarnation', 'msource', 'mterm', 'mtype']);
-const record$20 = (mtype: Value, mterm: Value, mincarnation: Value, msource: Value, mdest: Value): Value => makeRecord(
+const shape$19 = recordShape(['masked', 'mdest', 'mindex', 'mpart', 'msource', 'mterm', 'mtype']);
+const record$19 = (
+  mtype: Value,
+  mterm: Value,
+  mindex: Value,
+  mpart: Value,
+  masked: Value,
+  msource: Value,
+  mdest: Value
+): Value => makeRecord(shape$19, [masked, mdest, mindex, mpart, msource, mterm, mtype]);
+const shape$20 = recordShape(['mdest', 'msource', 'mterm', 'mtype']);
+const record$20 = (mtype: Value, mterm: Value, msource: Value, mdest: Value): Value => makeRecord(
   shape$20,
-  [mdest, mincarnation, msource, mterm, mtype]
+  [mdest, msource, mterm, mtype]
 );
 const shape$21 = recordShape(['mdest', 'mincarnation', 'misEmpty', 'msource', 'mterm', 'mtype']);
 const record$21 = (
@@ -257,40 +265,52 @@ const record$27 = (
   idx: Value,
   type_: Value,
   key: Value,
-  value: Value,
-  ok: Value
+  ok: Value,
+  value: Value
 ): Value => makeRecord(shape$27, [client, idx, key, ok, session, type_, value]);
-const shape$28 = recordShape(['opened']);
-const record$28 = (opened: Value): Value => makeRecord(shape$28, [opened]);
-const literal$6 = makeSet([2]);
-const shape$29 = recordShape(['data', 'isLast', 'last', 'sessions']);
-const record$29 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
-  shape$29,
+const shape$28 = recordShape(['mservers']);
+const record$28 = (mservers: Value): Value => makeRecord(shape$28, [mservers]);
+const shape$29 = recordShape(['opened']);
+const record$29 = (opened: Value): Value => makeRecord(shape$29, [opened]);
+const literal$6 = makeSet([1]);
+const literal$7 = makeSet([2]);
+const shape$30 = recordShape(['data', 'isLast', 'last', 'sessions']);
+const record$30 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
+  shape$30,
   [data, isLast, last, sessions]
 );
-const literal$7 = makeTuple('data');
-const literal$8 = makeTuple('sessions');
-const shape$30 = recordShape(['from', 'limit']);
-const record$30 = (from_: Value, limit: Value): Value => makeRecord(shape$30, [from_, limit]);
-const literal$9 = recordMaker(['expected'])([emptyTuple]);
-const shape$31 = recordShape(['key', 'session', 'type', 'value']);
-const record$31 = (session: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$31,
-  [key, session, type_, value]
+const literal$8 = makeTuple('data');
+const literal$9 = makeTuple('sessions');
+const shape$31 = recordShape(['server', 'value']);
+const record$31 = (value: Value, server: Value): Value => makeRecord(shape$31, [server, value]);
+const shape$32 = recordShape(['from', 'limit']);
+const record$32 = (from_: Value, limit: Value): Value => makeRecord(shape$32, [from_, limit]);
+const literal$10 = recordMaker(['expected'])([emptyTuple]);
+const shape$33 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
+const record$33 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$33,
+  [key, nonce, session, type_, value]
 );
-const shape$32 = recordShape(['cmd', 'entries']);
-const record$32 = (cmd: Value, entries: Value): Value => makeRecord(shape$32, [cmd, entries]);
-const shape$33 = recordShape(['cmd', 'cnt']);
-const record$33 = (cmd: Value, cnt: Value): Value => makeRecord(shape$33, [cmd, cnt]);
-const shape$34 = recordShape(['cmd', 'dropped']);
-const record$34 = (cmd: Value, dropped: Value): Value => makeRecord(shape$34, [cmd, dropped]);
-const shape$35 = recordShape(['index', 'term']);
-const record$35 = (index: Value, term: Value): Value => makeRecord(shape$35, [index, term]);
-const shape$36 = recordShape(['part', 'snapshot', 'to']);
-const record$36 = (snapshot: Value, part: Value, to: Value): Value => makeRecord(
-  shape$36,
-  [part, snapshot, to]
+const shape$34 = recordShape(['members']);
+const record$34 = (members_2: Value): Value => makeRecord(shape$34, [members_2]);
+const shape$35 = recordShape(['cmd', 'entries']);
+const record$35 = (cmd: Value, entries: Value): Value => makeRecord(shape$35, [cmd, entries]);
+const shape$36 = recordShape(['name', 'since']);
+const record$36 = (name: Value, since: Value): Value => makeRecord(shape$36, [name, since]);
+const shape$37 = recordShape(['cmd', 'cnt']);
+const record$37 = (cmd: Value, cnt: Value): Value => makeRecord(shape$37, [cmd, cnt]);
+const shape$38 = recordShape(['index', 'term']);
+const record$38 = (index: Value, term: Value): Value => makeRecord(shape$38, [index, term]);
+const shape$39 = recordShape(['cmd', 'dropped']);
+const record$39 = (cmd: Value, dropped: Value): Value => makeRecord(shape$39, [cmd, dropped]);
+const literal$11 = recordMaker(['entries'])([emptyTuple]);
+const shape$40 = recordShape(['members', 'sm', 'start']);
+const record$40 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$40,
+  [members_2, sm, start]
 );
+const shape$41 = recordShape(['refusal']);
+const record$41 = (refusal_2: Value): Value => makeRecord(shape$41, [refusal_2]);
 
 const label$AServer_serverLoop = 0;
 const label$AServer_askLoop = 1;
@@ -303,11 +323,12 @@ const label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop = 7;
 const label$AServerAdvanceCommitIndex_applyLoop = 8;
 const label$AServerBecomeLeader_serverBecomeLeaderLoop = 9;
 const label$AServerReconfigure_serverReconfigureLoop = 10;
-const label$AServerTakeSnapshot_serverTakeSnapshotLoop = 11;
-const label$AServerCrasher_detectCrash = 13;
-const label$AClient_clientLoop = 14;
-const label$AClient_sendRequest = 15;
-const label$AClient_receiveResponse = 16;
+const label$AServerJoin_serverJoinLoop = 11;
+const label$AServerTakeSnapshot_serverTakeSnapshotLoop = 12;
+const label$AServerCrasher_detectCrash = 14;
+const label$AClient_clientLoop = 15;
+const label$AClient_sendRequest = 16;
+const label$AClient_receiveResponse = 17;
 
 /** The constant NumServers. */
 function numServers(iface: ArchetypeInterface): Value {
@@ -334,44 +355,54 @@ function maxSessions(iface: ArchetypeInterface): Value {
   return iface.constants[4] as Value;
 }
 
+/** The constant AddedServers. */
+function addedServers(iface: ArchetypeInterface): Value {
+  return iface.constants[5] as Value;
+}
+
+/** The constant SendPulses. */
+function sendPulses(iface: ArchetypeInterface): Value {
+  return iface.constants[6] as Value;
+}
+
 /** The constant Debug. */
 function debug(iface: ArchetypeInterface): Value {
-  return iface.constants[5] as Value;
+  return iface.constants[7] as Value;
 }
 
 /** The constant LeaderTimeoutReset. */
 function leaderTimeoutReset(iface: ArchetypeInterface): Value {
-  return iface.constants[6] as Value;
+  return iface.constants[8] as Value;
 }
 
 /** The constant LogConcat. */
 function logConcat(iface: ArchetypeInterface): Value {
-  return iface.constants[7] as Value;
+  return iface.constants[9] as Value;
 }
 
 /** The constant LogPop. */
 function logPop(iface: ArchetypeInterface): Value {
-  return iface.constants[8] as Value;
+  return iface.constants[10] as Value;
 }
 
 /** The constant LogDrop. */
 function logDrop(iface: ArchetypeInterface): Value {
-  return iface.constants[9] as Value;
+  return iface.constants[11] as Value;
 }
 
 /** The constant LogReset. */
 function logReset(iface: ArchetypeInterface): Value {
-  return iface.constants[10] as Value;
+  return iface.constants[12] as Value;
 }
 
 /** The constant ExploreFail. */
 function exploreFail(iface: ArchetypeInterface): Value {
-  return iface.constants[11] as Value;
+  return iface.constants[13] as Value;
 }
 
 /** The constant NumGuests. */
 function numGuests(iface: ArchetypeInterface): Value {
-  return iface.constants[13] ?? fail('no-value', 'the constant NumGuests has no value');
+  return iface.constants[15] ?? fail('no-value', 'the constant NumGuests has no value');
 }
 
 /** The constant Fitting. */
@@ -384,424 +415,483 @@ function snapshotPart(iface: ArchetypeInterface, ...args: Value[]): Value {
   return (iface.constantOperators[1] as (...args: Value[]) => Value)(...args);
 }
 
-/** The constant KeysIn. */
-function keysIn(iface: ArchetypeInterface, ...args: Value[]): Value {
+/** The constant Listing. */
+function listing(iface: ArchetypeInterface, ...args: Value[]): Value {
   return (iface.constantOperators[2] as (...args: Value[]) => Value)(...args);
 }
 
-/** Nil, raftkvs.tla:63 */
+/** The constant WithoutKey. */
+function withoutKey(iface: ArchetypeInterface, ...args: Value[]): Value {
+  return (iface.constantOperators[3] as (...args: Value[]) => Value)(...args);
+}
+
+/** Nil, raftkvs.tla:67 */
 export function nil(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** ServerSet, raftkvs.tla:67 */
+/** ServerSet, raftkvs.tla:71 */
 export function serverSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[0] ??= interval(1, numServers(iface), $67_32));
+  return (iface.memo[0] ??= interval(1, numServers(iface), $71_32));
 }
 
-/** ServerRequestVoteSet, raftkvs.tla:68 */
+/** ServerRequestVoteSet, raftkvs.tla:72 */
 export function serverRequestVoteSet(iface: ArchetypeInterface): Value {
   return (iface.memo[1] ??= interval(
-    add(multiply(1, numServers(iface), $68_33), 1, $68_33b),
-    multiply(2, numServers(iface), $68_55),
-    $68_32
+    add(multiply(1, numServers(iface), $72_33), 1, $72_33b),
+    multiply(2, numServers(iface), $72_55),
+    $72_32
   ));
 }
 
-/** ServerAppendEntriesSet, raftkvs.tla:69 */
+/** ServerAppendEntriesSet, raftkvs.tla:73 */
 export function serverAppendEntriesSet(iface: ArchetypeInterface): Value {
   return (iface.memo[2] ??= interval(
-    add(multiply(2, numServers(iface), $69_33), 1, $69_33b),
-    multiply(3, numServers(iface), $69_55),
-    $69_32
-  ));
-}
-
-/** ServerAdvanceCommitIndexSet, raftkvs.tla:70 */
-export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[3] ??= interval(
-    add(multiply(3, numServers(iface), $70_33), 1, $70_33b),
-    multiply(4, numServers(iface), $70_55),
-    $70_32
-  ));
-}
-
-/** ServerBecomeLeaderSet, raftkvs.tla:71 */
-export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[4] ??= interval(
-    add(multiply(4, numServers(iface), $71_33), 1, $71_33b),
-    multiply(5, numServers(iface), $71_55),
-    $71_32
-  ));
-}
-
-/** ServerCrasherSet, raftkvs.tla:72 */
-export function serverCrasherSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $72_35)
-    ? interval(
-      add(multiply(5, numServers(iface), $72_53), 1, $72_53b),
-      multiply(6, numServers(iface), $72_75),
-      $72_52
-    )
-    : emptySet);
-}
-
-/** ClientSet, raftkvs.tla:73 */
-export function clientSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[6] ??= interval(
-    add(multiply(6, numServers(iface), $73_33), 1, $73_33b),
-    add(multiply(6, numServers(iface), $73_55), numClients(iface), $73_55b),
+    add(multiply(2, numServers(iface), $73_33), 1, $73_33b),
+    multiply(3, numServers(iface), $73_55),
     $73_32
   ));
 }
 
-/** GuestSet, raftkvs.tla:74 */
-export function guestSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[7] ??= interval(
-    add(add(multiply(6, numServers(iface), $74_33), numClients(iface), $74_33b), 1, $74_33c),
-    add(add(multiply(6, numServers(iface), $74_68), numClients(iface), $74_68b), numGuests(iface), $74_68c),
+/** ServerAdvanceCommitIndexSet, raftkvs.tla:74 */
+export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[3] ??= interval(
+    add(multiply(3, numServers(iface), $74_33), 1, $74_33b),
+    multiply(4, numServers(iface), $74_55),
     $74_32
   ));
 }
 
-/** ServerReconfigureSet, raftkvs.tla:75 */
-export function serverReconfigureSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[8] ??= interval(negate(numServers(iface), $75_33), -1, $75_32));
+/** ServerBecomeLeaderSet, raftkvs.tla:75 */
+export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[4] ??= interval(
+    add(multiply(4, numServers(iface), $75_33), 1, $75_33b),
+    multiply(5, numServers(iface), $75_55),
+    $75_32
+  ));
 }
 
-/** ServerTakeSnapshotSet, raftkvs.tla:76 */
+/** ServerCrasherSet, raftkvs.tla:76 */
+export function serverCrasherSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $76_35)
+    ? interval(
+      add(multiply(5, numServers(iface), $76_53), 1, $76_53b),
+      multiply(6, numServers(iface), $76_75),
+      $76_52
+    )
+    : emptySet);
+}
+
+/** ClientSet, raftkvs.tla:77 */
+export function clientSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[6] ??= interval(
+    add(multiply(6, numServers(iface), $77_33), 1, $77_33b),
+    add(multiply(6, numServers(iface), $77_55), numClients(iface), $77_55b),
+    $77_32
+  ));
+}
+
+/** GuestSet, raftkvs.tla:78 */
+export function guestSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[7] ??= interval(
+    add(add(multiply(6, numServers(iface), $78_33), numClients(iface), $78_33b), 1, $78_33c),
+    add(add(multiply(6, numServers(iface), $78_68), numClients(iface), $78_68b), numGuests(iface), $78_68c),
+    $78_32
+  ));
+}
+
+/** ServerReconfigureSet, raftkvs.tla:79 */
+export function serverReconfigureSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[8] ??= interval(negate(numServers(iface), $79_33), -1, $79_32));
+}
+
+/** ServerTakeSnapshotSet, raftkvs.tla:80 */
 export function serverTakeSnapshotSet(iface: ArchetypeInterface): Value {
   return (iface.memo[9] ??= interval(
-    negate(multiply(2, numServers(iface), $76_34), $76_33),
-    subtract(negate(numServers(iface), $76_52), 1, $76_52b),
-    $76_32
+    negate(multiply(2, numServers(iface), $80_34), $80_33),
+    subtract(negate(numServers(iface), $80_52), 1, $80_52b),
+    $80_32
+  ));
+}
+
+/** ServerJoinSet, raftkvs.tla:81 */
+export function serverJoinSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[10] ??= interval(
+    negate(multiply(3, numServers(iface), $81_34), $81_33),
+    subtract(negate(multiply(2, numServers(iface), $81_53), $81_52), 1, $81_52b),
+    $81_32
   ));
 }
 
 /**
- * NodeSet, raftkvs.tla:79
+ * Founders, raftkvs.tla:84
+ * The servers that found the cluster. Models may leave some to be added later.
+ */
+export function founders(iface: ArchetypeInterface): Value {
+  return (iface.memo[11] ??= serverSet(iface));
+}
+
+/**
+ * Contacts, raftkvs.tla:87
+ * The servers whose addresses a process knows when it starts.
+ */
+export function contacts(iface: ArchetypeInterface): Value {
+  return (iface.memo[12] ??= union(founders(iface), addedServers(iface), $87_13));
+}
+
+/**
+ * MaxServerId, raftkvs.tla:90
+ * Larger ids belong to clients.
+ */
+export function maxServerId(iface: ArchetypeInterface): Value {
+  return (iface.memo[13] ??= multiply(6, numServers(iface), $90_16));
+}
+
+/**
+ * NodeSet, raftkvs.tla:93
  * Who has a mailbox.
  */
 export function nodeSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[10] ??= union(
-    union(serverSet(iface), clientSet(iface), $79_12),
+  return (iface.memo[14] ??= union(
+    union(serverSet(iface), clientSet(iface), $93_12),
     guestSet(iface),
-    $79_12b
+    $93_12b
   ));
 }
 
-/** Follower, raftkvs.tla:83 */
+/** Follower, raftkvs.tla:97 */
 export function follower(_iface: ArchetypeInterface): Value {
   return 'follower';
 }
 
-/** Candidate, raftkvs.tla:84 */
+/** Candidate, raftkvs.tla:98 */
 export function candidate(_iface: ArchetypeInterface): Value {
   return 'candidate';
 }
 
-/** Leader, raftkvs.tla:85 */
+/** Leader, raftkvs.tla:99 */
 export function leader(_iface: ArchetypeInterface): Value {
   return 'leader';
 }
 
-/** RequestVoteRequest, raftkvs.tla:89 */
+/** RequestVoteRequest, raftkvs.tla:103 */
 export function requestVoteRequest(_iface: ArchetypeInterface): Value {
   return 'rvq';
 }
 
-/** RequestVoteResponse, raftkvs.tla:90 */
+/** RequestVoteResponse, raftkvs.tla:104 */
 export function requestVoteResponse(_iface: ArchetypeInterface): Value {
   return 'rvp';
 }
 
-/** AppendEntriesRequest, raftkvs.tla:91 */
+/** AppendEntriesRequest, raftkvs.tla:105 */
 export function appendEntriesRequest(_iface: ArchetypeInterface): Value {
   return 'apq';
 }
 
-/** AppendEntriesResponse, raftkvs.tla:92 */
+/** AppendEntriesResponse, raftkvs.tla:106 */
 export function appendEntriesResponse(_iface: ArchetypeInterface): Value {
   return 'app';
 }
 
-/** ClientPutRequest, raftkvs.tla:93 */
+/** ClientPutRequest, raftkvs.tla:107 */
 export function clientPutRequest(_iface: ArchetypeInterface): Value {
   return 'cpq';
 }
 
-/** ClientPutResponse, raftkvs.tla:94 */
+/** ClientPutResponse, raftkvs.tla:108 */
 export function clientPutResponse(_iface: ArchetypeInterface): Value {
   return 'cpp';
 }
 
-/** ClientGetRequest, raftkvs.tla:95 */
+/** ClientGetRequest, raftkvs.tla:109 */
 export function clientGetRequest(_iface: ArchetypeInterface): Value {
   return 'cgq';
 }
 
-/** ClientGetResponse, raftkvs.tla:96 */
+/** ClientGetResponse, raftkvs.tla:110 */
 export function clientGetResponse(_iface: ArchetypeInterface): Value {
   return 'cgp';
 }
 
-/** ReadIndexRequest, raftkvs.tla:97 */
+/** ReadIndexRequest, raftkvs.tla:111 */
 export function readIndexRequest(_iface: ArchetypeInterface): Value {
   return 'riq';
 }
 
-/** ReadIndexResponse, raftkvs.tla:98 */
+/** ReadIndexResponse, raftkvs.tla:112 */
 export function readIndexResponse(_iface: ArchetypeInterface): Value {
   return 'rip';
 }
 
 /**
- * ClientCommandRequest, raftkvs.tla:101
- * Those that servers of the first version do not know. Nobody sends them before all servers do.
+ * ClientCommandRequest, raftkvs.tla:115
+ * Servers of the first version do not know these, and are never sent them.
  */
 export function clientCommandRequest(_iface: ArchetypeInterface): Value {
   return 'ccq';
 }
 
-/** ClientCommandResponse, raftkvs.tla:102 */
+/** ClientCommandResponse, raftkvs.tla:116 */
 export function clientCommandResponse(_iface: ArchetypeInterface): Value {
   return 'ccp';
 }
 
-/** PreVoteRequest, raftkvs.tla:103 */
+/** PreVoteRequest, raftkvs.tla:117 */
 export function preVoteRequest(_iface: ArchetypeInterface): Value {
   return 'pvq';
 }
 
-/** PreVoteResponse, raftkvs.tla:104 */
+/** PreVoteResponse, raftkvs.tla:118 */
 export function preVoteResponse(_iface: ArchetypeInterface): Value {
   return 'pvp';
 }
 
-/** InstallSnapshotRequest, raftkvs.tla:105 */
+/** InstallSnapshotRequest, raftkvs.tla:119 */
 export function installSnapshotRequest(_iface: ArchetypeInterface): Value {
   return 'isq';
 }
 
-/** InstallSnapshotResponse, raftkvs.tla:106 */
+/** InstallSnapshotResponse, raftkvs.tla:120 */
 export function installSnapshotResponse(_iface: ArchetypeInterface): Value {
   return 'isp';
 }
 
-/** JoinRequest, raftkvs.tla:107 */
+/** JoinRequest, raftkvs.tla:121 */
 export function joinRequest(_iface: ArchetypeInterface): Value {
   return 'jnq';
 }
 
-/** JoinResponse, raftkvs.tla:108 */
+/** JoinResponse, raftkvs.tla:122 */
 export function joinResponse(_iface: ArchetypeInterface): Value {
   return 'jnp';
 }
 
-/** Get, raftkvs.tla:112 */
+/** Get, raftkvs.tla:126 */
 export function get_(_iface: ArchetypeInterface): Value {
   return 'get';
 }
 
-/** Put, raftkvs.tla:113 */
+/** Put, raftkvs.tla:127 */
 export function put(_iface: ArchetypeInterface): Value {
   return 'put';
 }
 
-/** Delete, raftkvs.tla:115 */
+/** Delete, raftkvs.tla:129 */
 export function delete_(_iface: ArchetypeInterface): Value {
   return 'delete';
 }
 
-/** CompareAndSet, raftkvs.tla:116 */
+/** CompareAndSet, raftkvs.tla:130 */
 export function compareAndSet(_iface: ArchetypeInterface): Value {
   return 'cas';
 }
 
-/** List, raftkvs.tla:117 */
+/** List, raftkvs.tla:131 */
 export function list(_iface: ArchetypeInterface): Value {
   return 'list';
 }
 
-/** OpenSession, raftkvs.tla:118 */
+/** OpenSession, raftkvs.tla:132 */
 export function openSession(_iface: ArchetypeInterface): Value {
   return 'open';
 }
 
-/** ChangeServer, raftkvs.tla:119 */
+/** ChangeServer, raftkvs.tla:133 */
 export function changeServer(_iface: ArchetypeInterface): Value {
   return 'server';
 }
 
-/** Members, raftkvs.tla:120 */
+/** Members, raftkvs.tla:134 */
 export function members(_iface: ArchetypeInterface): Value {
   return 'members';
 }
 
-/** NoOperation, raftkvs.tla:121 */
+/** NoOperation, raftkvs.tla:135 */
 export function noOperation(_iface: ArchetypeInterface): Value {
   return 'noop';
 }
 
-/** EndSessions, raftkvs.tla:122 */
+/** EndSessions, raftkvs.tla:136 */
 export function endSessions(_iface: ArchetypeInterface): Value {
   return 'end';
 }
 
-/** Key1, raftkvs.tla:124 */
+/** Key1, raftkvs.tla:138 */
 export function key1(_iface: ArchetypeInterface): Value {
   return 'key1';
 }
 
-/** Key2, raftkvs.tla:125 */
+/** Key2, raftkvs.tla:139 */
 export function key2(_iface: ArchetypeInterface): Value {
   return 'key2';
 }
 
-/** KeySet, raftkvs.tla:126 */
+/** KeySet, raftkvs.tla:140 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[11] ??= makeSet([key1(iface), key2(iface)], $126_11));
+  return (iface.memo[15] ??= makeSet([key1(iface), key2(iface)], $140_11));
 }
 
-/** Value1, raftkvs.tla:127 */
+/** Value1, raftkvs.tla:141 */
 export function value1(_iface: ArchetypeInterface): Value {
   return 'value1';
 }
 
-/** NoValue, raftkvs.tla:129 */
+/** NoValue, raftkvs.tla:143 */
 export function noValue(_iface: ArchetypeInterface): Value {
   return '';
 }
 
-/** Lesser, raftkvs.tla:133 */
+/** Lesser, raftkvs.tla:147 */
 export function lesser(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return lessThan(a, b, $133_21) ? a : b;
+  return lessThan(a, b, $147_21) ? a : b;
 }
 
-/** Greater, raftkvs.tla:134 */
+/** Greater, raftkvs.tla:148 */
 export function greater(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return greaterThan(a, b, $134_21) ? a : b;
+  return greaterThan(a, b, $148_21) ? a : b;
 }
 
-/** MinAcc, raftkvs.tla:137 */
+/** MinAcc, raftkvs.tla:151 */
 export function minAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $138_8)) {
+    if (equals(s, emptySet, $152_8)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $139_20);
-    next_s = differenceWith(s, e2, $139_52);
+    const e2 = choose(s, () => true, $153_20);
+    next_s = differenceWith(s, e2, $153_52);
     next_e1 = lesser(iface, e1, e2);
     continue;
   }
 }
 
-/** MaxAcc, raftkvs.tla:142 */
+/** MaxAcc, raftkvs.tla:156 */
 export function maxAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $143_8)) {
+    if (equals(s, emptySet, $157_8)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $144_20);
-    next_s = differenceWith(s, e2, $144_52);
+    const e2 = choose(s, () => true, $158_20);
+    next_s = differenceWith(s, e2, $158_52);
     next_e1 = greater(iface, e1, e2);
     continue;
   }
 }
 
 /**
- * Min, raftkvs.tla:147
+ * Min, raftkvs.tla:161
  * Of a set that is not empty.
  */
 export function min(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $147_20);
-  return minAcc(iface, differenceWith(s, e, $147_52), e);
+  const e = choose(s, () => true, $161_20);
+  return minAcc(iface, differenceWith(s, e, $161_52), e);
 }
 
-/** Max, raftkvs.tla:148 */
+/** Max, raftkvs.tla:162 */
 export function max(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $148_20);
-  return maxAcc(iface, differenceWith(s, e, $148_52), e);
+  const e = choose(s, () => true, $162_20);
+  return maxAcc(iface, differenceWith(s, e, $162_52), e);
+}
+
+/** Without, raftkvs.tla:164 */
+export function without(_iface: ArchetypeInterface, f: Value, key: Value): Value {
+  return makeFunction(
+    differenceWith(domain(f, $164_27), key, $164_27b),
+    (k) => applyFunction(f, k, $164_48),
+    $164_20
+  );
 }
 
 /**
- * IsQuorum, raftkvs.tla:151
+ * Padded, raftkvs.tla:167
+ * A sequence, made as long as n with a filler.
+ */
+export function padded(iface: ArchetypeInterface, s: Value, n: Value, filler: Value): Value {
+  return makeFunction(
+    interval(1, greater(iface, n, len(s, $167_46)), $167_32),
+    (k) => lessOrEqual(k, len(s, $167_66), $167_61) ? applyFunction(s, k, $167_78) : filler,
+    $167_25
+  );
+}
+
+/**
+ * IsQuorum, raftkvs.tla:170
  * A majority of the domain of s agrees: s[k] says whether k does.
  */
 export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(domain(s, $151_35), (k) => applyFunction(s, k, $151_46), $151_28, $151_16),
+      countWhere(domain(s, $170_35), (k) => applyFunction(s, k, $170_46), $170_28, $170_16),
       2,
-      $151_16b
+      $170_16b
     ),
-    cardinality(domain(s, $151_71), $151_59),
-    $151_16c
+    cardinality(domain(s, $170_71), $170_59),
+    $170_16c
   );
 }
 
-/** EmptyLog, raftkvs.tla:159 */
+/** EmptyLog, raftkvs.tla:178 */
 export function emptyLog(_iface: ArchetypeInterface): Value {
   return literal$1;
 }
 
-/** LastIndex, raftkvs.tla:161 */
+/** LastIndex, raftkvs.tla:180 */
 export function lastIndex(_iface: ArchetypeInterface, xlog: Value): Value {
-  return add(fieldOf(xlog, 'index', $161_20), len(fieldOf(xlog, 'entries', $161_37), $161_33), $161_20b);
+  return add(fieldOf(xlog, 'index', $180_20), len(fieldOf(xlog, 'entries', $180_37), $180_33), $180_20b);
 }
 
-/** EntryAt, raftkvs.tla:163 */
+/** EntryAt, raftkvs.tla:182 */
 export function entryAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return applyFunction(
-    fieldOf(xlog, 'entries', $163_25),
-    subtract(index, fieldOf(xlog, 'index', $163_46), $163_38),
-    $163_25b
+    fieldOf(xlog, 'entries', $182_25),
+    subtract(index, fieldOf(xlog, 'index', $182_46), $182_38),
+    $182_25b
   );
 }
 
-/** TermAt, raftkvs.tla:165 */
+/** TermAt, raftkvs.tla:184 */
 export function termAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return equals(index, fieldOf(xlog, 'index', $165_35), $165_27)
-    ? fieldOf(xlog, 'term', $165_51)
+  return equals(index, fieldOf(xlog, 'index', $184_35), $184_27)
+    ? fieldOf(xlog, 'term', $184_51)
     : fieldOf(
       applyFunction(
-        fieldOf(xlog, 'entries', $165_66),
-        subtract(index, fieldOf(xlog, 'index', $165_87), $165_79),
-        $165_66b
+        fieldOf(xlog, 'entries', $184_66),
+        subtract(index, fieldOf(xlog, 'index', $184_87), $184_79),
+        $184_66b
       ),
       'term',
-      $165_66c
+      $184_66c
     );
 }
 
-/** LastTerm, raftkvs.tla:167 */
+/** LastTerm, raftkvs.tla:186 */
 export function lastTerm(iface: ArchetypeInterface, xlog: Value): Value {
   return termAt(iface, xlog, lastIndex(iface, xlog));
 }
 
 /**
- * EntriesFrom, raftkvs.tla:170
+ * EntriesFrom, raftkvs.tla:189
  * The entries of a log from one index to another.
  */
 export function entriesFrom(_iface: ArchetypeInterface, xlog: Value, first: Value, last: Value): Value {
   return subSeq(
-    fieldOf(xlog, 'entries', $170_42),
-    subtract(first, fieldOf(xlog, 'index', $170_64), $170_56),
-    subtract(last, fieldOf(xlog, 'index', $170_83), $170_76),
-    $170_35
+    fieldOf(xlog, 'entries', $189_42),
+    subtract(first, fieldOf(xlog, 'index', $189_64), $189_56),
+    subtract(last, fieldOf(xlog, 'index', $189_83), $189_76),
+    $189_35
   );
 }
 
 /**
- * LogWith, raftkvs.tla:173
+ * LogWith, raftkvs.tla:192
  * The log up to an index, and then other entries.
  */
 export function logWith(_iface: ArchetypeInterface, xlog: Value, last: Value, entries: Value): Value {
@@ -809,24 +899,24 @@ export function logWith(_iface: ArchetypeInterface, xlog: Value, last: Value, en
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $174_50), $174_43), $174_30),
+      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $193_50), $193_43), $193_30),
       entries,
-      $174_30b
+      $193_30b
     ),
-    $174_5
+    $193_5
   );
 }
 
 /**
- * LogAnd, raftkvs.tla:177
+ * LogAnd, raftkvs.tla:196
  * The log with one more entry.
  */
 export function logAnd(_iface: ArchetypeInterface, xlog: Value, entry: Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry, $177_49), $177_24);
+  return except(xlog, 'entries', (old) => append(old, entry, $196_49), $196_24);
 }
 
 /**
- * OwnEntry, raftkvs.tla:180
+ * OwnEntry, raftkvs.tla:199
  * An entry of the cluster's own.
  */
 export function ownEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Value {
@@ -834,96 +924,106 @@ export function ownEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Va
 }
 
 /**
- * LogBehind, raftkvs.tla:183
+ * LogBehind, raftkvs.tla:202
  * The log without what it has up to an index.
  */
 export function logBehind(iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return record$2(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $184_83), lastIndex(iface, xlog))
+    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $203_83), lastIndex(iface, xlog))
   );
 }
 
 /**
- * EntriesAfter, raftkvs.tla:187
+ * EntriesAfter, raftkvs.tla:206
  * What a leader sends to a follower whose log it believes to agree up to prev.
  */
 export function entriesAfter(iface: ArchetypeInterface, xlog: Value, prev: Value): Value {
   const next = entriesFrom(
     iface,
     xlog,
-    add(prev, 1, $188_35),
-    lesser(iface, lastIndex(iface, xlog), add(prev, maxAppendEntries(iface), $188_69))
+    add(prev, 1, $207_35),
+    lesser(iface, lastIndex(iface, xlog), add(prev, maxAppendEntries(iface), $207_69))
   );
   const fit = fitting(iface, next);
-  return equals(fit, len(next, $190_17), $190_11) ? next : subSeq(next, 1, fit, $190_42);
+  return equals(fit, len(next, $209_17), $209_11) ? next : subSeq(next, 1, fit, $209_42);
 }
 
 /**
- * Agrees, raftkvs.tla:194
+ * Agrees, raftkvs.tla:213
  * Whether a log agrees with a leader's that has an entry of the given term at an index. What is not in the log any
  * more is committed, and so the same everywhere.
  */
 export function agrees(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $195_5) &&
-    (lessThan(index, fieldOf(xlog, 'index', $195_42), $195_34) ||
-      equals(termAt(iface, xlog, index), term, $195_56));
+  return lessOrEqual(index, lastIndex(iface, xlog), $214_5) &&
+    (lessThan(index, fieldOf(xlog, 'index', $214_42), $214_34) ||
+      equals(termAt(iface, xlog, index), term, $214_56));
 }
 
-/** LastAgreed, raftkvs.tla:200 */
+/**
+ * IsUpToDate, raftkvs.tla:217
+ * Section 5.4.1: a voter's log must not be ahead of the candidate's.
+ */
+export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
+  return greaterThan(fieldOf(request, 'mlastLogTerm', $218_8), lastTerm(iface, xlog), $218_8b) ||
+    (equals(fieldOf(request, 'mlastLogTerm', $219_8), lastTerm(iface, xlog), $219_8b) &&
+      greaterOrEqual(fieldOf(request, 'mlastLogIndex', $219_49), lastIndex(iface, xlog), $219_49b));
+}
+
+/** LastAgreed, raftkvs.tla:224 */
 export function lastAgreed(iface: ArchetypeInterface, xlog: Value, prev: Value, entries: Value, known: Value): Value {
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $201_16), $201_8)) {
-      return add(prev, known, $201_34);
+    if (equals(known, len(entries, $225_16), $225_8)) {
+      return add(prev, known, $225_34);
     }
-    if (equals(add(prev, known, $202_13), lastIndex(iface, xlog), $202_13b)) {
-      return add(prev, known, $202_49);
+    if (equals(add(prev, known, $226_13), lastIndex(iface, xlog), $226_13b)) {
+      return add(prev, known, $226_49);
     }
-    if (greaterOrEqual(add(prev, known, $203_13), fieldOf(xlog, 'index', $203_29), $203_13b) &&
+    if (greaterOrEqual(add(prev, known, $227_13), fieldOf(xlog, 'index', $227_29), $227_13b) &&
       notEquals(
-        fieldOf(entryAt(iface, xlog, add(add(prev, known, $203_57), 1, $203_57b)), 'term', $203_43),
-        fieldOf(applyFunction(entries, add(known, 1, $203_90), $203_82), 'term', $203_82b),
-        $203_43b
+        fieldOf(entryAt(iface, xlog, add(add(prev, known, $227_57), 1, $227_57b)), 'term', $227_43),
+        fieldOf(applyFunction(entries, add(known, 1, $227_90), $227_82), 'term', $227_82b),
+        $227_43b
       )) {
-      return add(prev, known, $204_10);
+      return add(prev, known, $228_10);
     }
-    next_known = add(known, 1, $205_42);
+    next_known = add(known, 1, $229_42);
     continue;
   }
 }
 
-/** LastOfOtherTerm, raftkvs.tla:209 */
+/** LastOfOtherTerm, raftkvs.tla:233 */
 export function lastOfOtherTerm(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value, low: Value): Value {
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $210_8)) {
+    if (lessOrEqual(index, low, $234_8)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog, index), term, $211_13)) {
+    if (notEquals(termAt(iface, xlog, index), term, $235_13)) {
       return index;
     }
-    next_index = subtract(index, 1, $212_32);
+    next_index = subtract(index, 1, $236_32);
     continue;
   }
 }
 
 /**
- * AgreementHint, raftkvs.tla:217
+ * AgreementHint, raftkvs.tla:241
  * How far a log without the leader's entry at prev may agree with the leader's log: not in what
  * it does not have, and not in the term of the entry it has there instead (end of section 5.3).
  * What is committed, up to low, agrees.
  */
 export function agreementHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, lastIndex(iface, xlog), $218_8)
+  return greaterThan(prev, lastIndex(iface, xlog), $242_8)
     ? lastIndex(iface, xlog)
     : lastOfOtherTerm$lazy(iface, () => xlog, prev, lazy(() => termAt(iface, xlog, prev)), low);
 }
 
-/** FindMaxAgreeIndexRec, raftkvs.tla:226 */
+/** FindMaxAgreeIndexRec, raftkvs.tla:250 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -934,338 +1034,405 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $227_8)) {
+    if (equals(index, 0, $251_8)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $228_29),
-        (k) => greaterOrEqual(applyFunction(matchIndex, k, $228_51), index, $228_51b),
-        $228_22
+        domain(matchIndex, $252_29),
+        (k) => greaterOrEqual(applyFunction(matchIndex, k, $252_51), index, $252_51b),
+        $252_22
       )
     )) {
       return index;
     }
-    const ends = setMap(domain(matchIndex, $229_45), (k) => applyFunction(matchIndex, k, $229_23), $229_22);
+    const ends = setMap(domain(matchIndex, $253_45), (k) => applyFunction(matchIndex, k, $253_23), $253_22);
     next_index = max(
       iface,
-      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $230_86), $230_72), $230_63)
+      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $254_86), $254_72), $254_63)
     );
     continue;
   }
 }
 
-/** FindMaxAgreeIndex, raftkvs.tla:232 */
+/** FindMaxAgreeIndex, raftkvs.tla:256 */
 export function findMaxAgreeIndex(iface: ArchetypeInterface, logLocal: Value, i: Value, matchIndex: Value): Value {
   return findMaxAgreeIndexRec(iface, logLocal, i, matchIndex, lastIndex(iface, logLocal));
 }
 
-/** Removed, raftkvs.tla:243 */
+/** Removed, raftkvs.tla:272 */
 export function removed(_iface: ArchetypeInterface): Value {
   return 'removed';
 }
 
-/** Unknown, raftkvs.tla:244 */
+/** Unknown, raftkvs.tla:273 */
 export function unknown_(_iface: ArchetypeInterface): Value {
   return '';
 }
 
-/** InitialMembers, raftkvs.tla:246 */
+/**
+ * NoIncarnation, raftkvs.tla:276
+ * An incarnation, and the index of the entry that accepted it.
+ */
+export function noIncarnation(iface: ArchetypeInterface): Value {
+  return (iface.memo[16] ??= record$3(/* name: */ unknown_(iface), /* index: */ 0));
+}
+
+/** InitialMembers, raftkvs.tla:278 */
 export function initialMembers(iface: ArchetypeInterface): Value {
-  return (iface.memo[12] ??= record$3(
+  return (iface.memo[17] ??= record$4(
     /* index: */ 0,
-    /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $248_23),
-    /* incarnations: */ makeFunction(serverSet(iface), () => unknown_(iface), $249_23),
-    /* voters: */ serverSet(iface)
+    /* cluster: */ unknown_(iface),
+    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $281_23),
+    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $282_23),
+    /* voters: */ founders(iface),
+    /* leaving: */ emptySet
   ));
 }
 
-/** LastMembers, raftkvs.tla:255 */
-export function lastMembers(iface: ArchetypeInterface, xlog: Value, index: Value, known: Value): Value {
-  let next_index = index;
-  for (;;) {
-    const index = next_index;
-    if (lessOrEqual(index, fieldOf(xlog, 'index', $256_17), $256_8)) {
-      return known;
-    }
-    const cmd = fieldOf(entryAt(iface, xlog, index), 'cmd', $257_21);
-    if (memberOf(
-      fieldOf(cmd, 'type', $258_16),
-      makeSet([members(iface), changeServer(iface)], $258_29),
-      $258_16b
-    )) {
-      return except(fieldOf(cmd, 'members', $258_59), 'index', index, $258_58);
-    }
-    next_index = subtract(index, 1, $259_36);
-    continue;
-  }
+/** IsMembersEntry, raftkvs.tla:286 */
+export function isMembersEntry(iface: ArchetypeInterface, entry: Value): boolean {
+  return equals(fieldOf(fieldOf(entry, 'cmd', $286_26), 'type', $286_26b), members(iface), $286_26c) ||
+    equals(fieldOf(fieldOf(entry, 'cmd', $286_54), 'type', $286_54b), changeServer(iface), $286_54c);
 }
 
-/**
- * HasMembers, raftkvs.tla:262
- * Whether there is a configuration among entries. Those of the cluster itself have no client.
- */
+/** HasMembers, raftkvs.tla:288 */
 export function hasMembers(iface: ArchetypeInterface, entries: Value): boolean {
   return exists(
-    interval(1, len(entries, $262_36), $262_33),
-    (k) => memberOf(
-      fieldOf(fieldOf(applyFunction(entries, k, $262_51), 'cmd', $262_51b), 'type', $262_51c),
-      makeSet([members(iface), changeServer(iface)], $262_75),
-      $262_51d
-    ),
-    $262_24
+    interval(1, len(entries, $288_36), $288_33),
+    (k) => isMembersEntry(iface, applyFunction(entries, k, $288_66)),
+    $288_24
   );
 }
 
 /**
- * MayVote, raftkvs.tla:265
- * Whether a server may vote. One whose data directory is new may have forgotten what it promised.
+ * LastMembers, raftkvs.tla:292
+ * The last configuration in a log; `known` if there is none. A server uses it as soon as it has the entry,
+ * committed or not.
  */
-export function mayVote(
-  iface: ArchetypeInterface,
-  server: Value,
-  members_2: Value,
-  incarnation: Value,
-  isBlank: Value
-): boolean {
-  return !asBoolean(isBlank, $266_9) &&
-    memberOf(server, fieldOf(members_2, 'voters', $267_19), $267_8) &&
-    memberOf(
-      applyFunction(fieldOf(members_2, 'incarnations', $268_8), server, $268_8b),
-      makeSet([unknown_(iface), incarnation], $268_41),
-      $268_8c
+export function lastMembers(iface: ArchetypeInterface, xlog: Value, known: Value): Value {
+  const found = selectSeq(fieldOf(xlog, 'entries', $293_28), (a) => isMembersEntry(iface, a), $293_18);
+  return equals(found, emptyTuple, $294_11)
+    ? known
+    : fieldOf(
+      fieldOf(applyFunction(found, len(found, $294_46), $294_40), 'cmd', $294_40b),
+      'members',
+      $294_40c
     );
 }
 
+/** IsMember, raftkvs.tla:296 */
+export function isMember(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
+  return inDomain(server, fieldOf(members_2, 'servers', $296_49), $296_42, $296_31) &&
+    notEquals(
+      applyFunction(fieldOf(members_2, 'servers', $296_68), server, $296_68b),
+      removed(iface),
+      $296_68c
+    );
+}
+
+/** IsRemoved, raftkvs.tla:297 */
+export function isRemoved(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
+  return inDomain(server, fieldOf(members_2, 'servers', $297_49), $297_42, $297_31) &&
+    equals(applyFunction(fieldOf(members_2, 'servers', $297_68), server, $297_68b), removed(iface), $297_68c);
+}
+
 /**
- * HasQuorum, raftkvs.tla:271
+ * HasQuorum, raftkvs.tla:300
  * A majority of the voters is in a set.
  */
-export function hasQuorum(iface: ArchetypeInterface, members_2: Value, s: Value): boolean {
-  return isQuorum(
-    iface,
-    makeFunction(fieldOf(members_2, 'voters', $271_42), (k) => memberOf(k, s, $271_61), $271_35)
-  );
-}
-
-/** WithoutVoter, raftkvs.tla:273 */
-export function withoutVoter(_iface: ArchetypeInterface, members_2: Value, server: Value): Value {
-  return except(members_2, 'voters', (old) => differenceWith(old, server, $273_61), $273_34);
-}
-
-/** WithVoter, raftkvs.tla:275 */
-export function withVoter(_iface: ArchetypeInterface, members_2: Value, server: Value, incarnation: Value): Value {
-  return exceptPath(
-    except(members_2, 'voters', (old) => unionWith(old, server, $276_32), $276_5),
-    ['incarnations', server],
-    incarnation,
-    $276_5
+export function hasQuorum(_iface: ArchetypeInterface, members_2: Value, s: Value): boolean {
+  return greaterThan(
+    multiply(
+      countWhere(fieldOf(members_2, 'voters', $300_45), (k) => memberOf(k, s, $300_62), $300_38, $300_26),
+      2,
+      $300_26b
+    ),
+    cardinality(fieldOf(members_2, 'voters', $300_90), $300_78),
+    $300_26c
   );
 }
 
 /**
- * WithServer, raftkvs.tla:279
- * After an operator's change. A new server votes once it has the log.
+ * Everybody, raftkvs.tla:303
+ * Every server that may hold data, as far as one with this configuration can tell.
+ */
+export function everybody(iface: ArchetypeInterface, members_2: Value): Value {
+  return union(
+    fieldOf(members_2, 'voters', $303_23),
+    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $303_43),
+    $303_23b
+  );
+}
+
+/**
+ * WinsElection, raftkvs.tla:306
+ * Votes of learners count only in a unanimous election: its winner has the best log that is left anywhere.
+ */
+export function winsElection(iface: ArchetypeInterface, members_2: Value, granted: Value, learners: Value): boolean {
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $307_24))) ||
+    subsetOf(everybody(iface, members_2), granted, $307_47);
+}
+
+/**
+ * Counted, raftkvs.tla:310
+ * The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
+ */
+export function counted(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
+  return makeFunction(
+    voters,
+    (k) => inDomain(k, joining, $311_32, $311_26)
+      ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $311_57), $311_56))
+      : applyFunction(matched, k, $311_90),
+    $311_5
+  );
+}
+
+/**
+ * WithServer, raftkvs.tla:314
+ * The configuration after an operator's change. A new server votes once it has the log.
  */
 export function withServer(iface: ArchetypeInterface, members_2: Value, server: Value, address: Value): Value {
-  return equals(address, removed(iface), $280_8)
+  return equals(address, removed(iface), $315_8)
     ? except(
-      exceptPath(members_2, ['servers', server], removed(iface), $281_10),
-      'voters',
-      (old) => differenceWith(old, server, $281_66),
-      $281_10
+      except(
+        exceptPath(members_2, ['servers', server], removed(iface), $316_10),
+        'voters',
+        (old) => differenceWith(old, server, $316_66),
+        $316_10
+      ),
+      'leaving',
+      () => makeSet([server], $316_92),
+      $316_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => mergeFunctions(singletonFunction(server, address), old, $282_43),
-        $282_10
+        (old) => except(padded(iface, old, server, removed(iface)), server, address, $317_43),
+        $317_10
       ),
       'incarnations',
-      (old) => mergeFunctions(singletonFunction(server, unknown_(iface)), old, $283_43),
-      $282_10
+      (old) => padded$lazy(iface, old, server, lazy(() => noIncarnation(iface))),
+      $317_10
     );
 }
 
-/** EmptyStateMachine, raftkvs.tla:295 */
+/**
+ * Refusal, raftkvs.tla:321
+ * Why an operator's change is refused; NoValue if it is not. `working` are the servers that run and count.
+ */
+export function refusal(
+  iface: ArchetypeInterface,
+  members_2: Value,
+  server: Value,
+  address: Value,
+  working: Value
+): Value {
+  return !inInterval(server, 1, maxServerId(iface), $322_22, $322_8)
+    ? 'id'
+    : notEquals(address, removed(iface), $323_13)
+      ? isMember(iface, members_2, server) ? 'member' : noValue(iface)
+      : !isMember(iface, members_2, server)
+        ? 'stranger'
+        : !hasQuorum(iface, withServer(iface, members_2, server, address), working)
+          ? 'quorum'
+          : noValue(iface);
+}
+
+/**
+ * IsNew, raftkvs.tla:329
+ * versions.old are the founders known to be of the first version, versions.new those known not to be.
+ */
+export function isNew(iface: ArchetypeInterface, versions: Value, server: Value): boolean {
+  return memberOf(server, fieldOf(versions, 'new', $329_39), $329_28) ||
+    notMemberOf(server, founders(iface), $329_55);
+}
+
+/** EmptyStateMachine, raftkvs.tla:342 */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
   return literal$3;
 }
 
-/** IsNewRequest, raftkvs.tla:297 */
+/** IsNewRequest, raftkvs.tla:344 */
 export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $298_19, $298_8)) {
-    const last = applyFunction(sessions, client, $299_22);
-    return greaterThan(fieldOf(cmd, 'session', $300_16), fieldOf(last, 'session', $300_30), $300_16b) ||
-      (equals(fieldOf(cmd, 'session', $301_16), fieldOf(last, 'session', $301_30), $301_16b) &&
-        greaterThan(fieldOf(cmd, 'idx', $301_46), fieldOf(last, 'idx', $301_56), $301_46b));
+  if (inDomain(client, sessions, $345_19, $345_8)) {
+    const last = applyFunction(sessions, client, $346_22);
+    return (equals(fieldOf(cmd, 'session', $347_16), fieldOf(last, 'session', $347_30), $347_16b) &&
+      greaterThan(fieldOf(cmd, 'idx', $347_46), fieldOf(last, 'idx', $347_56), $347_46b)) ||
+      (greaterThan(fieldOf(cmd, 'session', $348_16), fieldOf(last, 'session', $348_30), $348_16b) &&
+        greaterOrEqual(fieldOf(cmd, 'session', $348_46), 0, $348_46b));
   }
-  return greaterOrEqual(fieldOf(cmd, 'session', $302_10), 0, $302_10b);
+  return greaterOrEqual(fieldOf(cmd, 'session', $349_10), 0, $349_10b);
 }
 
 /**
- * Outcome, raftkvs.tla:305
- * What a new request of a client gives: [data, domain, value, ok].
+ * WithSession, raftkvs.tla:352
+ * The state machine after an OpenSession command, whose value says whether the client is a guest.
  */
-export function outcome(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
-  const found = memberOf(fieldOf(cmd, 'key', $306_18), xsmDomain, $306_18b);
-  const value = lazy(
-    () => found ? applyFunction(data, fieldOf(cmd, 'key', $307_37), $307_32) : noValue(iface)
-  );
-  const Unchanged = (ok: Value): Value => record$4(
-    /* data: */ data,
-    /* domain: */ xsmDomain,
-    /* value: */ value(),
-    /* ok: */ ok
-  );
-  const Changed = (new_: Value): Value => record$4(
-    /* data: */ mergeFunctions(singletonFunction(fieldOf(cmd, 'key', $309_37), new_), data, $309_36),
-    /* domain: */ unionWith(xsmDomain, fieldOf(cmd, 'key', $309_89), $309_73),
-    /* value: */ new_,
-    /* ok: */ true
-  );
-  return equals(fieldOf(cmd, 'type', $311_13), get_(iface), $311_13b)
-    ? Unchanged(found)
-    : equals(fieldOf(cmd, 'type', $312_13), delete_(iface), $312_13b)
-      ? found
-        ? record$4(
-          /* data: */ makeFunction(
-            differenceWith(domain(data, $314_41), fieldOf(cmd, 'key', $314_56), $314_41b),
-            (k) => applyFunction(data, k, $314_69),
-            $314_34
-          ),
-          /* domain: */ differenceWith(xsmDomain, fieldOf(cmd, 'key', $315_47), $315_34),
-          /* value: */ value(),
-          /* ok: */ true
+export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): Value {
+  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $353_38), $353_31, $353_20);
+  const number_ = lazy(
+    () => equals(fieldOf(cmd, 'value', $354_23), 'guest', $354_23b)
+      ? negate(add(fieldOf(xsm, 'opened', $354_50), 1, $354_50b), $354_48)
+      : isKnown
+        ? add(
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $355_41), client, $355_41b), 'session', $355_41c),
+          1,
+          $355_41d
         )
-        : Unchanged(false)
-      : equals(fieldOf(cmd, 'type', $317_13), compareAndSet(iface), $317_13b)
-        ? equals(fieldOf(cmd, 'expected', $318_20), found ? makeTuple(value()) : emptyTuple, $318_20b)
-          ? Changed(fieldOf(cmd, 'value', $318_84))
-          : Unchanged(false)
-        : Unchanged(true);
-}
-
-/**
- * ApplyOther, raftkvs.tla:322
- * Entries that are no request: the pair of the new state machine and the domain.
- */
-export function applyOther(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $323_16);
-  if (equals(fieldOf(cmd, 'type', $324_11), openSession(iface), $324_11b) &&
-    !inDomain(fieldOf(xentry, 'client', $324_37), fieldOf(xsm, 'sessions', $324_65), $324_58, $324_37b)) {
-    return makeTuple(
-      record$5(
-        /* data: */ fieldOf(xsm, 'data', $325_30),
-        /* sessions: */ mergeFunctions(
-          singletonFunction(
-            fieldOf(xentry, 'client', $326_31),
-            record$6(
-              /* session: */ negate(add(fieldOf(xsm, 'opened', $326_63), 1, $326_63b), $326_61),
-              /* idx: */ fieldOf(cmd, 'idx', $326_88),
-              /* value: */ noValue(iface),
-              /* ok: */ true
-            )
-          ),
-          fieldOf(xsm, 'sessions', $327_85),
-          $326_30
-        ),
-        /* opened: */ add(fieldOf(xsm, 'opened', $328_30), 1, $328_30b)
-      ),
-      xsmDomain
-    );
-  }
-  if (equals(fieldOf(cmd, 'type', $330_16), endSessions(iface), $330_16b)) {
-    const IsUnused = (c: Value): boolean => inDomain(c, fieldOf(cmd, 'unused', $331_48), $331_41, $331_35) &&
-      lessThan(
-        fieldOf(applyFunction(fieldOf(xsm, 'sessions', $332_35), c, $332_35b), 'session', $332_35c),
-        0,
-        $332_35d
-      ) &&
-      equals(
-        fieldOf(applyFunction(fieldOf(xsm, 'sessions', $333_35), c, $333_35b), 'idx', $333_35c),
-        applyFunction(fieldOf(cmd, 'unused', $333_57), c, $333_57b),
-        $333_35d
-      );
-    const kept = lazy(
-      () => setFilter(domain(fieldOf(xsm, 'sessions', $334_39), $334_32), (c) => !IsUnused(c), $334_25)
-    );
-    return makeTuple(
+        : 1
+  );
+  const session = lazy(
+    () => record$5(
+      /* session: */ number_(),
+      /* idx: */ 0,
+      /* ok: */ true,
+      /* nonce: */ fieldOf(cmd, 'idx', $356_75)
+    )
+  );
+  return isKnown &&
+    equals(
+      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $357_22), client, $357_22b), 'nonce', $357_22c),
+      fieldOf(cmd, 'idx', $357_51),
+      $357_22d
+    )
+    ? xsm
+    : except(
       except(
         xsm,
         'sessions',
-        () => makeFunction(
-          kept(),
-          (c) => applyFunction(fieldOf(xsm, 'sessions', $335_60), c, $335_60b),
-          $335_44
-        ),
-        $335_19
+        (old) => mergeFunctions(singletonFunction(client, session()), old, $358_38),
+        $358_13
       ),
-      xsmDomain
+      'opened',
+      (old) => add(old, 1, $358_75),
+      $358_13
     );
-  }
-  return makeTuple(xsm, xsmDomain);
+}
+
+/** WithoutSessions, raftkvs.tla:360 */
+export function withoutSessions(_iface: ArchetypeInterface, unused: Value, xsm: Value): Value {
+  const kept = lazy(
+    () => setFilter(
+      domain(fieldOf(xsm, 'sessions', $361_31), $361_24),
+      (c) => !inDomain(c, unused, $361_52, $361_46) ||
+        notEquals(
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $361_69), c, $361_69b), 'idx', $361_69c),
+          applyFunction(unused, c, $361_91),
+          $361_69d
+        ),
+      $361_17
+    )
+  );
+  return except(
+    xsm,
+    'sessions',
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $362_49), c, $362_49b), $362_33),
+    $362_8
+  );
 }
 
 /**
- * ApplyLogEntry, raftkvs.tla:339
- * The pair of the new state machine and the new domain.
+ * AfterRequest, raftkvs.tla:365
+ * The state machine after a new request, with the given data and result.
  */
-export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $340_16);
-  const SessionsWith = (value: Value, ok: Value): Value => mergeFunctions(
-    singletonFunction(
-      fieldOf(xentry, 'client', $342_14),
-      record$6(
-        /* session: */ fieldOf(cmd, 'session', $342_44),
-        /* idx: */ fieldOf(cmd, 'idx', $342_65),
-        /* value: */ value,
-        /* ok: */ ok
-      )
-    ),
-    fieldOf(xsm, 'sessions', $343_20),
-    $342_13
-  );
-  if (memberOf(
-    fieldOf(cmd, 'type', $344_11),
-    makeSet([openSession(iface), members(iface), noOperation(iface), endSessions(iface)], $344_24),
-    $344_11b
-  )) {
-    return applyOther(iface, xentry, xsm, xsmDomain);
-  }
-  if (!isNewRequest(iface, cmd, fieldOf(xentry, 'client', $346_35), fieldOf(xsm, 'sessions', $346_50))) {
-    return makeTuple(xsm, xsmDomain);
-  }
-  if (equals(fieldOf(cmd, 'type', $348_16), put(iface), $348_16b)) {
-    return makeTuple(
-      record$5(
-        /* data: */ mergeFunctions(
-          singletonFunction(fieldOf(cmd, 'key', $349_31), fieldOf(cmd, 'value', $349_42)),
-          fieldOf(xsm, 'data', $349_56),
-          $349_30
-        ),
-        /* sessions: */ SessionsWith(fieldOf(cmd, 'value', $350_43), true),
-        /* opened: */ fieldOf(xsm, 'opened', $351_30)
+export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Value, data: Value, ok: Value): Value {
+  const client = fieldOf(xentry, 'client', $366_19);
+  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $367_40), $367_33, $367_22)
+    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $367_58), client, $367_58b), 'nonce', $367_58c)
+    : nil(iface);
+  return record$6(
+    /* data: */ data,
+    /* sessions: */ mergeFunctions(
+      singletonFunction(
+        client,
+        record$5(
+          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $369_46), 'session', $369_46b),
+          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $369_74), 'idx', $369_74b),
+          /* ok: */ ok,
+          /* nonce: */ nonce
+        )
       ),
-      memberOf(fieldOf(cmd, 'key', $352_19), xsmDomain, $352_19b)
-        ? xsmDomain
-        : unionWith(xsmDomain, fieldOf(cmd, 'key', $352_77), $352_61)
-    );
-  }
-  const new_ = outcome(iface, cmd, fieldOf(xsm, 'data', $353_37), xsmDomain);
-  return makeTuple(
-    record$5(
-      /* data: */ fieldOf(new_, 'data', $354_33),
-      /* sessions: */ SessionsWith(fieldOf(new_, 'value', $355_46), fieldOf(new_, 'ok', $355_57)),
-      /* opened: */ fieldOf(xsm, 'opened', $356_33)
+      fieldOf(xsm, 'sessions', $370_66),
+      $369_22
     ),
-    fieldOf(new_, 'domain', $357_19)
+    /* opened: */ fieldOf(xsm, 'opened', $371_22)
   );
 }
 
-/** ApplyLog, raftkvs.tla:360 */
+/** IsAsExpected, raftkvs.tla:373 */
+export function isAsExpected(_iface: ArchetypeInterface, cmd: Value, data: Value): boolean {
+  return equals(
+    fieldOf(cmd, 'expected', $373_28),
+    inDomain(fieldOf(cmd, 'key', $373_47), data, $373_59, $373_47b)
+      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $373_83), $373_78))
+      : emptyTuple,
+    $373_28b
+  );
+}
+
+/**
+ * ApplyLogEntry, raftkvs.tla:376
+ * The pair of the new state machine and the new domain.
+ */
+export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
+  const cmd = fieldOf(xentry, 'cmd', $377_16);
+  return equals(fieldOf(xentry, 'client', $378_11), nil(iface), $378_11b)
+    ? makeTuple(
+      equals(fieldOf(cmd, 'type', $379_18), endSessions(iface), $379_18b)
+        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $379_62)), xsm)
+        : xsm,
+      xsmDomain
+    )
+    : equals(fieldOf(cmd, 'type', $380_16), openSession(iface), $380_16b)
+      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $381_32), xsm), xsmDomain)
+      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $382_35), fieldOf(xsm, 'sessions', $382_50))
+        ? makeTuple(xsm, xsmDomain)
+        : equals(fieldOf(cmd, 'type', $384_16), put(iface), $384_16b) ||
+          (equals(fieldOf(cmd, 'type', $384_35), compareAndSet(iface), $384_35b) &&
+            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $384_81)))
+          ? makeTuple(
+            afterRequest(
+              iface,
+              xentry,
+              xsm,
+              mergeFunctions(
+                singletonFunction(fieldOf(cmd, 'key', $385_42), fieldOf(cmd, 'value', $385_53)),
+                fieldOf(xsm, 'data', $385_67),
+                $385_41
+              ),
+              true
+            ),
+            unionWith(xsmDomain, fieldOf(cmd, 'key', $385_100), $385_84)
+          )
+          : equals(fieldOf(cmd, 'type', $386_16), delete_(iface), $386_16b) &&
+            memberOf(fieldOf(cmd, 'key', $386_37), xsmDomain, $386_37b)
+            ? makeTuple(
+              afterRequest(
+                iface,
+                xentry,
+                xsm,
+                withoutKey(iface, fieldOf(xsm, 'data', $387_52), fieldOf(cmd, 'key', $387_62)),
+                true
+              ),
+              differenceWith(xsmDomain, fieldOf(cmd, 'key', $387_92), $387_79)
+            )
+            : makeTuple(
+              afterRequest(
+                iface,
+                xentry,
+                xsm,
+                fieldOf(xsm, 'data', $388_41),
+                equals(fieldOf(cmd, 'type', $388_51), changeServer(iface), $388_51b) &&
+                  equals(fieldOf(cmd, 'refusal', $388_78), noValue(iface), $388_78b)
+              ),
+              xsmDomain
+            );
+}
+
+/** ApplyLog, raftkvs.tla:391 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -1281,52 +1448,30 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $361_8)) {
+    if (greaterThan(start, end, $392_8)) {
       return makeTuple(xsm, xsmDomain);
     }
     const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-    next_start = add(start, 1, $363_28);
-    next_xsm = applyFunction(applied, 1, $363_44);
-    next_xsmDomain = applyFunction(applied, 2, $363_56);
+    next_start = add(start, 1, $394_28);
+    next_xsm = applyFunction(applied, 1, $394_44);
+    next_xsmDomain = applyFunction(applied, 2, $394_56);
     continue;
   }
 }
 
 /**
- * ValueOf, raftkvs.tla:366
+ * ValueOf, raftkvs.tla:397
  * The value of a key, as a read finds it.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $366_36)
-    ? applyFunction(fieldOf(xsm, 'data', $366_59), key, $366_59b)
+  return memberOf(key, xsmDomain, $397_36)
+    ? applyFunction(fieldOf(xsm, 'data', $397_59), key, $397_59b)
     : noValue(iface);
 }
 
-/**
- * Listing, raftkvs.tla:369
- * What a list request finds: pairs of a key and its value.
- */
-export function listing(iface: ArchetypeInterface, cmd: Value, xsm: Value, xsmDomain: Value): Value {
-  const keys = keysIn(
-    iface,
-    xsmDomain,
-    fieldOf(cmd, 'key', $370_35),
-    fieldOf(cmd, 'from', $370_44),
-    fieldOf(cmd, 'limit', $370_54)
-  );
-  return makeFunction(
-    interval(1, len(keys, $371_18), $371_15),
-    (k) => makeTuple(
-      applyFunction(keys, k, $371_34),
-      applyFunction(fieldOf(xsm, 'data', $371_43), applyFunction(keys, k, $371_52), $371_43b)
-    ),
-    $371_8
-  );
-}
-
-/** EmptySnapshot, raftkvs.tla:380 */
+/** EmptySnapshot, raftkvs.tla:406 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
-  return (iface.memo[13] ??= record$7(
+  return (iface.memo[18] ??= record$7(
     /* index: */ 0,
     /* term: */ 0,
     /* start: */ literal$4,
@@ -1336,47 +1481,38 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 }
 
 /**
- * Transfer, raftkvs.tla:386
- * How a leader sends a snapshot to a follower: part number `part`, which begins behind `from` and ends at `to`, is
- * under way, or has arrived.
+ * NewTransfer, raftkvs.tla:411
+ * A snapshot on its way to a follower. Part number `part`, which begins behind `from` and ends at `to`, was sent last.
  */
-export function transfer(
-  _iface: ArchetypeInterface,
-  snapshot: Value,
-  part: Value,
-  from_: Value,
-  content: Value,
-  hasArrived: Value
-): Value {
+export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
   return record$8(
     /* snapshot: */ snapshot,
-    /* part: */ part,
-    /* from: */ from_,
-    /* to: */ fieldOf(content, 'last', $387_66),
-    /* isLast: */ fieldOf(content, 'isLast', $387_91),
-    /* hasArrived: */ hasArrived
+    /* part: */ 0,
+    /* from: */ emptyTuple,
+    /* to: */ emptyTuple,
+    /* isLast: */ false
   );
 }
 
 /**
- * InitialTerm, raftkvs.tla:391
+ * InitialTerm, raftkvs.tla:414
  * What servers start with. Models may have them start anew with what they wrote before, some with a new data directory.
  */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, raftkvs.tla:392 */
+/** InitialLogs, raftkvs.tla:415 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[14] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $392_19));
+  return (iface.memo[19] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $415_19));
 }
 
-/** EmptiedServers, raftkvs.tla:393 */
+/** EmptiedServers, raftkvs.tla:416 */
 export function emptiedServers(_iface: ArchetypeInterface): Value {
   return emptySet;
 }
 
-/** Command, raftkvs.tla:397 */
+/** Command, raftkvs.tla:420 */
 export function command(iface: ArchetypeInterface, type_: Value): Value {
   return record$9(
     /* session: */ 0,
@@ -1387,63 +1523,63 @@ export function command(iface: ArchetypeInterface, type_: Value): Value {
   );
 }
 
-/** NoOperationCommand, raftkvs.tla:399 */
+/** NoOperationCommand, raftkvs.tla:422 */
 export function noOperationCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[15] ??= command(iface, noOperation(iface)));
+  return (iface.memo[20] ??= command(iface, noOperation(iface)));
 }
 
-/** OpenSessionCommand, raftkvs.tla:400 */
-export function openSessionCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[16] ??= command(iface, openSession(iface)));
-}
-
-/** MembersCommand, raftkvs.tla:402 */
-export function membersCommand(iface: ArchetypeInterface, members_2: Value): Value {
-  return mergeFunctions(command(iface, members(iface)), record$10(/* members: */ members_2), $402_28);
+/** OpenSessionCommand, raftkvs.tla:424 */
+export function openSessionCommand(iface: ArchetypeInterface, req: Value): Value {
+  return except(
+    command(iface, openSession(iface)),
+    'value',
+    () => equals(fieldOf(req, 'session', $424_70), nil(iface), $424_70b) ? 'guest' : noValue(iface),
+    $424_28
+  );
 }
 
 /**
- * EndSessionsCommand, raftkvs.tla:405
+ * EndSessionsCommand, raftkvs.tla:427
  * Ends the sessions that the cluster opened and nobody used between two states.
  */
 export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now: Value): Value {
   const unused = setFilter(
     intersection(
-      domain(fieldOf(before, 'sessions', $406_33), $406_26),
-      domain(fieldOf(now, 'sessions', $406_61), $406_54),
-      $406_26b
+      domain(fieldOf(before, 'sessions', $428_33), $428_26),
+      domain(fieldOf(now, 'sessions', $428_61), $428_54),
+      $428_26b
     ),
     (c) => lessThan(
-      fieldOf(applyFunction(fieldOf(now, 'sessions', $407_23), c, $407_23b), 'session', $407_23c),
+      fieldOf(applyFunction(fieldOf(now, 'sessions', $429_23), c, $429_23b), 'session', $429_23c),
       0,
-      $407_23d
+      $429_23d
     ) &&
       equals(
-        applyFunction(fieldOf(now, 'sessions', $407_54), c, $407_54b),
-        applyFunction(fieldOf(before, 'sessions', $407_72), c, $407_72b),
-        $407_54c
+        applyFunction(fieldOf(now, 'sessions', $429_54), c, $429_54b),
+        applyFunction(fieldOf(before, 'sessions', $429_72), c, $429_72b),
+        $429_54c
       ),
-    $406_19
+    $428_19
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
-    record$11(
+    record$10(
       /* unused: */ makeFunction(
         unused,
-        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $408_62), c, $408_62b), 'idx', $408_62c),
-        $408_44
+        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $430_62), c, $430_62b), 'idx', $430_62c),
+        $430_44
       )
     ),
-    $408_8
+    $430_8
   );
 }
 
 /**
- * NothingOf, raftkvs.tla:411
+ * NothingOf, raftkvs.tla:433
  * What a follower has of a snapshot that a leader sends: parts up to number `part`.
  */
 export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value): Value {
-  return record$12(
+  return record$11(
     /* index: */ index,
     /* term: */ term,
     /* part: */ 0,
@@ -1452,7 +1588,31 @@ export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value)
   );
 }
 
-/** RequestVote, raftkvs.tla:415 */
+/**
+ * Signed, raftkvs.tla:438
+ * A message between servers names the sender's cluster once that is known, and its incarnation while it is a learner.
+ */
+export function signed(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
+  return equals(cluster, unknown_(iface), $439_8) && equals(learner, unknown_(iface), $439_29)
+    ? message
+    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $440_10);
+}
+
+/** LearnerOf, raftkvs.tla:442 */
+export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
+  return inDomain('mlearner', message, $442_41, $442_26)
+    ? fieldOf(message, 'mlearner', $442_61)
+    : unknown_(iface);
+}
+
+/** IsForeign, raftkvs.tla:444 */
+export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
+  return inDomain('mcluster', message, $445_20, $445_5) &&
+    notEquals(fieldOf(message, 'mcluster', $445_38), cluster, $445_38b) &&
+    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $445_84), cluster], $445_83), $445_68);
+}
+
+/** RequestVote, raftkvs.tla:447 */
 export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
   return record$13(
     /* mtype: */ requestVoteRequest(iface),
@@ -1464,7 +1624,7 @@ export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value,
   );
 }
 
-/** Vote, raftkvs.tla:420 */
+/** Vote, raftkvs.tla:452 */
 export function vote(iface: ArchetypeInterface, term: Value, granted: Value, source: Value, dest: Value): Value {
   return record$14(
     /* mtype: */ requestVoteResponse(iface),
@@ -1476,7 +1636,7 @@ export function vote(iface: ArchetypeInterface, term: Value, granted: Value, sou
 }
 
 /**
- * PreVote, raftkvs.tla:425
+ * PreVote, raftkvs.tla:457
  * Asks whether an election in the given term would be won (thesis, section 9.6).
  */
 export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
@@ -1491,7 +1651,7 @@ export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, sou
 }
 
 /**
- * PreVoteAnswer, raftkvs.tla:431
+ * PreVoteAnswer, raftkvs.tla:463
  * masked: the term that was asked about.
  */
 export function preVoteAnswer(
@@ -1513,7 +1673,7 @@ export function preVoteAnswer(
 }
 
 /**
- * AppendEntries, raftkvs.tla:436
+ * AppendEntries, raftkvs.tla:468
  * entries follow prev in the leader's log.
  */
 export function appendEntries(
@@ -1539,7 +1699,7 @@ export function appendEntries(
 }
 
 /**
- * AppendEntriesAnswer, raftkvs.tla:444
+ * AppendEntriesAnswer, raftkvs.tla:476
  * mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
  * mprevLogIndex: where the logs were compared.
  */
@@ -1564,7 +1724,7 @@ export function appendEntriesAnswer(
 }
 
 /**
- * InstallSnapshot, raftkvs.tla:450
+ * InstallSnapshot, raftkvs.tla:482
  * content: <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
  */
 export function installSnapshot(
@@ -1579,10 +1739,10 @@ export function installSnapshot(
   return record$18(
     /* mtype: */ installSnapshotRequest(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(snapshot, 'index', $452_17),
-    /* mindexTerm: */ fieldOf(snapshot, 'term', $452_48),
-    /* mmembers: */ fieldOf(snapshot, 'members', $452_76),
-    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $453_18), 'opened', $453_18b),
+    /* mindex: */ fieldOf(snapshot, 'index', $484_17),
+    /* mindexTerm: */ fieldOf(snapshot, 'term', $484_48),
+    /* mmembers: */ fieldOf(snapshot, 'members', $484_76),
+    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $485_18), 'opened', $485_18b),
     /* mpart: */ part,
     /* mcontent: */ content,
     /* msource: */ source,
@@ -1591,44 +1751,32 @@ export function installSnapshot(
 }
 
 /**
- * InstallSnapshotAnswer, raftkvs.tla:457
- * part: the parts up to it have arrived.
+ * InstallSnapshotAnswer, raftkvs.tla:489
+ * The parts up to `part` have arrived. masked: the part that the request was about.
  */
-export function installSnapshotAnswer(
-  iface: ArchetypeInterface,
-  term: Value,
-  index: Value,
-  part: Value,
-  source: Value,
-  dest: Value
-): Value {
+export function installSnapshotAnswer(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
   return record$19(
     /* mtype: */ installSnapshotResponse(iface),
     /* mterm: */ term,
-    /* mindex: */ index,
+    /* mindex: */ fieldOf(request, 'mindex', $490_68),
     /* mpart: */ part,
-    /* msource: */ source,
-    /* mdest: */ dest
+    /* masked: */ fieldOf(request, 'mpart', $491_33),
+    /* msource: */ fieldOf(request, 'mdest', $491_60),
+    /* mdest: */ fieldOf(request, 'msource', $491_85)
   );
 }
 
 /**
- * Join, raftkvs.tla:462
- * From a server whose data directory is new.
+ * Join, raftkvs.tla:494
+ * A learner without a log asks whether the cluster is new.
  */
-export function join(iface: ArchetypeInterface, term: Value, incarnation: Value, source: Value, dest: Value): Value {
-  return record$20(
-    /* mtype: */ joinRequest(iface),
-    /* mterm: */ term,
-    /* mincarnation: */ incarnation,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
+export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
+  return record$20(/* mtype: */ joinRequest(iface), /* mterm: */ 0, /* msource: */ source, /* mdest: */ dest);
 }
 
 /**
- * JoinAnswer, raftkvs.tla:467
- * incarnation: that of the server which asked. isEmpty: the sender knows of nothing that was ever written.
+ * JoinAnswer, raftkvs.tla:497
+ * incarnation: that of the server which asked. isEmpty: the sender has no log either.
  */
 export function joinAnswer(
   iface: ArchetypeInterface,
@@ -1649,9 +1797,9 @@ export function joinAnswer(
 }
 
 /**
- * ReadIndex, raftkvs.tla:473
- * Asks whether the sender is still the leader. Round 0 is no question: it says that the leader is there, and does not
- * wait behind entries.
+ * ReadIndex, raftkvs.tla:503
+ * Asks whether the sender is still the leader. Round 0 is a pulse: it says only that the sender is alive, so it
+ * need wait neither behind entries nor for the disk.
  */
 export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, source: Value, dest: Value): Value {
   return record$22(
@@ -1663,7 +1811,7 @@ export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, 
   );
 }
 
-/** ReadIndexAnswer, raftkvs.tla:477 */
+/** ReadIndexAnswer, raftkvs.tla:507 */
 export function readIndexAnswer(
   iface: ArchetypeInterface,
   term: Value,
@@ -1680,7 +1828,7 @@ export function readIndexAnswer(
   );
 }
 
-/** ClientRequest, raftkvs.tla:481 */
+/** ClientRequest, raftkvs.tla:511 */
 export function clientRequest(
   iface: ArchetypeInterface,
   req: Value,
@@ -1692,33 +1840,33 @@ export function clientRequest(
   const common = record$9(
     /* session: */ session,
     /* idx: */ idx,
-    /* type: */ fieldOf(req, 'type', $482_63),
-    /* key: */ fieldOf(req, 'key', $482_81),
-    /* value: */ fieldOf(req, 'value', $482_100)
+    /* type: */ fieldOf(req, 'type', $512_63),
+    /* key: */ fieldOf(req, 'key', $512_81),
+    /* value: */ fieldOf(req, 'value', $512_100)
   );
   return record$23(
-    /* mtype: */ equals(fieldOf(req, 'type', $483_24), put(iface), $483_24b)
+    /* mtype: */ equals(fieldOf(req, 'type', $513_24), put(iface), $513_24b)
       ? clientPutRequest(iface)
-      : equals(fieldOf(req, 'type', $484_24), get_(iface), $484_24b)
+      : equals(fieldOf(req, 'type', $514_24), get_(iface), $514_24b)
         ? clientGetRequest(iface)
         : clientCommandRequest(iface),
-    /* mcmd: */ memberOf(fieldOf(req, 'type', $486_22), makeSet([put(iface), get_(iface)], $486_35), $486_22b)
+    /* mcmd: */ memberOf(fieldOf(req, 'type', $516_22), makeSet([put(iface), get_(iface)], $516_35), $516_22b)
       ? common
-      : mergeFunctions(common, req, $486_63),
+      : mergeFunctions(common, without(iface, req, 'nonce'), $516_63),
     /* msource: */ source,
     /* mdest: */ dest
   );
 }
 
-/** ResponseTag, raftkvs.tla:489 */
+/** ResponseTag, raftkvs.tla:519 */
 export function responseTag(iface: ArchetypeInterface, type_: Value): Value {
-  return equals(type_, put(iface), $490_10)
+  return equals(type_, put(iface), $520_10)
     ? clientPutResponse(iface)
-    : equals(type_, get_(iface), $490_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
+    : equals(type_, get_(iface), $520_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
 }
 
 /**
- * ClientResponse, raftkvs.tla:493
+ * ClientResponse, raftkvs.tla:523
  * Without success, the client should try the server mleaderHint.
  */
 export function clientResponse(
@@ -1732,12 +1880,12 @@ export function clientResponse(
   dest: Value
 ): Value {
   return record$24(
-    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $494_28)),
+    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $524_28)),
     /* msuccess: */ success,
     /* mresponse: */ record$25(
-      /* session: */ fieldOf(cmd, 'session', $496_33),
-      /* idx: */ fieldOf(cmd, 'idx', $496_54),
-      /* key: */ fieldOf(cmd, 'key', $497_29),
+      /* session: */ fieldOf(cmd, 'session', $526_33),
+      /* idx: */ fieldOf(cmd, 'idx', $526_54),
+      /* key: */ fieldOf(cmd, 'key', $527_29),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -1748,29 +1896,31 @@ export function clientResponse(
 }
 
 /**
- * Answer, raftkvs.tla:502
+ * Answer, raftkvs.tla:532
  * What a client tells its user. ended: the session was not open any more; the request may have taken effect or not.
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $503_19);
+  const result = fieldOf(response, 'mresponse', $533_19);
   const common = record$27(
     /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $504_51),
-    /* idx: */ fieldOf(result, 'idx', $504_75),
-    /* type: */ fieldOf(req, 'type', $505_29),
-    /* key: */ fieldOf(req, 'key', $505_47),
-    /* value: */ fieldOf(result, 'value', $505_66),
-    /* ok: */ fieldOf(result, 'ok', $505_87)
+    /* session: */ fieldOf(result, 'session', $534_51),
+    /* idx: */ fieldOf(result, 'idx', $534_75),
+    /* type: */ fieldOf(req, 'type', $535_29),
+    /* key: */ fieldOf(req, 'key', $535_47),
+    /* ok: */ fieldOf(result, 'ok', $535_63),
+    /* value: */ equals(fieldOf(req, 'type', $536_33), put(iface), $536_33b)
+      ? fieldOf(req, 'value', $536_53)
+      : fieldOf(result, 'value', $536_68)
   );
-  return !asBoolean(fieldOf(response, 'msuccess', $506_12), $506_12)
-    ? mergeFunctions(common, literal$5, $506_35)
-    : equals(fieldOf(req, 'type', $507_16), list(iface), $507_16b)
-      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $507_58)), $507_37)
+  return !asBoolean(fieldOf(response, 'msuccess', $537_12), $537_12)
+    ? mergeFunctions(common, literal$5, $537_35)
+    : equals(fieldOf(req, 'type', $538_16), list(iface), $538_16b)
+      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $538_58)), $538_37)
       : common;
 }
 
 /**
- * ReadResponse, raftkvs.tla:511
+ * ReadResponse, raftkvs.tla:542
  * The answer to a request that reads.
  */
 export function readResponse(
@@ -1785,43 +1935,87 @@ export function readResponse(
     iface,
     cmd,
     true,
-    valueOf(iface, fieldOf(cmd, 'key', $512_55), xsm, xsmDomain),
-    memberOf(fieldOf(cmd, 'key', $512_81), xsmDomain, $512_81b),
+    equals(fieldOf(cmd, 'type', $543_50), list(iface), $543_50b)
+      ? noValue(iface)
+      : valueOf(iface, fieldOf(cmd, 'key', $543_92), xsm, xsmDomain),
+    memberOf(fieldOf(cmd, 'key', $544_36), xsmDomain, $544_36b),
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $514_11), list(iface), $514_11b)
+  return equals(fieldOf(cmd, 'type', $545_11), list(iface), $545_11b)
     ? except(
       response,
       'mresponse',
-      (old) => mergeFunctions(old, record$26(/* found: */ listing(iface, cmd, xsm, xsmDomain)), $515_44),
-      $515_13
+      (old) => mergeFunctions(
+        old,
+        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $546_73), xsmDomain)),
+        $546_44
+      ),
+      $546_13
     )
     : response;
 }
 
 /**
- * SessionResponse, raftkvs.tla:519
- * Says that the session of a request is not open, and which one is; Nil if there is none.
+ * WithServers, raftkvs.tla:550
+ * Adds the addresses of the servers to a response, if there are some that the client's file may lack.
  */
-export function sessionResponse(
+export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
+  return equals(domain(fieldOf(members_2, 'servers', $551_15), $551_8), founders(iface), $551_8b)
+    ? response
+    : mergeFunctions(response, record$28(/* mservers: */ fieldOf(members_2, 'servers', $551_87)), $551_61);
+}
+
+/**
+ * Hints, raftkvs.tla:554
+ * The servers that a server may send clients to. One that was removed hears of no leader any more.
+ */
+export function hints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
+  return isRemoved(iface, members_2, server)
+    ? fieldOf(members_2, 'voters', $554_69)
+    : differenceWith(makeSet([known], $554_89), nil(iface), $554_89b);
+}
+
+/**
+ * Redirection, raftkvs.tla:557
+ * Sends a client to another server.
+ */
+export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
+  const response = clientResponse(
+    iface,
+    fieldOf(request, 'mcmd', $558_36),
+    false,
+    noValue(iface),
+    false,
+    hint,
+    fieldOf(request, 'mdest', $558_79),
+    fieldOf(request, 'msource', $558_94)
+  );
+  return memberOf(hint, founders(iface), $559_11) ? response : withServers(iface, response, members_2);
+}
+
+/**
+ * OpenedResponse, raftkvs.tla:562
+ * The answer to OpenSession. session is Nil if the cluster cannot open sessions yet.
+ */
+export function openedResponse(
   iface: ArchetypeInterface,
   cmd: Value,
-  open: Value,
+  session: Value,
   source: Value,
   dest: Value
 ): Value {
   return except(
-    clientResponse(iface, cmd, false, noValue(iface), false, nil(iface), source, dest),
+    clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$28(/* opened: */ open), $520_89),
-    $520_5
+    (old) => mergeFunctions(old, record$29(/* opened: */ session), $563_90),
+    $563_5
   );
 }
 
 /**
- * AppliedResponse, raftkvs.tla:523
+ * AppliedResponse, raftkvs.tla:566
  * The answer to a request whose entry has been applied, <<message>>; <<>> if nobody waits for it any more.
  */
 export function appliedResponse(
@@ -1831,50 +2025,45 @@ export function appliedResponse(
   xsmDomain: Value,
   source: Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $524_19));
-  const client = fieldOf(entry, 'client', $525_19);
-  const Result = (value: Value, ok: Value): Value => clientResponse(
-    iface,
-    cmd(),
-    true,
-    value,
-    ok,
-    source,
-    source,
-    client
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $567_19));
+  const client = fieldOf(entry, 'client', $568_19);
+  const Ended = lazy(
+    () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source, client))
   );
-  if (equals(client, nil(iface), $527_11)) {
+  if (equals(client, nil(iface), $570_11)) {
     return emptyTuple;
   }
-  if (!inDomain(client, fieldOf(xsm, 'sessions', $528_37), $528_30, $528_16)) {
-    return makeTuple(sessionResponse(iface, cmd(), nil(iface), source, client));
+  if (equals(fieldOf(cmd(), 'type', $571_16), get_(iface), $571_16b) ||
+    equals(fieldOf(cmd(), 'type', $571_34), list(iface), $571_34b)) {
+    return makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client));
   }
-  const last = applyFunction(fieldOf(xsm, 'sessions', $530_25), client, $530_25b);
-  return equals(fieldOf(cmd(), 'type', $531_19), openSession(iface), $531_19b)
-    ? equals(fieldOf(last, 'idx', $532_24), fieldOf(cmd(), 'idx', $532_35), $532_24b)
-      ? makeTuple(
-        except(
-          Result(noValue(iface), true),
-          'mresponse',
-          (old) => mergeFunctions(old, record$28(/* opened: */ fieldOf(last, 'session', $533_90)), $533_73),
-          $533_29
-        )
-      )
-      : emptyTuple
-    : equals(fieldOf(last, 'session', $535_24), fieldOf(cmd(), 'session', $535_39), $535_24b) &&
-      equals(fieldOf(last, 'idx', $535_54), fieldOf(cmd(), 'idx', $535_65), $535_54b)
-      ? equals(fieldOf(cmd(), 'type', $536_24), list(iface), $536_24b)
-        ? makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client))
-        : makeTuple(Result(fieldOf(last, 'value', $538_35), fieldOf(last, 'ok', $538_47)))
-      : lessThan(fieldOf(cmd(), 'session', $540_24), fieldOf(last, 'session', $540_38), $540_24b)
+  if (!inDomain(client, fieldOf(xsm, 'sessions', $572_37), $572_30, $572_16)) {
+    return Ended();
+  }
+  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $573_26), client, $573_26b));
+  const value = lazy(
+    () => equals(fieldOf(cmd(), 'type', $575_29), changeServer(iface), $575_29b)
+      ? fieldOf(cmd(), 'refusal', $575_58)
+      : equals(fieldOf(last(), 'nonce', $576_34), nil(iface), $576_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $576_54), fieldOf(xsm, 'opened', $576_68), $576_54b)
+        ? fieldOf(cmd(), 'value', $576_84)
+        : noValue(iface)
+  );
+  return equals(fieldOf(cmd(), 'type', $577_19), openSession(iface), $577_19b)
+    ? makeTuple(
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $577_69)), source, client)
+    )
+    : notEquals(fieldOf(last(), 'session', $578_24), fieldOf(cmd(), 'session', $578_39), $578_24b)
+      ? greaterThan(fieldOf(xsm, 'opened', $578_60), 0, $578_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $579_24), fieldOf(cmd(), 'idx', $579_35), $579_24b)
         ? makeTuple(
-          sessionResponse$lazy(iface, cmd(), lazy(() => fieldOf(last, 'session', $540_79)), source, client)
+          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $579_83), source, source, client)
         )
         : emptyTuple;
 }
 
 /**
- * AllAreNew, raftkvs.tla:548
+ * AllAreNew, raftkvs.tla:587
  * TRUE: no server is of the first version.
  */
 export function allAreNew(_iface: ArchetypeInterface): boolean {
@@ -1882,7 +2071,7 @@ export function allAreNew(_iface: ArchetypeInterface): boolean {
 }
 
 /**
- * CompactUpTo, raftkvs.tla:551
+ * CompactUpTo, raftkvs.tla:590
  * The last index up to which a log may be replaced by a snapshot; 0: there are no snapshots.
  */
 export function compactUpTo(_iface: ArchetypeInterface): Value {
@@ -1890,86 +2079,114 @@ export function compactUpTo(_iface: ArchetypeInterface): Value {
 }
 
 /**
- * Always, raftkvs.tla:554
+ * Always, raftkvs.tla:593
  * For these and for sets of servers.
  */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** SecondServer, raftkvs.tla:555 */
-export function secondServer(_iface: ArchetypeInterface): Value {
+/** FirstServer, raftkvs.tla:594 */
+export function firstServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** ModelFitting, raftkvs.tla:557 */
+/** SecondServer, raftkvs.tla:595 */
+export function secondServer(_iface: ArchetypeInterface): Value {
+  return literal$7;
+}
+
+/** AllServers, raftkvs.tla:596 */
+export function allServers(iface: ArchetypeInterface): Value {
+  return (iface.memo[21] ??= serverSet(iface));
+}
+
+/** ModelFitting, raftkvs.tla:598 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $557_26);
+  return len(entries, $598_26);
 }
 
 /**
- * ModelPart, raftkvs.tla:560
+ * ModelPart, raftkvs.tla:601
  * The data in one message, the sessions in another.
  */
 export function modelPart(_iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $561_8)
-    ? record$29(
-      /* data: */ fieldOf(xsm, 'data', $562_20),
+  return equals(after, emptyTuple, $602_8)
+    ? record$30(
+      /* data: */ fieldOf(xsm, 'data', $603_20),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$7,
+      /* last: */ literal$8,
       /* isLast: */ false
     )
-    : record$29(
+    : record$30(
       /* data: */ emptyTuple,
-      /* sessions: */ fieldOf(xsm, 'sessions', $563_39),
-      /* last: */ literal$8,
+      /* sessions: */ fieldOf(xsm, 'sessions', $604_39),
+      /* last: */ literal$9,
       /* isLast: */ true
     );
 }
 
 /**
- * ModelKeys, raftkvs.tla:566
+ * ModelListing, raftkvs.tla:607
  * All keys begin with the only prefix there is, NoValue.
  */
-export function modelKeys(
-  iface: ArchetypeInterface,
-  xsmDomain: Value,
-  _prefix: Value,
-  from_: Value,
-  limit: Value
-): Value {
+export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $567_54) &&
-      (!equals(k, key1(iface), $567_74) || notEquals(from_, key2(iface), $567_86)),
-    $567_17
+    (k) => memberOf(k, xsmDomain, $608_54) &&
+      (!equals(k, key1(iface), $608_74) || notEquals(fieldOf(cmd, 'from', $608_86), key2(iface), $608_86b)),
+    $608_17
   );
-  return subSeq(keys, 1, lesser(iface, limit, len(keys, $568_38)), $568_8);
+  return makeFunction(
+    interval(1, lesser(iface, fieldOf(cmd, 'limit', $609_25), len(keys, $609_36)), $609_15),
+    (k) => makeTuple(
+      applyFunction(keys, k, $609_53),
+      applyFunction(data, applyFunction(keys, k, $609_67), $609_62)
+    ),
+    $609_8
+  );
 }
 
-/** ModelRequest, raftkvs.tla:570 */
-export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, value: Value): Value {
-  const request = record$31(
-    /* session: */ 1,
-    /* type: */ type_,
-    /* key: */ key,
-    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $572_43), $572_34)
-      ? value
-      : noValue(iface)
-  );
-  return equals(type_, compareAndSet(iface), $573_13)
-    ? mergeFunctions(request, literal$9, $573_37)
-    : equals(type_, list(iface), $574_13)
-      ? mergeFunctions(
-        except(request, 'key', noValue(iface), $574_28),
-        record$30(/* from: */ noValue(iface), /* limit: */ 2),
-        $574_28b
-      )
-      : request;
+/** ModelWithoutKey, raftkvs.tla:611 */
+export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
+  return without(iface, f, key);
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2129
+ * ModelRequest, raftkvs.tla:614
+ * Request number n of the users. One that changes a server adds the last one, or removes the first.
+ */
+export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
+  const request = record$33(
+    /* session: */ 1,
+    /* nonce: */ 1,
+    /* type: */ type_,
+    /* key: */ key,
+    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $616_43), $616_34)
+      ? concat(value1(iface), toStringOf(n), $616_69)
+      : noValue(iface)
+  );
+  return equals(type_, compareAndSet(iface), $617_13)
+    ? mergeFunctions(request, literal$10, $617_37)
+    : equals(type_, list(iface), $618_13)
+      ? mergeFunctions(
+        except(request, 'key', noValue(iface), $618_28),
+        record$32(/* from: */ noValue(iface), /* limit: */ 2),
+        $618_28b
+      )
+      : equals(type_, changeServer(iface), $619_13)
+        ? equals(n, 1, $619_39) && notMemberOf(numServers(iface), founders(iface), $619_48)
+          ? mergeFunctions(
+            record$31(/* value: */ 'address', /* server: */ numServers(iface)),
+            request,
+            $620_41
+          )
+          : mergeFunctions(record$31(/* value: */ removed(iface), /* server: */ 1), request, $621_41)
+        : request;
+}
+
+/**
+ * DivergedTerm, raftkvs.tla:2340
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -1977,50 +2194,58 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2130 */
+/** DivergedLogs, raftkvs.tla:2341 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[17] !== undefined) return iface.memo[17];
+  if (iface.memo[22] !== undefined) return iface.memo[22];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2132_40), 1, $2132_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2343_40), 1, $2343_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2134_33)
+      /* value: */ concat('old', toStringOf(number_), $2345_33)
     )
   );
-  return (iface.memo[17] ??= makeFunction(
+  return (iface.memo[22] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2136_45)
+      () => equals(i, 1, $2347_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2137_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2136_13
+        : equals(i, 2, $2348_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2347_13
     ),
-    $2135_8
+    $2346_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2141
+ * LogsAfterLoss, raftkvs.tla:2352
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[18] ??= makeFunction(
+  return (iface.memo[23] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
       () => subSeq(
         makeTuple(
-          ownEntry(iface, 1, membersCommand(iface, initialMembers(iface))),
+          ownEntry(
+            iface,
+            1,
+            mergeFunctions(
+              command(iface, members(iface)),
+              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2355_67)),
+              $2355_34
+            )
+          ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2145_46), 1, $2145_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2356_46), 1, $2356_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2031,12 +2256,12 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2147_26) ? 2 : equals(i, 2, $2147_47) ? 0 : 1,
-        $2144_13
+        equals(i, 1, $2358_26) ? 2 : equals(i, 2, $2358_47) ? 0 : 1,
+        $2355_13
       ),
-      $2143_9
+      $2354_9
     ),
-    $2142_5
+    $2353_5
   ));
 }
 
@@ -2051,38 +2276,87 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $210_8)) {
+    if (lessOrEqual(index, low, $234_8)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog(), index), term(), $211_13)) {
+    if (notEquals(termAt(iface, xlog(), index), term(), $235_13)) {
       return index;
     }
-    next_index = subtract(index, 1, $212_32);
+    next_index = subtract(index, 1, $236_32);
     continue;
   }
 }
 
-/** SessionResponse, with arguments that are evaluated only when needed. */
-function sessionResponse$lazy(
+/** HasQuorum, with arguments that are evaluated only when needed. */
+function hasQuorum$lazy(_iface: ArchetypeInterface, members_2: Value, s: () => Value): boolean {
+  return greaterThan(
+    multiply(
+      countWhere(fieldOf(members_2, 'voters', $300_45), (k) => memberOf(k, s(), $300_62), $300_38, $300_26),
+      2,
+      $300_26b
+    ),
+    cardinality(fieldOf(members_2, 'voters', $300_90), $300_78),
+    $300_26c
+  );
+}
+
+/** Padded, with arguments that are evaluated only when needed. */
+function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () => Value): Value {
+  return makeFunction(
+    interval(1, greater(iface, n, len(s, $167_46)), $167_32),
+    (k) => lessOrEqual(k, len(s, $167_66), $167_61) ? applyFunction(s, k, $167_78) : filler(),
+    $167_25
+  );
+}
+
+/** WithoutSessions, with arguments that are evaluated only when needed. */
+function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, xsm: Value): Value {
+  const kept = lazy(
+    () => setFilter(
+      domain(fieldOf(xsm, 'sessions', $361_31), $361_24),
+      (c) => !inDomain(c, unused(), $361_52, $361_46) ||
+        notEquals(
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $361_69), c, $361_69b), 'idx', $361_69c),
+          applyFunction(unused(), c, $361_91),
+          $361_69d
+        ),
+      $361_17
+    )
+  );
+  return except(
+    xsm,
+    'sessions',
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $362_49), c, $362_49b), $362_33),
+    $362_8
+  );
+}
+
+/** OpenedResponse, with arguments that are evaluated only when needed. */
+function openedResponse$lazy(
   iface: ArchetypeInterface,
   cmd: Value,
-  open: () => Value,
+  session: () => Value,
   source: Value,
   dest: Value
 ): Value {
   return except(
-    clientResponse(iface, cmd, false, noValue(iface), false, nil(iface), source, dest),
+    clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$28(/* opened: */ open()), $520_89),
-    $520_5
+    (old) => mergeFunctions(old, record$29(/* opened: */ session()), $563_90),
+    $563_5
   );
+}
+
+/** LogAnd, with arguments that are evaluated only when needed. */
+function logAnd$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
+  return except(xlog, 'entries', (old) => append(old, entry(), $196_49), $196_24);
 }
 
 /** Agrees, with arguments that are evaluated only when needed. */
 function agrees$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, term: () => Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $195_5) &&
-    (lessThan(index, fieldOf(xlog, 'index', $195_42), $195_34) ||
-      equals(termAt(iface, xlog, index), term(), $195_56));
+  return lessOrEqual(index, lastIndex(iface, xlog), $214_5) &&
+    (lessThan(index, fieldOf(xlog, 'index', $214_42), $214_34) ||
+      equals(termAt(iface, xlog, index), term(), $214_56));
 }
 
 /** LogWith, with arguments that are evaluated only when needed. */
@@ -2091,56 +2365,35 @@ function logWith$lazy(_iface: ArchetypeInterface, xlog: Value, last: () => Value
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $174_50), $174_43), $174_30),
+      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $193_50), $193_43), $193_30),
       entries(),
-      $174_30b
+      $193_30b
     ),
-    $174_5
+    $193_5
   );
 }
 
 /** LastMembers, with arguments that are evaluated only when needed. */
-function lastMembers$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, known: () => Value): Value {
-  let next_index = index;
-  for (;;) {
-    const index = next_index;
-    if (lessOrEqual(index, fieldOf(xlog, 'index', $256_17), $256_8)) {
-      return known();
-    }
-    const cmd = fieldOf(entryAt(iface, xlog, index), 'cmd', $257_21);
-    if (memberOf(
-      fieldOf(cmd, 'type', $258_16),
-      makeSet([members(iface), changeServer(iface)], $258_29),
-      $258_16b
-    )) {
-      return except(fieldOf(cmd, 'members', $258_59), 'index', index, $258_58);
-    }
-    next_index = subtract(index, 1, $259_36);
-    continue;
-  }
+function lastMembers$lazy(iface: ArchetypeInterface, xlog: Value, known: () => Value): Value {
+  const found = selectSeq(fieldOf(xlog, 'entries', $293_28), (a) => isMembersEntry(iface, a), $293_18);
+  return equals(found, emptyTuple, $294_11)
+    ? known()
+    : fieldOf(
+      fieldOf(applyFunction(found, len(found, $294_46), $294_40), 'cmd', $294_40b),
+      'members',
+      $294_40c
+    );
 }
 
-/** LogAnd, with arguments that are evaluated only when needed. */
-function logAnd$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry(), $177_49), $177_24);
-}
-
-/** HasQuorum, with arguments that are evaluated only when needed. */
-function hasQuorum$lazy(iface: ArchetypeInterface, members_2: Value, s: () => Value): boolean {
-  return isQuorum(
-    iface,
-    makeFunction(fieldOf(members_2, 'voters', $271_42), (k) => memberOf(k, s(), $271_61), $271_35)
-  );
-}
-
-/** FindMaxAgreeIndex, with arguments that are evaluated only when needed. */
-function findMaxAgreeIndex$lazy(
+/** WinsElection, with arguments that are evaluated only when needed. */
+function winsElection$lazy(
   iface: ArchetypeInterface,
-  logLocal: Value,
-  i: () => Value,
-  matchIndex: () => Value
-): Value {
-  return findMaxAgreeIndexRec$lazy(iface, () => logLocal, i, matchIndex, lastIndex(iface, logLocal));
+  members_2: Value,
+  granted: () => Value,
+  learners: () => Value
+): boolean {
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted(), learners(), $307_24))) ||
+    subsetOf(everybody(iface, members_2), granted(), $307_47);
 }
 
 /** AppliedResponse, with arguments that are evaluated only when needed. */
@@ -2151,120 +2404,96 @@ function appliedResponse$lazy(
   xsmDomain: () => Value,
   source: () => Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $524_19));
-  const client = fieldOf(entry, 'client', $525_19);
-  const Result = (value: Value, ok: Value): Value => clientResponse(
-    iface,
-    cmd(),
-    true,
-    value,
-    ok,
-    source(),
-    source(),
-    client
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $567_19));
+  const client = fieldOf(entry, 'client', $568_19);
+  const Ended = lazy(
+    () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source(), client))
   );
-  if (equals(client, nil(iface), $527_11)) {
+  if (equals(client, nil(iface), $570_11)) {
     return emptyTuple;
   }
-  if (!inDomain(client, fieldOf(xsm(), 'sessions', $528_37), $528_30, $528_16)) {
-    return makeTuple(sessionResponse(iface, cmd(), nil(iface), source(), client));
+  if (equals(fieldOf(cmd(), 'type', $571_16), get_(iface), $571_16b) ||
+    equals(fieldOf(cmd(), 'type', $571_34), list(iface), $571_34b)) {
+    return makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain(), source(), client));
   }
-  const last = applyFunction(fieldOf(xsm(), 'sessions', $530_25), client, $530_25b);
-  return equals(fieldOf(cmd(), 'type', $531_19), openSession(iface), $531_19b)
-    ? equals(fieldOf(last, 'idx', $532_24), fieldOf(cmd(), 'idx', $532_35), $532_24b)
-      ? makeTuple(
-        except(
-          Result(noValue(iface), true),
-          'mresponse',
-          (old) => mergeFunctions(old, record$28(/* opened: */ fieldOf(last, 'session', $533_90)), $533_73),
-          $533_29
-        )
-      )
-      : emptyTuple
-    : equals(fieldOf(last, 'session', $535_24), fieldOf(cmd(), 'session', $535_39), $535_24b) &&
-      equals(fieldOf(last, 'idx', $535_54), fieldOf(cmd(), 'idx', $535_65), $535_54b)
-      ? equals(fieldOf(cmd(), 'type', $536_24), list(iface), $536_24b)
-        ? makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain(), source(), client))
-        : makeTuple(Result(fieldOf(last, 'value', $538_35), fieldOf(last, 'ok', $538_47)))
-      : lessThan(fieldOf(cmd(), 'session', $540_24), fieldOf(last, 'session', $540_38), $540_24b)
+  if (!inDomain(client, fieldOf(xsm(), 'sessions', $572_37), $572_30, $572_16)) {
+    return Ended();
+  }
+  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $573_26), client, $573_26b));
+  const value = lazy(
+    () => equals(fieldOf(cmd(), 'type', $575_29), changeServer(iface), $575_29b)
+      ? fieldOf(cmd(), 'refusal', $575_58)
+      : equals(fieldOf(last(), 'nonce', $576_34), nil(iface), $576_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $576_54), fieldOf(xsm(), 'opened', $576_68), $576_54b)
+        ? fieldOf(cmd(), 'value', $576_84)
+        : noValue(iface)
+  );
+  return equals(fieldOf(cmd(), 'type', $577_19), openSession(iface), $577_19b)
+    ? makeTuple(
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $577_69)), source(), client)
+    )
+    : notEquals(fieldOf(last(), 'session', $578_24), fieldOf(cmd(), 'session', $578_39), $578_24b)
+      ? greaterThan(fieldOf(xsm(), 'opened', $578_60), 0, $578_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $579_24), fieldOf(cmd(), 'idx', $579_35), $579_24b)
         ? makeTuple(
-          sessionResponse$lazy(iface, cmd(), lazy(() => fieldOf(last, 'session', $540_79)), source(), client)
+          clientResponse(
+            iface,
+            cmd(),
+            true,
+            value(),
+            fieldOf(last(), 'ok', $579_83),
+            source(),
+            source(),
+            client
+          )
         )
         : emptyTuple;
 }
 
+/** Refusal, with arguments that are evaluated only when needed. */
+function refusal$lazy(
+  iface: ArchetypeInterface,
+  members_2: () => Value,
+  server: Value,
+  address: () => Value,
+  working: () => Value
+): Value {
+  return !inInterval(server, 1, maxServerId(iface), $322_22, $322_8)
+    ? 'id'
+    : notEquals(address(), removed(iface), $323_13)
+      ? isMember(iface, members_2(), server) ? 'member' : noValue(iface)
+      : !isMember(iface, members_2(), server)
+        ? 'stranger'
+        : !hasQuorum$lazy(iface, withServer(iface, members_2(), server, address()), working)
+          ? 'quorum'
+          : noValue(iface);
+}
+
 /** WithServer, with arguments that are evaluated only when needed. */
 function withServer$lazy(iface: ArchetypeInterface, members_2: Value, server: () => Value, address: Value): Value {
-  return equals(address, removed(iface), $280_8)
+  return equals(address, removed(iface), $315_8)
     ? except(
-      exceptPath(members_2, ['servers', server()], removed(iface), $281_10),
-      'voters',
-      (old) => differenceWith(old, server(), $281_66),
-      $281_10
+      except(
+        exceptPath(members_2, ['servers', server()], removed(iface), $316_10),
+        'voters',
+        (old) => differenceWith(old, server(), $316_66),
+        $316_10
+      ),
+      'leaving',
+      () => makeSet([server()], $316_92),
+      $316_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => mergeFunctions(singletonFunction(server(), address), old, $282_43),
-        $282_10
+        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $317_43),
+        $317_10
       ),
       'incarnations',
-      (old) => mergeFunctions(singletonFunction(server(), unknown_(iface)), old, $283_43),
-      $282_10
+      (old) => padded$lazy(iface, old, server(), lazy(() => noIncarnation(iface))),
+      $317_10
     );
-}
-
-/** WithVoter, with arguments that are evaluated only when needed. */
-function withVoter$lazy(
-  _iface: ArchetypeInterface,
-  members_2: Value,
-  server: () => Value,
-  incarnation: () => Value
-): Value {
-  return exceptPath(
-    except(members_2, 'voters', (old) => unionWith(old, server(), $276_32), $276_5),
-    ['incarnations', server()],
-    () => incarnation(),
-    $276_5
-  );
-}
-
-/** FindMaxAgreeIndexRec, with arguments that are evaluated only when needed. */
-function findMaxAgreeIndexRec$lazy(
-  iface: ArchetypeInterface,
-  _logLocal: () => Value,
-  _i: () => Value,
-  matchIndex: () => Value,
-  index: Value
-): Value {
-  let next_index = index;
-  for (;;) {
-    const index = next_index;
-    if (equals(index, 0, $227_8)) {
-      return nil(iface);
-    }
-    if (isQuorum(
-      iface,
-      makeFunction(
-        domain(matchIndex(), $228_29),
-        (k) => greaterOrEqual(applyFunction(matchIndex(), k, $228_51), index, $228_51b),
-        $228_22
-      )
-    )) {
-      return index;
-    }
-    const ends = setMap(
-      domain(matchIndex(), $229_45),
-      (k) => applyFunction(matchIndex(), k, $229_23),
-      $229_22
-    );
-    next_index = max(
-      iface,
-      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $230_86), $230_72), $230_63)
-    );
-    continue;
-  }
 }
 
 /** ReadResponse, with arguments that are evaluated only when needed. */
@@ -2280,45 +2509,32 @@ function readResponse$lazy(
     iface,
     cmd,
     true,
-    valueOf$lazy(iface, fieldOf(cmd, 'key', $512_55), xsm, xsmDomain),
-    memberOf(fieldOf(cmd, 'key', $512_81), xsmDomain, $512_81b),
+    equals(fieldOf(cmd, 'type', $543_50), list(iface), $543_50b)
+      ? noValue(iface)
+      : valueOf$lazy(iface, fieldOf(cmd, 'key', $543_92), xsm, xsmDomain),
+    memberOf(fieldOf(cmd, 'key', $544_36), xsmDomain, $544_36b),
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $514_11), list(iface), $514_11b)
+  return equals(fieldOf(cmd, 'type', $545_11), list(iface), $545_11b)
     ? except(
       response,
       'mresponse',
-      (old) => mergeFunctions(old, record$26(/* found: */ listing$lazy(iface, cmd, xsm, xsmDomain)), $515_44),
-      $515_13
+      (old) => mergeFunctions(
+        old,
+        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $546_73), xsmDomain)),
+        $546_44
+      ),
+      $546_13
     )
     : response;
 }
 
-/** Listing, with arguments that are evaluated only when needed. */
-function listing$lazy(iface: ArchetypeInterface, cmd: Value, xsm: () => Value, xsmDomain: Value): Value {
-  const keys = keysIn(
-    iface,
-    xsmDomain,
-    fieldOf(cmd, 'key', $370_35),
-    fieldOf(cmd, 'from', $370_44),
-    fieldOf(cmd, 'limit', $370_54)
-  );
-  return makeFunction(
-    interval(1, len(keys, $371_18), $371_15),
-    (k) => makeTuple(
-      applyFunction(keys, k, $371_34),
-      applyFunction(fieldOf(xsm(), 'data', $371_43), applyFunction(keys, k, $371_52), $371_43b)
-    ),
-    $371_8
-  );
-}
-
 /** ValueOf, with arguments that are evaluated only when needed. */
 function valueOf$lazy(iface: ArchetypeInterface, key: Value, xsm: () => Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $366_36)
-    ? applyFunction(fieldOf(xsm(), 'data', $366_59), key, $366_59b)
+  return memberOf(key, xsmDomain, $397_36)
+    ? applyFunction(fieldOf(xsm(), 'data', $397_59), key, $397_59b)
     : noValue(iface);
 }
 
@@ -2346,16 +2562,24 @@ class AServerFrame extends Frame {
   leaderTimeout!: Resource;
   appendEntriesCh!: Resource;
   becomeLeaderCh!: Resource;
-  members!: Resource;
-  incarnation!: Resource;
-  blank!: Resource;
-  joining!: Resource;
+  leaseTimeout!: Resource;
+  foundingTimeout!: Resource;
   changesCh!: Resource;
+  cluster!: Resource;
+  incarnation!: Resource;
+  isLearner!: Resource;
+  versions!: Resource;
+  members!: Resource;
+  joining!: Resource;
+  origins!: Resource;
+  heard!: Resource;
   snapshot!: Resource;
   transfers!: Resource;
   preVotes!: Resource;
+  learnerVotes!: Resource;
   idx: Value = defaultInitValue;
   m: Value = defaultInitValue;
+  reply: Value = defaultInitValue;
   waiting: Value = defaultInitValue;
   reads: Value = defaultInitValue;
   asked: Value = defaultInitValue;
@@ -2366,19 +2590,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:838
+  // raftkvs.tla:1191
   frame.idx = 1;
-  // raftkvs.tla:840
+  // raftkvs.tla:1193
+  frame.reply = emptyTuple;
+  // raftkvs.tla:1194
   frame.waiting = emptySet;
-  // raftkvs.tla:841
+  // raftkvs.tla:1195
   frame.reads = emptyTuple;
-  // raftkvs.tla:842
+  // raftkvs.tla:1196
   frame.asked = emptyTuple;
-  // raftkvs.tla:843
+  // raftkvs.tla:1197
   frame.round = 0;
-  // raftkvs.tla:844
+  // raftkvs.tla:1198
   frame.confirmed = emptySet;
-  // raftkvs.tla:846
+  // raftkvs.tla:1200
   frame.incoming = nothingOf(iface, 0, 0);
 }
 
@@ -2386,6 +2612,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   const srvId = frame.srvId;
   let idx = frame.idx;
   let m = frame.m;
+  let reply = frame.reply;
   let waiting = frame.waiting;
   let reads = frame.reads;
   let asked = frame.asked;
@@ -2393,2150 +2620,1240 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let confirmed = frame.confirmed;
   let next = frame.next;
   let incoming = frame.incoming;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:852
+  // raftkvs.tla:1206
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:853
+      // raftkvs.tla:1207
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:855
-      if (equals(fieldOf(m, 'mtype', $855_21), appendEntriesResponse(iface), $855_21b)) {
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $856_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $856_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $856_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:857
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
+      // raftkvs.tla:1209
+      if (memberOf(
+        fieldOf(m, 'mtype', $1209_21),
+        makeSet([clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)], $1209_33),
+        $1209_21b
+      )) {
+        // raftkvs.tla:733
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $857_25), currentTerm_2, $857_25b) &&
-          equals(state, leader(iface), $857_57)) {
-          // raftkvs.tla:858
-          const j = lazy(() => fieldOf(m, 'msource', $858_35));
-          const nexts = iface.readAt(frame.nextIndex, srvId);
-          if (nexts === undefined) return BLOCKED;
-          const matched = iface.readAt(frame.matchIndex, srvId);
-          if (matched === undefined) return BLOCKED;
-          // raftkvs.tla:859
-          const transfers = iface.readAt(frame.transfers, srvId);
-          if (transfers === undefined) return BLOCKED;
-          if (inDomain(j(), transfers, $859_39, $859_33)) {
-            // raftkvs.tla:860
-            const transfers_2 = iface.readAt(frame.transfers, srvId);
-            if (transfers_2 === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'msuccess', $860_37), $860_37) &&
-              greaterOrEqual(
-                fieldOf(m, 'mmatchIndex', $860_51),
-                fieldOf(
-                  fieldOf(applyFunction(transfers_2, j(), $860_68), 'snapshot', $860_68b),
-                  'index',
-                  $860_68c
-                ),
-                $860_51b
-              )) {
-              // raftkvs.tla:862
-              const transfers_3 = iface.readAt(frame.transfers, srvId);
-              if (transfers_3 === undefined) return BLOCKED;
-              const transfers_4 = iface.readAt(frame.transfers, srvId);
-              if (transfers_4 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.transfers,
-                srvId,
-                makeFunction(
-                  differenceWith(domain(transfers_3, $862_64), j(), $862_64b),
-                  (k) => applyFunction(transfers_4, k, $862_98),
-                  $862_57
-                )
-              ))
-                return BLOCKED;
-            }
-          }
-          // raftkvs.tla:865
-          if (asBoolean(fieldOf(m, 'msuccess', $865_33), $865_33)) {
-            // raftkvs.tla:868
-            if (greaterThan(
-              fieldOf(m, 'mmatchIndex', $868_37),
-              applyFunction(matched, j(), $868_53),
-              $868_37b
-            )) {
-              // raftkvs.tla:869
-              if (!iface.writeAt(
-                frame.matchIndex,
-                srvId,
-                except(matched, j(), () => fieldOf(m, 'mmatchIndex', $869_81), $869_58)
-              ))
-                return BLOCKED;
-              // raftkvs.tla:870
-              if (greaterOrEqual(
-                fieldOf(m, 'mmatchIndex', $870_41),
-                subtract(applyFunction(nexts, j(), $870_58), 1, $870_58b),
-                $870_41b
-              )) {
-                // raftkvs.tla:872
-                if (greaterOrEqual(
-                  fieldOf(m, 'mmatchIndex', $872_45),
-                  applyFunction(nexts, j(), $872_62),
-                  $872_45b
-                )) {
-                  // raftkvs.tla:873
-                  if (!iface.writeAt(
-                    frame.nextIndex,
-                    srvId,
-                    except(nexts, j(), () => add(fieldOf(m, 'mmatchIndex', $873_86), 1, $873_86b), $873_65)
-                  ))
-                    return BLOCKED;
-                }
-                // raftkvs.tla:875
-                const log = iface.readAt(frame.log, srvId);
-                if (log === undefined) return BLOCKED;
-                if (greaterThan(lastIndex(iface, log), fieldOf(m, 'mmatchIndex', $875_69), $875_45)) {
-                  // raftkvs.tla:876
-                  if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-                }
-              }
-            } else if (notEquals(asked, emptyTuple, $879_44) && notMemberOf(j(), confirmed, $879_60)) {
-              // raftkvs.tla:879
-              // raftkvs.tla:592
-              const fd = iface.readAt(frame.fd, j());
-              if (fd === undefined) return BLOCKED;
-              if (asBoolean(fd, $592_13)) {
-                // raftkvs.tla:593
-                switch (iface.choose(1, 2)) {
-                  case 0: {
-                    // raftkvs.tla:593
-                    const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                    if (currentTerm_3 === undefined) return BLOCKED;
-                    if (!iface.writeAt(frame.net, j(), readIndex(iface, currentTerm_3, round, srvId, j())))
-                      return BLOCKED;
-                    break;
-                  }
-                  default: {}
-                }
-              } else {
-                // raftkvs.tla:595
-                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_3 === undefined) return BLOCKED;
-                if (!iface.writeAt(frame.net, j(), readIndex(iface, currentTerm_3, round, srvId, j())))
-                  return BLOCKED;
-              }
-            }
-          } else if (greaterThan(
-            fieldOf(m, 'mprevLogIndex', $884_40),
-            applyFunction(matched, j(), $884_58),
-            $884_40b
-          ) ||
-            lessThan(fieldOf(m, 'mmatchIndex', $884_72), applyFunction(matched, j(), $884_88), $884_72b)) {
-            // raftkvs.tla:884
-            // raftkvs.tla:887
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            const known = greaterThan(
-              fieldOf(m, 'mprevLogIndex', $891_48),
-              applyFunction(matched, j(), $891_66),
-              $891_48b
-            )
-              ? applyFunction(matched, j(), $891_82)
-              : 0;
-            const prev = greater(iface, fieldOf(m, 'mmatchIndex', $892_52), known);
-            // raftkvs.tla:894
-            if (lessThan(prev, applyFunction(matched, j(), $894_48), $894_41)) {
-              // raftkvs.tla:895
-              if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), prev, $895_62)))
-                return BLOCKED;
-            }
-            // raftkvs.tla:897
-            if (lessThan(prev, fieldOf(xlog, 'index', $897_48), $897_41)) {
-              // raftkvs.tla:899
-              if (!iface.writeAt(
-                frame.nextIndex,
-                srvId,
-                except(nexts, j(), () => add(prev, 1, $899_82), $899_61)
-              ))
-                return BLOCKED;
-              // raftkvs.tla:900
-              if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-            } else {
-              // raftkvs.tla:902
-              const entries = lazy(() => entriesAfter(iface, xlog, prev));
-              // raftkvs.tla:903
-              if (!iface.writeAt(
-                frame.nextIndex,
-                srvId,
-                except(
-                  nexts,
-                  j(),
-                  () => add(add(prev, len(entries(), $903_93), $903_86), 1, $903_86b),
-                  $903_65
-                )
-              ))
-                return BLOCKED;
-              // raftkvs.tla:592
-              const fd = iface.readAt(frame.fd, j());
-              if (fd === undefined) return BLOCKED;
-              if (asBoolean(fd, $592_13)) {
-                // raftkvs.tla:593
-                switch (iface.choose(2, 2)) {
-                  case 0: {
-                    // raftkvs.tla:593
-                    const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                    if (currentTerm_3 === undefined) return BLOCKED;
-                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                    if (commitIndex === undefined) return BLOCKED;
-                    if (!iface.writeAt(
-                      frame.net,
-                      j(),
-                      appendEntries(iface, currentTerm_3, xlog, prev, entries(), commitIndex, srvId, j())
-                    ))
-                      return BLOCKED;
-                    break;
-                  }
-                  default: {}
-                }
-              } else {
-                // raftkvs.tla:595
-                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_3 === undefined) return BLOCKED;
-                const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                if (commitIndex === undefined) return BLOCKED;
-                if (!iface.writeAt(
-                  frame.net,
-                  j(),
-                  appendEntries(iface, currentTerm_3, xlog, prev, entries(), commitIndex, srvId, j())
-                ))
-                  return BLOCKED;
-              }
-            }
-          }
-        }
-      } else if (equals(fieldOf(m, 'mtype', $913_28), appendEntriesRequest(iface), $913_28b)) {
-        // raftkvs.tla:913
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $914_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $914_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $914_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:915
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        if (lessThan(fieldOf(m, 'mterm', $915_25), currentTerm_2, $915_25b)) {
-          // raftkvs.tla:592
-          const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $917_39));
-          if (fd === undefined) return BLOCKED;
-          if (asBoolean(fd, $592_13)) {
-            // raftkvs.tla:593
-            switch (iface.choose(3, 2)) {
-              case 0: {
-                // raftkvs.tla:593
-                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_3 === undefined) return BLOCKED;
-                if (!iface.writeAt(
-                  frame.net,
-                  fieldOf(m, 'msource', $917_39),
-                  appendEntriesAnswer(
-                    iface,
-                    currentTerm_3,
-                    false,
-                    0,
-                    0,
-                    srvId,
-                    fieldOf(m, 'msource', $918_90)
-                  )
-                ))
-                  return BLOCKED;
-                break;
-              }
-              default: {}
-            }
-          } else {
-            // raftkvs.tla:595
-            const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm_3 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.net,
-              fieldOf(m, 'msource', $917_39),
-              appendEntriesAnswer(iface, currentTerm_3, false, 0, 0, srvId, fieldOf(m, 'msource', $918_90))
-            ))
-              return BLOCKED;
+        if (notEquals(state, leader(iface), $733_13)) {
+          // raftkvs.tla:735
+          if (lessOrEqual(cardinality(waiting, $735_17), maxSessions(iface), $735_17b)) {
+            // raftkvs.tla:735
+            waiting = unionWith(waiting, m, $735_67);
           }
         } else {
-          // raftkvs.tla:629
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (!notEquals(state, leader(iface), $629_16))
-            failAssertion('assertion failed: state[srvId] # Leader', [state], $629_16);
-          // raftkvs.tla:630
-          const state_2 = iface.readAt(frame.state, srvId);
-          if (state_2 === undefined) return BLOCKED;
-          if (equals(state_2, candidate(iface), $630_13)) {
-            // raftkvs.tla:630
-            if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          }
-          // raftkvs.tla:631
-          const leader_2 = iface.readAt(frame.leader, srvId);
-          if (leader_2 === undefined) return BLOCKED;
-          if (notEquals(leader_2, fieldOf(m, 'msource', $920_35), $631_13)) {
-            // raftkvs.tla:631
-            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $920_35))) return BLOCKED;
-          }
-          // raftkvs.tla:632
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-          // raftkvs.tla:922
-          const xlog = iface.readAt(frame.log, srvId);
-          if (xlog === undefined) return BLOCKED;
-          const prev = fieldOf(m, 'mprevLogIndex', $922_57);
-          const entries = lazy(() => fieldOf(m, 'mentries', $922_84));
-          // raftkvs.tla:923
-          if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $923_52)))) {
-            // raftkvs.tla:927
-            const last = add(prev, len(entries(), $928_51), $928_44);
-            const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
-            const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $930_56), last));
-            // raftkvs.tla:932
-            if (lessThan(agreed, last, $932_41)) {
-              // raftkvs.tla:933
-              const new_ = lazy(
-                () => subSeq(
-                  entries(),
-                  add(subtract(agreed, prev, $934_67), 1, $934_67b),
-                  len(entries(), $934_86),
-                  $934_51
-                )
-              );
-              const newLog = lazy(() => logWith$lazy(iface, xlog, () => agreed, new_));
-              // raftkvs.tla:937
-              if (lessThan(agreed, lastIndex(iface, xlog), $937_49)) {
-                // raftkvs.tla:938
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$33(
-                    /* cmd: */ logPop(iface),
-                    /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $938_89)
-                  )
-                ))
-                  return BLOCKED;
-              }
-              // raftkvs.tla:940
+          // raftkvs.tla:736
+          const members_2 = iface.readAt(frame.members, srvId);
+          if (members_2 === undefined) return BLOCKED;
+          if (equals(fieldOf(m, 'mtype', $736_20), clientCommandRequest(iface), $736_20b) &&
+            equals(fieldOf(members_2, 'index', $736_54), 0, $736_54b)) {
+            // raftkvs.tla:739
+            const known = iface.read(frame.versions);
+            if (known === undefined) return BLOCKED;
+            // raftkvs.tla:740
+            if (equals(fieldOf(fieldOf(m, 'mcmd', $740_21), 'type', $740_21b), openSession(iface), $740_21c) &&
+              notEquals(fieldOf(fieldOf(m, 'mcmd', $740_50), 'value', $740_50b), 'guest', $740_50c) &&
+              notEquals(fieldOf(known, 'new', $740_76), founders(iface), $740_76b)) {
+              // raftkvs.tla:741
               if (!iface.writeAt(
-                frame.plog,
-                srvId,
-                record$32(/* cmd: */ logConcat(iface), /* entries: */ new_())
+                frame.net,
+                fieldOf(m, 'msource', $741_25),
+                openedResponse(
+                  iface,
+                  fieldOf(m, 'mcmd', $741_54),
+                  nil(iface),
+                  srvId,
+                  fieldOf(m, 'msource', $741_74)
+                )
               ))
                 return BLOCKED;
-              // raftkvs.tla:941
-              if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-              // raftkvs.tla:942
-              const members_2 = iface.readAt(frame.members, srvId);
-              if (members_2 === undefined) return BLOCKED;
-              if (greaterThan(fieldOf(members_2, 'index', $942_49), agreed, $942_49b) ||
-                hasMembers(iface, new_())) {
-                // raftkvs.tla:943
-                const snapshot = iface.readAt(frame.snapshot, srvId);
-                if (snapshot === undefined) return BLOCKED;
-                const config = lastMembers$lazy(
-                  iface,
-                  newLog(),
-                  last,
-                  lazy(() => fieldOf(snapshot, 'members', $943_90))
-                );
-                // raftkvs.tla:637
-                if (!iface.writeAt(frame.members, srvId, config)) return BLOCKED;
-                // raftkvs.tla:638
-                const blank = iface.readAt(frame.blank, srvId);
-                if (blank === undefined) return BLOCKED;
-                const incarnation = iface.readAt(frame.incarnation, srvId);
-                if (incarnation === undefined) return BLOCKED;
-                if (asBoolean(blank, $638_13) && memberOf(srvId, fieldOf(config, 'voters', $638_39), $638_29) &&
-                  equals(
-                    applyFunction(fieldOf(config, 'incarnations', $638_56), srvId, $638_56b),
-                    incarnation,
-                    $638_56c
-                  )) {
-                  // raftkvs.tla:639
-                  if (!iface.writeAt(frame.blank, srvId, false)) return BLOCKED;
-                }
+            }
+          } else if (equals(
+            fieldOf(fieldOf(m, 'mcmd', $744_20), 'type', $744_20b),
+            changeServer(iface),
+            $744_20c
+          )) {
+            // raftkvs.tla:744
+            // raftkvs.tla:745
+            if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
+          } else {
+            // raftkvs.tla:747
+            const xlog = iface.readAt(frame.log, srvId);
+            if (xlog === undefined) return BLOCKED;
+            const committed = iface.readAt(frame.commitIndex, srvId);
+            if (committed === undefined) return BLOCKED;
+            // raftkvs.tla:748
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            if (memberOf(
+              fieldOf(fieldOf(m, 'mcmd', $748_21), 'type', $748_21b),
+              makeSet([get_(iface), list(iface)], $748_37),
+              $748_21c
+            ) &&
+              equals(termAt(iface, xlog, committed), currentTerm, $748_52)) {
+              // raftkvs.tla:751
+              reads = append(reads, m, $751_30);
+            } else {
+              // raftkvs.tla:754
+              const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+              if (currentTerm_2 === undefined) return BLOCKED;
+              const entry = lazy(
+                () => record$1(
+                  /* term: */ currentTerm_2,
+                  /* client: */ fieldOf(m, 'msource', $755_74),
+                  /* cmd: */ fieldOf(m, 'mcmd', $755_93)
+                )
+              );
+              const matched = iface.readAt(frame.matchIndex, srvId);
+              if (matched === undefined) return BLOCKED;
+              const members_3 = iface.readAt(frame.members, srvId);
+              if (members_3 === undefined) return BLOCKED;
+              const isOnlyVoter = lazy(
+                () => equals(cardinality(fieldOf(members_3, 'voters', $757_51), $757_39), 1, $757_39b)
+              );
+              // raftkvs.tla:759
+              if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
+              // raftkvs.tla:760
+              if (exists(
+                interval(1, len(matched, $760_41), $760_38),
+                (j) => equals(applyFunction(matched, j, $760_56), lastIndex(iface, xlog), $760_56b) &&
+                  (notEquals(j, srvId, $760_89) || isOnlyVoter()),
+                $760_29
+              )) {
+                // raftkvs.tla:762
+                if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
               }
             }
-            // raftkvs.tla:949
-            const commitIndex = iface.readAt(frame.commitIndex, srvId);
-            if (commitIndex === undefined) return BLOCKED;
-            if (greaterOrEqual(committed(), idx, $949_41) && greaterThan(committed(), commitIndex, $949_61)) {
-              // raftkvs.tla:950
-              idx = add(committed(), 1, $950_48);
+          }
+        }
+      } else {
+        // raftkvs.tla:1211
+        const cluster = iface.readAt(frame.cluster, srvId);
+        if (cluster === undefined) return BLOCKED;
+        if (!isForeign(iface, m, cluster)) {
+          // raftkvs.tla:1212
+          if (notEquals(fieldOf(m, 'mtype', $1212_25), preVoteRequest(iface), $1212_25b)) {
+            // raftkvs.tla:676
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            if (greaterThan(fieldOf(m, 'mterm', $1212_64), currentTerm, $676_13)) {
+              // raftkvs.tla:677
+              const state = iface.readAt(frame.state, srvId);
+              if (state === undefined) return BLOCKED;
+              if (equals(state, leader(iface), $677_17)) {
+                // raftkvs.tla:679
+                if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                // raftkvs.tla:681
+                const xlog = iface.readAt(frame.log, srvId);
+                if (xlog === undefined) return BLOCKED;
+                {
+                  const matchIndex = iface.readAt(frame.matchIndex, srvId);
+                  if (matchIndex === undefined) return BLOCKED;
+                  const written = applyFunction(matchIndex, srvId, $681_52);
+                  // raftkvs.tla:682
+                  if (lessThan(written, lastIndex(iface, xlog), $682_25)) {
+                    // raftkvs.tla:683
+                    if (!iface.writeAt(
+                      frame.plog,
+                      srvId,
+                      record$35(
+                        /* cmd: */ logConcat(iface),
+                        /* entries: */ entriesFrom(
+                          iface,
+                          xlog,
+                          add(written, 1, $684_71),
+                          lastIndex(iface, xlog)
+                        )
+                      )
+                    ))
+                      return BLOCKED;
+                  }
+                }
+                // raftkvs.tla:688
+                const reads_2 = reads;
+                const asked_2 = asked;
+                waiting = union(
+                  union(
+                    waiting,
+                    setMap(
+                      interval(1, len(reads_2, $688_62), $688_59),
+                      (k) => applyFunction(reads_2, k, $688_42),
+                      $688_41
+                    ),
+                    $688_28
+                  ),
+                  setMap(
+                    interval(1, len(asked_2, $689_62), $689_59),
+                    (k) => applyFunction(asked_2, k, $689_42),
+                    $689_41
+                  ),
+                  $688_28b
+                );
+                // raftkvs.tla:690
+                reads = emptyTuple;
+                // raftkvs.tla:691
+                asked = emptyTuple;
+                // raftkvs.tla:692
+                if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
+                // raftkvs.tla:628
+                if (asBoolean(debug(iface), $628_13)) {
+                  // raftkvs.tla:628
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1212_64)));
+                }
+              }
+              // raftkvs.tla:695
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1212_64))) return BLOCKED;
+              // raftkvs.tla:696
+              if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+              // raftkvs.tla:697
+              if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+              // raftkvs.tla:698
+              if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
-            // raftkvs.tla:592
-            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $952_51));
-            if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $592_13)) {
-              // raftkvs.tla:593
-              switch (iface.choose(4, 2)) {
-                case 0: {
-                  // raftkvs.tla:593
-                  const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm_3 === undefined) return BLOCKED;
+          }
+          // raftkvs.tla:1214
+          if (memberOf(
+            fieldOf(m, 'mtype', $1214_25),
+            makeSet(
+              [appendEntriesResponse(iface), readIndexResponse(iface), installSnapshotResponse(iface)],
+              $1214_37
+            ),
+            $1214_25b
+          )) {
+            // raftkvs.tla:1215
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            const state = iface.readAt(frame.state, srvId);
+            if (state === undefined) return BLOCKED;
+            const matchIndex = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex === undefined) return BLOCKED;
+            if (equals(fieldOf(m, 'mterm', $1215_32), currentTerm, $1215_32b) &&
+              equals(state, leader(iface), $1216_32) &&
+              inDomain(fieldOf(m, 'msource', $1217_32), matchIndex, $1217_46, $1217_32b)) {
+              // raftkvs.tla:1218
+              if (equals(fieldOf(m, 'mtype', $1218_33), appendEntriesResponse(iface), $1218_33b)) {
+                // raftkvs.tla:1219
+                const log = iface.readAt(frame.log, srvId);
+                if (log === undefined) return BLOCKED;
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1219_37), lastIndex(iface, log), $1219_37b)) {
+                  // raftkvs.tla:817
+                  {
+                    const name = lazy(() => learnerOf(iface, m));
+                    const learners = iface.readAt(frame.joining, srvId);
+                    if (learners === undefined) return BLOCKED;
+                    // raftkvs.tla:818
+                    if (notEquals(name(), unknown_(iface), $818_17)) {
+                      // raftkvs.tla:819
+                      if (!inDomain(fieldOf(m, 'msource', $830_21), learners, $819_27, $819_21) ||
+                        notEquals(
+                          fieldOf(
+                            applyFunction(learners, fieldOf(m, 'msource', $830_21), $819_46),
+                            'name',
+                            $819_46b
+                          ),
+                          name(),
+                          $819_46c
+                        )) {
+                        // raftkvs.tla:820
+                        const log_2 = iface.readAt(frame.log, srvId);
+                        if (log_2 === undefined) return BLOCKED;
+                        if (!iface.writeAt(
+                          frame.joining,
+                          srvId,
+                          mergeFunctions(
+                            singletonFunction(
+                              fieldOf(m, 'msource', $830_21),
+                              record$36(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
+                            ),
+                            learners,
+                            $820_39
+                          )
+                        ))
+                          return BLOCKED;
+                        // raftkvs.tla:821
+                        const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
+                        if (matchIndex_2 === undefined) return BLOCKED;
+                        if (!iface.writeAt(
+                          frame.matchIndex,
+                          srvId,
+                          except(matchIndex_2, fieldOf(m, 'msource', $830_21), 0, $821_42)
+                        ))
+                          return BLOCKED;
+                      }
+                    } else if (inDomain(fieldOf(m, 'msource', $830_21), learners, $823_30, $823_24) &&
+                      asBoolean(fieldOf(m, 'msuccess', $823_49), $823_49) &&
+                      greaterThan(
+                        fieldOf(m, 'mmatchIndex', $823_63),
+                        fieldOf(
+                          applyFunction(learners, fieldOf(m, 'msource', $830_21), $823_79),
+                          'since',
+                          $823_79b
+                        ),
+                        $823_63b
+                      )) {
+                      // raftkvs.tla:823
+                      // raftkvs.tla:824
+                      if (!iface.writeAt(
+                        frame.joining,
+                        srvId,
+                        without(iface, learners, fieldOf(m, 'msource', $830_21))
+                      ))
+                        return BLOCKED;
+                    }
+                  }
+                  // raftkvs.tla:831
+                  const j = lazy(() => fieldOf(m, 'msource', $831_19));
+                  const xlog = iface.readAt(frame.log, srvId);
+                  if (xlog === undefined) return BLOCKED;
+                  const nexts = iface.readAt(frame.nextIndex, srvId);
+                  if (nexts === undefined) return BLOCKED;
+                  const matched = iface.readAt(frame.matchIndex, srvId);
+                  if (matched === undefined) return BLOCKED;
+                  // raftkvs.tla:832
+                  if (asBoolean(fieldOf(m, 'msuccess', $832_17), $832_17)) {
+                    // raftkvs.tla:833
+                    const under = iface.readAt(frame.transfers, srvId);
+                    if (under === undefined) return BLOCKED;
+                    {
+                      // raftkvs.tla:834
+                      if (inDomain(j(), under, $834_31, $834_25) &&
+                        greaterOrEqual(
+                          fieldOf(m, 'mmatchIndex', $834_47),
+                          lesser(
+                            iface,
+                            fieldOf(
+                              fieldOf(applyFunction(under, j(), $834_71), 'snapshot', $834_71b),
+                              'index',
+                              $834_71c
+                            ),
+                            fieldOf(xlog, 'index', $834_96)
+                          ),
+                          $834_47b
+                        )) {
+                        // raftkvs.tla:835
+                        if (!iface.writeAt(frame.transfers, srvId, without(iface, under, j())))
+                          return BLOCKED;
+                      }
+                    }
+                    // raftkvs.tla:839
+                    if (greaterThan(
+                      fieldOf(m, 'mmatchIndex', $839_21),
+                      applyFunction(matched, j(), $839_37),
+                      $839_21b
+                    )) {
+                      // raftkvs.tla:840
+                      if (!iface.writeAt(
+                        frame.matchIndex,
+                        srvId,
+                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $840_65), $840_42)
+                      ))
+                        return BLOCKED;
+                      // raftkvs.tla:841
+                      if (greaterOrEqual(
+                        fieldOf(m, 'mmatchIndex', $841_25),
+                        subtract(applyFunction(nexts, j(), $841_42), 1, $841_42b),
+                        $841_25b
+                      )) {
+                        // raftkvs.tla:843
+                        if (greaterOrEqual(
+                          fieldOf(m, 'mmatchIndex', $843_29),
+                          applyFunction(nexts, j(), $843_46),
+                          $843_29b
+                        )) {
+                          // raftkvs.tla:844
+                          if (!iface.writeAt(
+                            frame.nextIndex,
+                            srvId,
+                            except(
+                              nexts,
+                              j(),
+                              () => add(fieldOf(m, 'mmatchIndex', $844_70), 1, $844_70b),
+                              $844_49
+                            )
+                          ))
+                            return BLOCKED;
+                        }
+                        // raftkvs.tla:846
+                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $846_47), $846_29)) {
+                          // raftkvs.tla:846
+                          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                        }
+                      }
+                    } else if (notEquals(asked, emptyTuple, $848_28) && notMemberOf(j(), confirmed, $848_44)) {
+                      // raftkvs.tla:848
+                      // raftkvs.tla:850
+                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $850_42), round, srvId, j()));
+                    }
+                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $852_24), 0, $852_24b)) {
+                    // raftkvs.tla:852
+                    // raftkvs.tla:855
+                    const known = greaterThan(
+                      fieldOf(m, 'mprevLogIndex', $856_32),
+                      applyFunction(matched, j(), $856_50),
+                      $856_32b
+                    )
+                      ? applyFunction(matched, j(), $856_66)
+                      : 0;
+                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $857_36), known));
+                    const entries = lazy(
+                      () => lessThan(prev(), fieldOf(xlog, 'index', $858_41), $858_34)
+                        ? emptyTuple
+                        : entriesAfter(iface, xlog, prev())
+                    );
+                    // raftkvs.tla:860
+                    if (lessThan(known, applyFunction(matched, j(), $860_33), $860_25)) {
+                      // raftkvs.tla:860
+                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $860_68)))
+                        return BLOCKED;
+                    }
+                    // raftkvs.tla:861
+                    if (!iface.writeAt(
+                      frame.nextIndex,
+                      srvId,
+                      except(
+                        nexts,
+                        j(),
+                        () => add(add(prev(), len(entries(), $861_69), $861_62), 1, $861_62b),
+                        $861_41
+                      )
+                    ))
+                      return BLOCKED;
+                    // raftkvs.tla:862
+                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $862_33), $862_25)) {
+                      // raftkvs.tla:863
+                      const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                      if (commitIndex === undefined) return BLOCKED;
+                      reply = makeTuple(
+                        appendEntries(
+                          iface,
+                          fieldOf(m, 'mterm', $863_50),
+                          xlog,
+                          prev(),
+                          entries(),
+                          commitIndex,
+                          srvId,
+                          j()
+                        )
+                      );
+                    } else {
+                      // raftkvs.tla:864
+                      const transfers = iface.readAt(frame.transfers, srvId);
+                      if (transfers === undefined) return BLOCKED;
+                      if (!inDomain(j(), transfers, $864_41, $864_32)) {
+                        // raftkvs.tla:865
+                        const snapshot = iface.readAt(frame.snapshot, srvId);
+                        if (snapshot === undefined) return BLOCKED;
+                        reply = makeTuple(
+                          installSnapshot(
+                            iface,
+                            fieldOf(m, 'mterm', $865_52),
+                            snapshot,
+                            0,
+                            emptyTuple,
+                            srvId,
+                            j()
+                          )
+                        );
+                      }
+                    }
+                  }
+                }
+              } else if (equals(fieldOf(m, 'mtype', $1220_40), installSnapshotResponse(iface), $1220_40b)) {
+                // raftkvs.tla:1220
+                // raftkvs.tla:974
+                const j = lazy(() => fieldOf(m, 'msource', $975_17));
+                const under = iface.readAt(frame.transfers, srvId);
+                if (under === undefined) return BLOCKED;
+                const snapshot = iface.readAt(frame.snapshot, srvId);
+                if (snapshot === undefined) return BLOCKED;
+                const fresh = lazy(() => newTransfer(iface, snapshot));
+                const was = lazy(
+                  () => inDomain(j(), under, $978_28, $978_22) ? applyFunction(under, j(), $978_46) : fresh()
+                );
+                // raftkvs.tla:980
+                const nextIndex = iface.readAt(frame.nextIndex, srvId);
+                if (nextIndex === undefined) return BLOCKED;
+                const log = iface.readAt(frame.log, srvId);
+                if (log === undefined) return BLOCKED;
+                if (lessOrEqual(
+                  applyFunction(nextIndex, j(), $980_17),
+                  fieldOf(log, 'index', $980_40),
+                  $980_17b
+                ) &&
+                  equals(
+                    fieldOf(m, 'mindex', $980_60),
+                    fieldOf(fieldOf(was(), 'snapshot', $980_71), 'index', $980_71b),
+                    $980_60b
+                  ) &&
+                  equals(fieldOf(m, 'masked', $980_93), fieldOf(was(), 'part', $980_104), $980_93b)) {
+                  // raftkvs.tla:981
+                  const arrived = greaterOrEqual(
+                    fieldOf(m, 'mpart', $983_34),
+                    fieldOf(was(), 'part', $983_45),
+                    $983_34b
+                  ) &&
+                    !asBoolean(fieldOf(was(), 'isLast', $983_58), $983_58)
+                    ? was()
+                    : equals(
+                      fieldOf(m, 'mpart', $984_39),
+                      subtract(fieldOf(was(), 'part', $984_49), 1, $984_49b),
+                      $984_39b
+                    ) &&
+                      greaterThan(fieldOf(m, 'mpart', $984_65), 0, $984_65b)
+                      ? except(
+                        except(was(), 'part', () => fieldOf(m, 'mpart', $985_57), $985_36),
+                        'to',
+                        () => fieldOf(was(), 'from', $985_73),
+                        $985_36
+                      )
+                      : fresh();
+                  const content = lazy(
+                    () => snapshotPart(
+                      iface,
+                      fieldOf(fieldOf(arrived, 'snapshot', $987_44), 'sm', $987_44b),
+                      fieldOf(arrived, 'to', $987_65)
+                    )
+                  );
+                  const sent = except(
+                    except(
+                      except(
+                        except(arrived, 'part', (old) => add(old, 1, $988_53), $988_28),
+                        'from',
+                        () => fieldOf(arrived, 'to', $988_69),
+                        $988_28
+                      ),
+                      'to',
+                      () => fieldOf(content(), 'last', $989_51),
+                      $988_28
+                    ),
+                    'isLast',
+                    () => fieldOf(content(), 'isLast', $989_76),
+                    $988_28
+                  );
+                  // raftkvs.tla:991
                   if (!iface.writeAt(
-                    frame.net,
-                    fieldOf(m, 'msource', $952_51),
+                    frame.transfers,
+                    srvId,
+                    mergeFunctions(singletonFunction(j(), sent), under, $991_41)
+                  ))
+                    return BLOCKED;
+                  // raftkvs.tla:992
+                  reply = makeTuple(
+                    installSnapshot(
+                      iface,
+                      fieldOf(m, 'mterm', $992_48),
+                      fieldOf(sent, 'snapshot', $992_57),
+                      fieldOf(sent, 'part', $992_72),
+                      makeTuple(content()),
+                      srvId,
+                      j()
+                    )
+                  );
+                }
+              } else if (equals(fieldOf(m, 'mround', $1222_40), 0, $1222_40b)) {
+                // raftkvs.tla:1222
+                // raftkvs.tla:1223
+                const heard = iface.readAt(frame.heard, srvId);
+                if (heard === undefined) return BLOCKED;
+                if (!iface.writeAt(
+                  frame.heard,
+                  srvId,
+                  unionWith(heard, fieldOf(m, 'msource', $1223_68), $1223_49)
+                ))
+                  return BLOCKED;
+              } else if (equals(fieldOf(m, 'mround', $1224_40), round, $1224_40b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1224_60)) {
+                // raftkvs.tla:1224
+                // raftkvs.tla:1225
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1225_62), $1225_46);
+              }
+            }
+          } else if (memberOf(
+            fieldOf(m, 'mtype', $1228_32),
+            makeSet(
+              [appendEntriesRequest(iface), readIndexRequest(iface), installSnapshotRequest(iface)],
+              $1228_44
+            ),
+            $1228_32b
+          )) {
+            // raftkvs.tla:1228
+            // raftkvs.tla:1229
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            if (lessThan(fieldOf(m, 'mterm', $1229_29), currentTerm, $1229_29b)) {
+              // raftkvs.tla:1231
+              const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+              if (currentTerm_2 === undefined) return BLOCKED;
+              reply = makeTuple(
+                appendEntriesAnswer(
+                  iface,
+                  currentTerm_2,
+                  false,
+                  0,
+                  0,
+                  srvId,
+                  fieldOf(m, 'msource', $1231_100)
+                )
+              );
+            } else {
+              // raftkvs.tla:704
+              const state = iface.readAt(frame.state, srvId);
+              if (state === undefined) return BLOCKED;
+              if (!notEquals(state, leader(iface), $704_16))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $704_16);
+              // raftkvs.tla:705
+              const state_2 = iface.readAt(frame.state, srvId);
+              if (state_2 === undefined) return BLOCKED;
+              if (equals(state_2, candidate(iface), $705_13)) {
+                // raftkvs.tla:705
+                if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+              }
+              // raftkvs.tla:706
+              const leader_2 = iface.readAt(frame.leader, srvId);
+              if (leader_2 === undefined) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1233_39), $706_13)) {
+                // raftkvs.tla:706
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1233_39))) return BLOCKED;
+              }
+              // raftkvs.tla:707
+              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              // raftkvs.tla:708
+              if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              // raftkvs.tla:1234
+              if (equals(fieldOf(m, 'mtype', $1234_33), appendEntriesRequest(iface), $1234_33b)) {
+                // raftkvs.tla:771
+                const xlog = iface.readAt(frame.log, srvId);
+                if (xlog === undefined) return BLOCKED;
+                const prev = fieldOf(m, 'mprevLogIndex', $771_41);
+                const entries = lazy(() => fieldOf(m, 'mentries', $771_68));
+                // raftkvs.tla:772
+                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $772_36)))) {
+                  // raftkvs.tla:775
+                  const last = add(prev, len(entries(), $776_35), $776_28);
+                  const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $778_40), last));
+                  // raftkvs.tla:780
+                  if (lessThan(agreed, last, $780_25)) {
+                    // raftkvs.tla:781
+                    const new_ = lazy(
+                      () => subSeq(
+                        entries(),
+                        add(subtract(agreed, prev, $782_51), 1, $782_51b),
+                        len(entries(), $782_70),
+                        $782_35
+                      )
+                    );
+                    const newLog = lazy(() => logWith$lazy(iface, xlog, () => agreed, new_));
+                    // raftkvs.tla:785
+                    if (lessThan(agreed, lastIndex(iface, xlog), $785_33)) {
+                      // raftkvs.tla:786
+                      if (!iface.writeAt(
+                        frame.plog,
+                        srvId,
+                        record$37(
+                          /* cmd: */ logPop(iface),
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $786_73)
+                        )
+                      ))
+                        return BLOCKED;
+                    }
+                    // raftkvs.tla:788
+                    if (!iface.writeAt(
+                      frame.plog,
+                      srvId,
+                      record$35(/* cmd: */ logConcat(iface), /* entries: */ new_())
+                    ))
+                      return BLOCKED;
+                    // raftkvs.tla:789
+                    if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
+                    // raftkvs.tla:790
+                    const members_2 = iface.readAt(frame.members, srvId);
+                    if (members_2 === undefined) return BLOCKED;
+                    if (greaterThan(fieldOf(members_2, 'index', $790_33), agreed, $790_33b) ||
+                      hasMembers(iface, new_())) {
+                      // raftkvs.tla:791
+                      const snapshot = iface.readAt(frame.snapshot, srvId);
+                      if (snapshot === undefined) return BLOCKED;
+                      if (!iface.writeAt(
+                        frame.members,
+                        srvId,
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $791_71)))
+                      ))
+                        return BLOCKED;
+                    }
+                  }
+                  // raftkvs.tla:795
+                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                  if (commitIndex === undefined) return BLOCKED;
+                  if (greaterOrEqual(committed(), idx, $795_25) &&
+                    greaterThan(committed(), commitIndex, $795_45)) {
+                    // raftkvs.tla:795
+                    idx = add(committed(), 1, $795_86);
+                  }
+                  // raftkvs.tla:796
+                  const isLearner = iface.readAt(frame.isLearner, srvId);
+                  if (isLearner === undefined) return BLOCKED;
+                  if (asBoolean(isLearner, $796_25)) {
+                    // raftkvs.tla:799
+                    const versions = iface.read(frame.versions);
+                    if (versions === undefined) return BLOCKED;
+                    const members_2 = iface.readAt(frame.members, srvId);
+                    if (members_2 === undefined) return BLOCKED;
+                    const log = iface.readAt(frame.log, srvId);
+                    if (log === undefined) return BLOCKED;
+                    if (notEquals(fieldOf(versions, 'old', $799_32), emptySet, $799_32b) &&
+                      equals(fieldOf(members_2, 'index', $799_53), 0, $799_53b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $800_40), $800_32) &&
+                      (equals(last, 0, $801_32) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $801_67), $801_44))) {
+                      // raftkvs.tla:665
+                      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+                      // raftkvs.tla:666
+                      if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+                    }
+                  }
+                  // raftkvs.tla:805
+                  reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      currentTerm_3,
+                      fieldOf(m, 'mterm', $805_52),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $954_69)
+                      fieldOf(m, 'msource', $805_86)
                     )
-                  ))
-                    return BLOCKED;
-                  break;
-                }
-                default: {}
-              }
-            } else {
-              // raftkvs.tla:595
-              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_3 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $952_51),
-                appendEntriesAnswer(
-                  iface,
-                  currentTerm_3,
-                  true,
-                  last,
-                  prev,
-                  srvId,
-                  fieldOf(m, 'msource', $954_69)
-                )
-              ))
-                return BLOCKED;
-            }
-          } else {
-            // raftkvs.tla:957
-            const commitIndex = iface.readAt(frame.commitIndex, srvId);
-            if (commitIndex === undefined) return BLOCKED;
-            const hint = lazy(() => agreementHint(iface, xlog, prev, commitIndex));
-            // raftkvs.tla:592
-            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $958_51));
-            if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $592_13)) {
-              // raftkvs.tla:593
-              switch (iface.choose(5, 2)) {
-                case 0: {
-                  // raftkvs.tla:593
-                  const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm_3 === undefined) return BLOCKED;
-                  if (!iface.writeAt(
-                    frame.net,
-                    fieldOf(m, 'msource', $958_51),
+                  );
+                } else {
+                  // raftkvs.tla:808
+                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                  if (commitIndex === undefined) return BLOCKED;
+                  reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      currentTerm_3,
+                      fieldOf(m, 'mterm', $808_48),
                       false,
-                      hint(),
+                      agreementHint(iface, xlog, prev, commitIndex),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $960_69)
+                      fieldOf(m, 'msource', $809_61)
                     )
-                  ))
-                    return BLOCKED;
-                  break;
+                  );
                 }
-                default: {}
-              }
-            } else {
-              // raftkvs.tla:595
-              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_3 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $958_51),
-                appendEntriesAnswer(
-                  iface,
-                  currentTerm_3,
-                  false,
-                  hint(),
-                  prev,
-                  srvId,
-                  fieldOf(m, 'msource', $960_69)
-                )
-              ))
-                return BLOCKED;
-            }
-          }
-        }
-      } else if (memberOf(
-        fieldOf(m, 'mtype', $966_28),
-        makeSet([clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)], $966_40),
-        $966_28b
-      )) {
-        // raftkvs.tla:966
-        // raftkvs.tla:967
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $967_25)) {
-          // raftkvs.tla:968
-          waiting = unionWith(waiting, m, $968_36);
-        } else {
-          // raftkvs.tla:969
-          const members_2 = iface.readAt(frame.members, srvId);
-          if (members_2 === undefined) return BLOCKED;
-          if (!(equals(fieldOf(m, 'mtype', $969_32), clientCommandRequest(iface), $969_32b) &&
-            equals(fieldOf(members_2, 'index', $969_66), 0, $969_66b))) {
-            // raftkvs.tla:972
-            if (equals(fieldOf(fieldOf(m, 'mcmd', $972_32), 'type', $972_32b), changeServer(iface), $972_32c)) {
-              // raftkvs.tla:973
-              if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
-            } else {
-              // raftkvs.tla:975
-              const xlog = iface.readAt(frame.log, srvId);
-              if (xlog === undefined) return BLOCKED;
-              const committed = iface.readAt(frame.commitIndex, srvId);
-              if (committed === undefined) return BLOCKED;
-              // raftkvs.tla:976
-              const currentTerm = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm === undefined) return BLOCKED;
-              if (memberOf(
-                fieldOf(fieldOf(m, 'mcmd', $976_33), 'type', $976_33b),
-                makeSet([get_(iface), list(iface)], $976_49),
-                $976_33c
-              ) &&
-                equals(termAt(iface, xlog, committed), currentTerm, $976_64)) {
-                // raftkvs.tla:979
-                reads = append(reads, m, $979_42);
-              } else {
-                // raftkvs.tla:982
-                const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_2 === undefined) return BLOCKED;
-                const entry = lazy(
-                  () => record$1(
-                    /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(m, 'msource', $983_86),
-                    /* cmd: */ fieldOf(m, 'mcmd', $983_105)
+              } else if (equals(fieldOf(m, 'mtype', $1236_40), readIndexRequest(iface), $1236_40b)) {
+                // raftkvs.tla:1236
+                // raftkvs.tla:1237
+                reply = makeTuple(
+                  readIndexAnswer(
+                    iface,
+                    fieldOf(m, 'mterm', $1237_60),
+                    fieldOf(m, 'mround', $1237_69),
+                    srvId,
+                    fieldOf(m, 'msource', $1237_86)
                   )
                 );
-                const matched = iface.readAt(frame.matchIndex, srvId);
-                if (matched === undefined) return BLOCKED;
-                // raftkvs.tla:986
-                if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
-                // raftkvs.tla:987
-                if (equals(len(matched, $987_41), 1, $987_41b) ||
-                  exists(
-                    interval(1, len(matched, $987_73), $987_70),
-                    (j) => notEquals(j, srvId, $988_64) &&
-                      equals(applyFunction(matched, j, $988_77), lastIndex(iface, xlog), $988_77b),
-                    $987_61
+              } else {
+                // raftkvs.tla:936
+                const incoming_2 = incoming;
+                const had = lazy(
+                  () => equals(fieldOf(incoming_2, 'index', $937_22), fieldOf(m, 'mindex', $937_39), $937_22b) &&
+                    equals(fieldOf(incoming_2, 'term', $937_51), fieldOf(m, 'mterm', $937_67), $937_51b)
+                    ? incoming_2
+                    : nothingOf(iface, fieldOf(m, 'mindex', $938_34), fieldOf(m, 'mterm', $938_44))
+                );
+                const done = lazy(
+                  () => appendEntriesAnswer(
+                    iface,
+                    fieldOf(m, 'mterm', $939_40),
+                    true,
+                    fieldOf(m, 'mindex', $939_55),
+                    fieldOf(m, 'mindex', $939_65),
+                    srvId,
+                    fieldOf(m, 'msource', $939_82)
+                  )
+                );
+                // raftkvs.tla:941
+                const log = iface.readAt(frame.log, srvId);
+                if (log === undefined) return BLOCKED;
+                if (agrees$lazy(
+                  iface,
+                  log,
+                  fieldOf(m, 'mindex', $941_36),
+                  lazy(() => fieldOf(m, 'mindexTerm', $941_46))
+                )) {
+                  // raftkvs.tla:942
+                  reply = makeTuple(done());
+                } else if (equals(fieldOf(m, 'mcontent', $943_24), emptyTuple, $943_24b) ||
+                  notEquals(
+                    fieldOf(m, 'mpart', $943_45),
+                    add(fieldOf(had(), 'part', $943_55), 1, $943_55b),
+                    $943_45b
                   )) {
-                  // raftkvs.tla:990
-                  if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-                }
-              }
-            }
-          }
-        }
-      } else if (equals(fieldOf(m, 'mtype', $997_28), readIndexRequest(iface), $997_28b)) {
-        // raftkvs.tla:997
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $998_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $998_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $998_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:999
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $999_25), currentTerm_2, $999_25b)) {
-          // raftkvs.tla:629
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (!notEquals(state, leader(iface), $629_16))
-            failAssertion('assertion failed: state[srvId] # Leader', [state], $629_16);
-          // raftkvs.tla:630
-          const state_2 = iface.readAt(frame.state, srvId);
-          if (state_2 === undefined) return BLOCKED;
-          if (equals(state_2, candidate(iface), $630_13)) {
-            // raftkvs.tla:630
-            if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          }
-          // raftkvs.tla:631
-          const leader_2 = iface.readAt(frame.leader, srvId);
-          if (leader_2 === undefined) return BLOCKED;
-          if (notEquals(leader_2, fieldOf(m, 'msource', $999_67), $631_13)) {
-            // raftkvs.tla:631
-            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $999_67))) return BLOCKED;
-          }
-          // raftkvs.tla:632
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:592
-        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1000_35));
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $592_13)) {
-          // raftkvs.tla:593
-          switch (iface.choose(6, 2)) {
-            case 0: {
-              // raftkvs.tla:593
-              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_3 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $1000_35),
-                readIndexAnswer(
-                  iface,
-                  currentTerm_3,
-                  fieldOf(m, 'mround', $1001_62),
-                  srvId,
-                  fieldOf(m, 'msource', $1001_79)
-                )
-              ))
-                return BLOCKED;
-              break;
-            }
-            default: {}
-          }
-        } else {
-          // raftkvs.tla:595
-          const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm_3 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.net,
-            fieldOf(m, 'msource', $1000_35),
-            readIndexAnswer(
-              iface,
-              currentTerm_3,
-              fieldOf(m, 'mround', $1001_62),
-              srvId,
-              fieldOf(m, 'msource', $1001_79)
-            )
-          ))
-            return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1003_28), readIndexResponse(iface), $1003_28b)) {
-        // raftkvs.tla:1003
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $1004_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1004_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1004_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:1005
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $1005_25), currentTerm_2, $1005_25b) &&
-          equals(state, leader(iface), $1005_57) &&
-          equals(fieldOf(m, 'mround', $1005_82), round, $1005_82b)) {
-          // raftkvs.tla:1006
-          confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1006_54), $1006_38);
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1009_28), requestVoteRequest(iface), $1009_28b)) {
-        // raftkvs.tla:1009
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $1010_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1010_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1010_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:1011
-        const xlog = iface.readAt(frame.log, srvId);
-        if (xlog === undefined) return BLOCKED;
-        const upToDate = lazy(
-          () => greaterThan(fieldOf(m, 'mlastLogTerm', $1014_39), lastTerm(iface, xlog), $1014_39b) ||
-            (equals(fieldOf(m, 'mlastLogTerm', $1015_39), lastTerm(iface, xlog), $1015_39b) &&
-              greaterOrEqual(fieldOf(m, 'mlastLogIndex', $1015_74), lastIndex(iface, xlog), $1015_74b))
-        );
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const votedFor = iface.readAt(frame.votedFor, srvId);
-        if (votedFor === undefined) return BLOCKED;
-        const blank = iface.readAt(frame.blank, srvId);
-        if (blank === undefined) return BLOCKED;
-        const grant = equals(fieldOf(m, 'mterm', $1016_36), currentTerm_2, $1016_36b) &&
-          memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $1017_62)], $1017_56), $1017_36) &&
-          upToDate() &&
-          !asBoolean(blank, $1019_37);
-        // raftkvs.tla:1021
-        if (grant) {
-          // raftkvs.tla:1022
-          if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $1022_48))) return BLOCKED;
-          // raftkvs.tla:1023
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:592
-        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1025_39));
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $592_13)) {
-          // raftkvs.tla:593
-          switch (iface.choose(7, 2)) {
-            case 0: {
-              // raftkvs.tla:593
-              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_3 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $1025_39),
-                vote(iface, currentTerm_3, grant, srvId, fieldOf(m, 'msource', $1025_89))
-              ))
-                return BLOCKED;
-              break;
-            }
-            default: {}
-          }
-        } else {
-          // raftkvs.tla:595
-          const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm_3 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.net,
-            fieldOf(m, 'msource', $1025_39),
-            vote(iface, currentTerm_3, grant, srvId, fieldOf(m, 'msource', $1025_89))
-          ))
-            return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1028_28), requestVoteResponse(iface), $1028_28b)) {
-        // raftkvs.tla:1028
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $1029_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1029_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1029_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:1030
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $1030_25), currentTerm_2, $1030_25b) &&
-          equals(state, candidate(iface), $1030_57)) {
-          // raftkvs.tla:1031
-          const votesResponded = iface.readAt(frame.votesResponded, srvId);
-          if (votesResponded === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.votesResponded,
-            srvId,
-            unionWith(votesResponded, fieldOf(m, 'msource', $1031_78), $1031_50)
-          ))
-            return BLOCKED;
-          // raftkvs.tla:1032
-          if (asBoolean(fieldOf(m, 'mvoteGranted', $1032_29), $1032_29)) {
-            // raftkvs.tla:1033
-            const votesGranted = iface.readAt(frame.votesGranted, srvId);
-            if (votesGranted === undefined) return BLOCKED;
-            const granted = unionWith(votesGranted, fieldOf(m, 'msource', $1033_71), $1033_45);
-            // raftkvs.tla:1034
-            if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-            // raftkvs.tla:1035
-            const members_2 = iface.readAt(frame.members, srvId);
-            if (members_2 === undefined) return BLOCKED;
-            if (hasQuorum(iface, members_2, granted)) {
-              // raftkvs.tla:1035
-              if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
-            }
-          }
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1040_28), preVoteRequest(iface), $1040_28b)) {
-        // raftkvs.tla:1040
-        // raftkvs.tla:1042
-        const xlog = iface.readAt(frame.log, srvId);
-        if (xlog === undefined) return BLOCKED;
-        const upToDate = lazy(
-          () => greaterThan(fieldOf(m, 'mlastLogTerm', $1044_39), lastTerm(iface, xlog), $1044_39b) ||
-            (equals(fieldOf(m, 'mlastLogTerm', $1045_39), lastTerm(iface, xlog), $1045_39b) &&
-              greaterOrEqual(fieldOf(m, 'mlastLogIndex', $1045_74), lastIndex(iface, xlog), $1045_74b))
-        );
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        const leader_2 = iface.readAt(frame.leader, srvId);
-        if (leader_2 === undefined) return BLOCKED;
-        const blank = iface.readAt(frame.blank, srvId);
-        if (blank === undefined) return BLOCKED;
-        const grant = lazy(
-          () => greaterThan(fieldOf(m, 'mterm', $1046_33), currentTerm, $1046_33b) && upToDate() &&
-            equals(leader_2, nil(iface), $1046_77) &&
-            !asBoolean(blank, $1046_101)
-        );
-        // raftkvs.tla:592
-        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1048_39));
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $592_13)) {
-          // raftkvs.tla:593
-          switch (iface.choose(8, 2)) {
-            case 0: {
-              // raftkvs.tla:593
-              const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_2 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $1048_39),
-                preVoteAnswer(
-                  iface,
-                  currentTerm_2,
-                  fieldOf(m, 'mterm', $1049_64),
-                  grant(),
-                  srvId,
-                  fieldOf(m, 'msource', $1049_87)
-                )
-              ))
-                return BLOCKED;
-              break;
-            }
-            default: {}
-          }
-        } else {
-          // raftkvs.tla:595
-          const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm_2 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.net,
-            fieldOf(m, 'msource', $1048_39),
-            preVoteAnswer(
-              iface,
-              currentTerm_2,
-              fieldOf(m, 'mterm', $1049_64),
-              grant(),
-              srvId,
-              fieldOf(m, 'msource', $1049_87)
-            )
-          ))
-            return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1052_28), preVoteResponse(iface), $1052_28b)) {
-        // raftkvs.tla:1052
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $1053_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1053_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1053_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:1054
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const preVotes = iface.readAt(frame.preVotes, srvId);
-        if (preVotes === undefined) return BLOCKED;
-        if (asBoolean(fieldOf(m, 'mvoteGranted', $1054_25), $1054_25) &&
-          equals(fieldOf(m, 'masked', $1054_43), add(currentTerm_2, 1, $1054_54), $1054_43b) &&
-          notEquals(preVotes, emptySet, $1054_80)) {
-          // raftkvs.tla:1055
-          const preVotes_2 = iface.readAt(frame.preVotes, srvId);
-          if (preVotes_2 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.preVotes,
-            srvId,
-            unionWith(preVotes_2, fieldOf(m, 'msource', $1055_66), $1055_44)
-          ))
-            return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1058_28), installSnapshotRequest(iface), $1058_28b)) {
-        // raftkvs.tla:1058
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $1059_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1059_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1059_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:1060
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        if (lessThan(fieldOf(m, 'mterm', $1060_25), currentTerm_2, $1060_25b)) {
-          // raftkvs.tla:592
-          const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1061_39));
-          if (fd === undefined) return BLOCKED;
-          if (asBoolean(fd, $592_13)) {
-            // raftkvs.tla:593
-            switch (iface.choose(9, 2)) {
-              case 0: {
-                // raftkvs.tla:593
-                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_3 === undefined) return BLOCKED;
-                if (!iface.writeAt(
-                  frame.net,
-                  fieldOf(m, 'msource', $1061_39),
-                  appendEntriesAnswer(
-                    iface,
-                    currentTerm_3,
-                    false,
-                    0,
-                    0,
-                    srvId,
-                    fieldOf(m, 'msource', $1062_90)
-                  )
-                ))
-                  return BLOCKED;
-                break;
-              }
-              default: {}
-            }
-          } else {
-            // raftkvs.tla:595
-            const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm_3 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.net,
-              fieldOf(m, 'msource', $1061_39),
-              appendEntriesAnswer(iface, currentTerm_3, false, 0, 0, srvId, fieldOf(m, 'msource', $1062_90))
-            ))
-              return BLOCKED;
-          }
-        } else {
-          // raftkvs.tla:629
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (!notEquals(state, leader(iface), $629_16))
-            failAssertion('assertion failed: state[srvId] # Leader', [state], $629_16);
-          // raftkvs.tla:630
-          const state_2 = iface.readAt(frame.state, srvId);
-          if (state_2 === undefined) return BLOCKED;
-          if (equals(state_2, candidate(iface), $630_13)) {
-            // raftkvs.tla:630
-            if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          }
-          // raftkvs.tla:631
-          const leader_2 = iface.readAt(frame.leader, srvId);
-          if (leader_2 === undefined) return BLOCKED;
-          if (notEquals(leader_2, fieldOf(m, 'msource', $1064_35), $631_13)) {
-            // raftkvs.tla:631
-            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1064_35))) return BLOCKED;
-          }
-          // raftkvs.tla:632
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-          // raftkvs.tla:1065
-          const commitIndex = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex === undefined) return BLOCKED;
-          if (lessOrEqual(fieldOf(m, 'mindex', $1065_29), commitIndex, $1065_29b)) {
-            // raftkvs.tla:592
-            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1067_43));
-            if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $592_13)) {
-              // raftkvs.tla:593
-              switch (iface.choose(10, 2)) {
-                case 0: {
-                  // raftkvs.tla:593
-                  const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm_3 === undefined) return BLOCKED;
-                  if (!iface.writeAt(
-                    frame.net,
-                    fieldOf(m, 'msource', $1067_43),
-                    appendEntriesAnswer(
-                      iface,
-                      currentTerm_3,
-                      true,
-                      fieldOf(m, 'mindex', $1068_80),
-                      fieldOf(m, 'mindex', $1068_90),
-                      srvId,
-                      fieldOf(m, 'msource', $1068_107)
-                    )
-                  ))
-                    return BLOCKED;
-                  break;
-                }
-                default: {}
-              }
-            } else {
-              // raftkvs.tla:595
-              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_3 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $1067_43),
-                appendEntriesAnswer(
-                  iface,
-                  currentTerm_3,
-                  true,
-                  fieldOf(m, 'mindex', $1068_80),
-                  fieldOf(m, 'mindex', $1068_90),
-                  srvId,
-                  fieldOf(m, 'msource', $1068_107)
-                )
-              ))
-                return BLOCKED;
-            }
-          } else {
-            // raftkvs.tla:1070
-            const incoming_2 = incoming;
-            const had = lazy(
-              () => equals(fieldOf(incoming_2, 'index', $1071_42), fieldOf(m, 'mindex', $1071_59), $1071_42b) &&
-                equals(fieldOf(incoming_2, 'term', $1071_71), fieldOf(m, 'mterm', $1071_87), $1071_71b)
-                ? incoming_2
-                : nothingOf(iface, fieldOf(m, 'mindex', $1072_54), fieldOf(m, 'mterm', $1072_64))
-            );
-            // raftkvs.tla:1074
-            if (equals(fieldOf(m, 'mcontent', $1074_37), emptyTuple, $1074_37b) ||
-              notEquals(
-                fieldOf(m, 'mpart', $1074_58),
-                add(fieldOf(had(), 'part', $1074_68), 1, $1074_68b),
-                $1074_58b
-              )) {
-              // raftkvs.tla:592
-              const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1075_51));
-              if (fd === undefined) return BLOCKED;
-              if (asBoolean(fd, $592_13)) {
-                // raftkvs.tla:593
-                switch (iface.choose(11, 2)) {
-                  case 0: {
-                    // raftkvs.tla:593
-                    const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                    if (currentTerm_3 === undefined) return BLOCKED;
-                    if (!iface.writeAt(
-                      frame.net,
-                      fieldOf(m, 'msource', $1075_51),
-                      installSnapshotAnswer(
-                        iface,
-                        currentTerm_3,
-                        fieldOf(m, 'mindex', $1076_84),
-                        fieldOf(had(), 'part', $1076_94),
-                        srvId,
-                        fieldOf(m, 'msource', $1077_71)
-                      )
-                    ))
-                      return BLOCKED;
-                    break;
-                  }
-                  default: {}
-                }
-              } else {
-                // raftkvs.tla:595
-                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_3 === undefined) return BLOCKED;
-                if (!iface.writeAt(
-                  frame.net,
-                  fieldOf(m, 'msource', $1075_51),
-                  installSnapshotAnswer(
-                    iface,
-                    currentTerm_3,
-                    fieldOf(m, 'mindex', $1076_84),
-                    fieldOf(had(), 'part', $1076_94),
-                    srvId,
-                    fieldOf(m, 'msource', $1077_71)
-                  )
-                ))
-                  return BLOCKED;
-              }
-            } else {
-              // raftkvs.tla:1079
-              const content = applyFunction(fieldOf(m, 'mcontent', $1080_51), 1, $1080_51b);
-              const data = lazy(
-                () => mergeFunctions(
-                  fieldOf(content, 'data', $1081_48),
-                  fieldOf(had(), 'data', $1081_64),
-                  $1081_48b
-                )
-              );
-              const sessions = lazy(
-                () => mergeFunctions(
-                  fieldOf(content, 'sessions', $1082_52),
-                  fieldOf(had(), 'sessions', $1082_72),
-                  $1082_52b
-                )
-              );
-              // raftkvs.tla:1084
-              if (!asBoolean(fieldOf(content, 'isLast', $1084_46), $1084_46)) {
-                // raftkvs.tla:1085
-                incoming = except(
-                  except(
-                    except(had(), 'part', () => fieldOf(m, 'mpart', $1085_78), $1085_57),
-                    'data',
-                    () => data(),
-                    $1085_57
-                  ),
-                  'sessions',
-                  () => sessions(),
-                  $1085_57
-                );
-                // raftkvs.tla:592
-                const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1087_59));
-                if (fd === undefined) return BLOCKED;
-                if (asBoolean(fd, $592_13)) {
-                  // raftkvs.tla:593
-                  switch (iface.choose(12, 2)) {
-                    case 0: {
-                      // raftkvs.tla:593
-                      const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                      if (currentTerm_3 === undefined) return BLOCKED;
-                      if (!iface.writeAt(
-                        frame.net,
-                        fieldOf(m, 'msource', $1087_59),
-                        installSnapshotAnswer(
-                          iface,
-                          currentTerm_3,
-                          fieldOf(m, 'mindex', $1088_92),
-                          fieldOf(m, 'mpart', $1088_102),
-                          srvId,
-                          fieldOf(m, 'msource', $1089_79)
-                        )
-                      ))
-                        return BLOCKED;
-                      break;
-                    }
-                    default: {}
-                  }
-                } else {
-                  // raftkvs.tla:595
-                  const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm_3 === undefined) return BLOCKED;
-                  if (!iface.writeAt(
-                    frame.net,
-                    fieldOf(m, 'msource', $1087_59),
+                  // raftkvs.tla:943
+                  // raftkvs.tla:944
+                  reply = makeTuple(
                     installSnapshotAnswer(
                       iface,
-                      currentTerm_3,
-                      fieldOf(m, 'mindex', $1088_92),
-                      fieldOf(m, 'mpart', $1088_102),
-                      srvId,
-                      fieldOf(m, 'msource', $1089_79)
+                      fieldOf(m, 'mterm', $944_50),
+                      m,
+                      fieldOf(had(), 'part', $944_62)
                     )
-                  ))
-                    return BLOCKED;
-                }
-              } else {
-                // raftkvs.tla:1092
-                const xlog = iface.readAt(frame.log, srvId);
-                if (xlog === undefined) return BLOCKED;
-                {
-                  const newLog = lazy(
-                    () => agrees$lazy(
-                      iface,
-                      xlog,
-                      fieldOf(m, 'mindex', $1094_74),
-                      lazy(() => fieldOf(m, 'mindexTerm', $1094_84))
-                    )
-                      ? logBehind(iface, xlog, fieldOf(m, 'mindex', $1095_79))
-                      : record$2(
-                        /* index: */ fieldOf(m, 'mindex', $1096_74),
-                        /* term: */ fieldOf(m, 'mindexTerm', $1096_93),
-                        /* entries: */ emptyTuple
-                      )
                   );
+                } else {
+                  // raftkvs.tla:946
+                  const content = applyFunction(fieldOf(m, 'mcontent', $947_31), 1, $947_31b);
                   const new_ = lazy(
-                    () => record$5(
-                      /* data: */ data(),
-                      /* sessions: */ sessions(),
-                      /* opened: */ fieldOf(m, 'mopened', $1098_105)
+                    () => record$6(
+                      /* data: */ mergeFunctions(
+                        fieldOf(had(), 'data', $948_37),
+                        fieldOf(content, 'data', $948_49),
+                        $948_37b
+                      ),
+                      /* sessions: */ mergeFunctions(
+                        fieldOf(had(), 'sessions', $948_76),
+                        fieldOf(content, 'sessions', $948_92),
+                        $948_76b
+                      ),
+                      /* opened: */ fieldOf(m, 'mopened', $949_39)
                     )
                   );
-                  // raftkvs.tla:1100
-                  if (!iface.writeAt(
-                    frame.plog,
-                    srvId,
-                    record$34(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $1100_95))
-                  ))
-                    return BLOCKED;
-                  // raftkvs.tla:1101
-                  if (notEquals(fieldOf(newLog(), 'entries', $1101_53), emptyTuple, $1101_53b)) {
-                    // raftkvs.tla:1102
+                  const start = lazy(
+                    () => record$38(
+                      /* index: */ fieldOf(m, 'mindex', $950_40),
+                      /* term: */ fieldOf(m, 'mindexTerm', $950_59)
+                    )
+                  );
+                  // raftkvs.tla:952
+                  if (!asBoolean(fieldOf(content, 'isLast', $952_26), $952_26)) {
+                    // raftkvs.tla:953
+                    incoming = except(
+                      except(
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $953_58), $953_37),
+                        'data',
+                        () => fieldOf(new_(), 'data', $953_76),
+                        $953_37
+                      ),
+                      'sessions',
+                      () => fieldOf(new_(), 'sessions', $953_99),
+                      $953_37
+                    );
+                    // raftkvs.tla:954
+                    reply = makeTuple(
+                      installSnapshotAnswer(
+                        iface,
+                        fieldOf(m, 'mterm', $954_58),
+                        m,
+                        fieldOf(m, 'mpart', $954_70)
+                      )
+                    );
+                  } else {
+                    // raftkvs.tla:956
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$32(
-                        /* cmd: */ logConcat(iface),
-                        /* entries: */ fieldOf(newLog(), 'entries', $1102_100)
+                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $956_71))
+                    ))
+                      return BLOCKED;
+                    // raftkvs.tla:957
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $957_39)))
+                      return BLOCKED;
+                    // raftkvs.tla:958
+                    if (!iface.writeAt(
+                      frame.snapshot,
+                      srvId,
+                      mergeFunctions(
+                        start(),
+                        record$40(
+                          /* start: */ start(),
+                          /* members: */ fieldOf(m, 'mmembers', $958_83),
+                          /* sm: */ new_()
+                        ),
+                        $958_44
                       )
                     ))
                       return BLOCKED;
-                  }
-                  // raftkvs.tla:1104
-                  if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-                  // raftkvs.tla:1105
-                  if (!iface.writeAt(
-                    frame.snapshot,
-                    srvId,
-                    record$7(
-                      /* index: */ fieldOf(m, 'mindex', $1105_81),
-                      /* term: */ fieldOf(m, 'mindexTerm', $1106_81),
-                      /* start: */ record$35(
-                        /* index: */ fieldOf(m, 'mindex', $1107_92),
-                        /* term: */ fieldOf(m, 'mindexTerm', $1108_92)
-                      ),
-                      /* members: */ fieldOf(m, 'mmembers', $1109_81),
-                      /* sm: */ new_()
-                    )
-                  ))
-                    return BLOCKED;
-                  // raftkvs.tla:1111
-                  {
-                    const config = lastMembers$lazy(
-                      iface,
-                      newLog(),
-                      lastIndex(iface, newLog()),
-                      lazy(() => fieldOf(m, 'mmembers', $1111_103))
-                    );
-                    // raftkvs.tla:637
-                    if (!iface.writeAt(frame.members, srvId, config)) return BLOCKED;
-                    // raftkvs.tla:638
-                    const blank = iface.readAt(frame.blank, srvId);
-                    if (blank === undefined) return BLOCKED;
-                    const incarnation = iface.readAt(frame.incarnation, srvId);
-                    if (incarnation === undefined) return BLOCKED;
-                    if (asBoolean(blank, $638_13) &&
-                      memberOf(srvId, fieldOf(config, 'voters', $638_39), $638_29) &&
-                      equals(
-                        applyFunction(fieldOf(config, 'incarnations', $638_56), srvId, $638_56b),
-                        incarnation,
-                        $638_56c
-                      )) {
-                      // raftkvs.tla:639
-                      if (!iface.writeAt(frame.blank, srvId, false)) return BLOCKED;
-                    }
-                  }
-                  // raftkvs.tla:1114
-                  if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                  // raftkvs.tla:1115
-                  if (!iface.writeAt(frame.smDomain, srvId, domain(data(), $1115_68))) return BLOCKED;
-                  // raftkvs.tla:1116
-                  if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $1116_71)))
-                    return BLOCKED;
-                  // raftkvs.tla:1117
-                  if (lessOrEqual(idx, add(fieldOf(m, 'mindex', $1117_60), 1, $1117_60b), $1117_53)) {
-                    // raftkvs.tla:1117
-                    idx = 1;
-                  }
-                  // raftkvs.tla:1118
-                  incoming = nothingOf(iface, 0, 0);
-                }
-                // raftkvs.tla:592
-                const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $1120_59));
-                if (fd === undefined) return BLOCKED;
-                if (asBoolean(fd, $592_13)) {
-                  // raftkvs.tla:593
-                  switch (iface.choose(13, 2)) {
-                    case 0: {
-                      // raftkvs.tla:593
-                      const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                      if (currentTerm_3 === undefined) return BLOCKED;
-                      if (!iface.writeAt(
-                        frame.net,
-                        fieldOf(m, 'msource', $1120_59),
-                        appendEntriesAnswer(
-                          iface,
-                          currentTerm_3,
-                          true,
-                          fieldOf(m, 'mindex', $1121_96),
-                          fieldOf(m, 'mindex', $1121_106),
-                          srvId,
-                          fieldOf(m, 'msource', $1122_77)
-                        )
-                      ))
-                        return BLOCKED;
-                      break;
-                    }
-                    default: {}
-                  }
-                } else {
-                  // raftkvs.tla:595
-                  const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm_3 === undefined) return BLOCKED;
-                  if (!iface.writeAt(
-                    frame.net,
-                    fieldOf(m, 'msource', $1120_59),
-                    appendEntriesAnswer(
-                      iface,
-                      currentTerm_3,
-                      true,
-                      fieldOf(m, 'mindex', $1121_96),
-                      fieldOf(m, 'mindex', $1121_106),
+                    // raftkvs.tla:959
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $959_43))) return BLOCKED;
+                    // raftkvs.tla:960
+                    if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
+                    // raftkvs.tla:961
+                    if (!iface.writeAt(
+                      frame.smDomain,
                       srvId,
-                      fieldOf(m, 'msource', $1122_77)
-                    )
-                  ))
-                    return BLOCKED;
+                      domain(fieldOf(new_(), 'data', $961_51), $961_44)
+                    ))
+                      return BLOCKED;
+                    // raftkvs.tla:962
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $962_47)))
+                      return BLOCKED;
+                    // raftkvs.tla:963
+                    idx = 1;
+                    // raftkvs.tla:964
+                    incoming = nothingOf(iface, 0, 0);
+                    // raftkvs.tla:965
+                    reply = makeTuple(done());
+                  }
                 }
               }
             }
-          }
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1130_28), installSnapshotResponse(iface), $1130_28b)) {
-        // raftkvs.tla:1130
-        // raftkvs.tla:601
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $1131_32), currentTerm, $601_13)) {
-          // raftkvs.tla:602
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $602_17)) {
-            // raftkvs.tla:604
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs.tla:606
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
+          } else if (equals(fieldOf(m, 'mtype', $1242_32), requestVoteRequest(iface), $1242_32b)) {
+            // raftkvs.tla:1242
+            // raftkvs.tla:881
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            const votedFor = iface.readAt(frame.votedFor, srvId);
+            if (votedFor === undefined) return BLOCKED;
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
             {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $606_52);
-              // raftkvs.tla:607
-              if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                // raftkvs.tla:608
+              const grant = equals(fieldOf(m, 'mterm', $882_24), currentTerm, $882_24b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $883_50)], $883_44), $883_24) &&
+                isUpToDate(iface, m, log);
+              // raftkvs.tla:886
+              if (grant) {
+                // raftkvs.tla:887
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $887_36))) return BLOCKED;
+                // raftkvs.tla:888
+                if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              }
+              // raftkvs.tla:890
+              const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+              if (currentTerm_2 === undefined) return BLOCKED;
+              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $890_63)));
+            }
+            // raftkvs.tla:892
+            const isLearner = iface.readAt(frame.isLearner, srvId);
+            if (isLearner === undefined) return BLOCKED;
+            if (asBoolean(isLearner, $892_13)) {
+              // raftkvs.tla:894
+              const versions = iface.read(frame.versions);
+              if (versions === undefined) return BLOCKED;
+              if (memberOf(fieldOf(m, 'msource', $894_17), fieldOf(versions, 'old', $894_31), $894_17b)) {
+                // raftkvs.tla:874
+                const origins = iface.readAt(frame.origins, srvId);
+                if (origins === undefined) return BLOCKED;
+                if (!inDomain(fieldOf(m, 'msource', $874_13), origins, $874_30, $874_13b) ||
+                  equals(
+                    equals(fieldOf(m, 'mlastLogIndex', $894_61), 0, $894_61b) ? 'new' : 'data',
+                    'data',
+                    $874_55
+                  )) {
+                  // raftkvs.tla:875
+                  const origins_2 = iface.readAt(frame.origins, srvId);
+                  if (origins_2 === undefined) return BLOCKED;
+                  if (!iface.writeAt(
+                    frame.origins,
+                    srvId,
+                    mergeFunctions(
+                      singletonFunction(
+                        fieldOf(m, 'msource', $875_32),
+                        equals(fieldOf(m, 'mlastLogIndex', $894_61), 0, $894_61b) ? 'new' : 'data'
+                      ),
+                      origins_2,
+                      $875_31
+                    )
+                  ))
+                    return BLOCKED;
+                  // raftkvs.tla:876
+                  if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                }
+              }
+            }
+          } else if (equals(fieldOf(m, 'mtype', $1244_32), requestVoteResponse(iface), $1244_32b)) {
+            // raftkvs.tla:1244
+            // raftkvs.tla:903
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            const state = iface.readAt(frame.state, srvId);
+            if (state === undefined) return BLOCKED;
+            if (equals(fieldOf(m, 'mterm', $903_13), currentTerm, $903_13b) &&
+              equals(state, candidate(iface), $903_45)) {
+              // raftkvs.tla:904
+              const votesResponded = iface.readAt(frame.votesResponded, srvId);
+              if (votesResponded === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.votesResponded,
+                srvId,
+                unionWith(votesResponded, fieldOf(m, 'msource', $904_66), $904_38)
+              ))
+                return BLOCKED;
+              // raftkvs.tla:905
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $905_17), $905_17)) {
+                // raftkvs.tla:899
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $899_13)) {
+                  // raftkvs.tla:899
+                  const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+                  if (learnerVotes === undefined) return BLOCKED;
+                  if (!iface.writeAt(
+                    frame.learnerVotes,
+                    srvId,
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $899_88), $899_62)
+                  ))
+                    return BLOCKED;
+                }
+                // raftkvs.tla:907
+                const votesGranted = iface.readAt(frame.votesGranted, srvId);
+                if (votesGranted === undefined) return BLOCKED;
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $907_59), $907_33);
+                // raftkvs.tla:908
+                if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
+                // raftkvs.tla:909
+                const members_2 = iface.readAt(frame.members, srvId);
+                if (members_2 === undefined) return BLOCKED;
+                const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+                if (learnerVotes === undefined) return BLOCKED;
+                if (winsElection(iface, members_2, granted, learnerVotes)) {
+                  // raftkvs.tla:910
+                  if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
+                }
+              }
+            }
+          } else if (equals(fieldOf(m, 'mtype', $1246_32), preVoteRequest(iface), $1246_32b)) {
+            // raftkvs.tla:1246
+            // raftkvs.tla:919
+            const state = iface.readAt(frame.state, srvId);
+            if (state === undefined) return BLOCKED;
+            const leader_2 = iface.readAt(frame.leader, srvId);
+            if (leader_2 === undefined) return BLOCKED;
+            const leaseTimeout = iface.read(frame.leaseTimeout);
+            if (leaseTimeout === undefined) return BLOCKED;
+            const isFree = lazy(
+              () => notEquals(state, leader(iface), $920_22) &&
+                (equals(leader_2, nil(iface), $920_48) || asBoolean(leaseTimeout, $920_71))
+            );
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            const grant = lazy(
+              () => isFree() && greaterThan(fieldOf(m, 'mterm', $921_31), currentTerm, $921_31b) &&
+                isUpToDate(iface, m, log)
+            );
+            // raftkvs.tla:923
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
+            reply = makeTuple(
+              preVoteAnswer(
+                iface,
+                currentTerm_2,
+                fieldOf(m, 'mterm', $923_58),
+                grant(),
+                srvId,
+                fieldOf(m, 'msource', $923_81)
+              )
+            );
+          } else if (equals(fieldOf(m, 'mtype', $1248_32), preVoteResponse(iface), $1248_32b)) {
+            // raftkvs.tla:1248
+            // raftkvs.tla:928
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            const preVotes = iface.readAt(frame.preVotes, srvId);
+            if (preVotes === undefined) return BLOCKED;
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $928_13), $928_13) &&
+              equals(fieldOf(m, 'masked', $928_31), add(currentTerm, 1, $928_42), $928_31b) &&
+              notEquals(preVotes, emptySet, $928_68)) {
+              // raftkvs.tla:899
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $899_13)) {
+                // raftkvs.tla:899
+                const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+                if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
-                  frame.plog,
+                  frame.learnerVotes,
                   srvId,
-                  record$32(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $609_71), lastIndex(iface, xlog))
-                  )
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $899_88), $899_62)
                 ))
                   return BLOCKED;
               }
-            }
-            // raftkvs.tla:613
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $613_62), $613_59),
-                  (k) => applyFunction(reads_2, k, $613_42),
-                  $613_41
-                ),
-                $613_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $614_62), $614_59),
-                (k) => applyFunction(asked_2, k, $614_42),
-                $614_41
-              ),
-              $613_28b
-            );
-            // raftkvs.tla:615
-            reads = emptyTuple;
-            // raftkvs.tla:616
-            asked = emptyTuple;
-            // raftkvs.tla:581
-            if (asBoolean(debug(iface), $581_13)) {
-              // raftkvs.tla:581
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1131_32)));
-            }
-          }
-          // raftkvs.tla:619
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1131_32))) return BLOCKED;
-          // raftkvs.tla:621
-          const blank = iface.readAt(frame.blank, srvId);
-          if (blank === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank, $621_35) ? srvId : nil(iface)))
-            return BLOCKED;
-          // raftkvs.tla:622
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs.tla:623
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs.tla:1132
-        const j = lazy(() => fieldOf(m, 'msource', $1132_31));
-        const under = iface.readAt(frame.transfers, srvId);
-        if (under === undefined) return BLOCKED;
-        // raftkvs.tla:1133
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $1133_32), currentTerm_2, $1133_32b) &&
-          equals(state, leader(iface), $1134_32) &&
-          inDomain(j(), under, $1135_38, $1135_32) &&
-          equals(
-            fieldOf(fieldOf(applyFunction(under, j(), $1136_32), 'snapshot', $1136_32b), 'index', $1136_32c),
-            fieldOf(m, 'mindex', $1136_58),
-            $1136_32d
-          )) {
-          // raftkvs.tla:1137
-          if (greaterOrEqual(
-            fieldOf(m, 'mpart', $1137_33),
-            fieldOf(applyFunction(under, j(), $1137_44), 'part', $1137_44b),
-            $1137_33b
-          )) {
-            // raftkvs.tla:1138
-            if (!iface.writeAt(frame.transfers, srvId, exceptPath(under, [j(), 'hasArrived'], true, $1138_53)))
-              return BLOCKED;
-          } else if (equals(
-            fieldOf(m, 'mpart', $1139_40),
-            subtract(fieldOf(applyFunction(under, j(), $1139_50), 'part', $1139_50b), 1, $1139_50c),
-            $1139_40b
-          )) {
-            // raftkvs.tla:1139
-            // raftkvs.tla:1141
-            if (!iface.writeAt(
-              frame.transfers,
-              srvId,
-              exceptPath(
-                exceptPath(
-                  exceptPath(
-                    exceptPath(under, [j(), 'part'], () => fieldOf(m, 'mpart', $1141_79), $1141_53),
-                    [j(), 'to'],
-                    () => fieldOf(applyFunction(under, j(), $1141_98), 'from', $1141_98b),
-                    $1141_53
-                  ),
-                  [j(), 'hasArrived'],
-                  true,
-                  $1141_53
-                ),
-                [j(), 'isLast'],
-                false,
-                $1141_53
-              )
-            ))
-              return BLOCKED;
-          } else {
-            // raftkvs.tla:1144
-            if (!iface.writeAt(
-              frame.transfers,
-              srvId,
-              makeFunction(
-                differenceWith(domain(under, $1144_60), j(), $1144_60b),
-                (k) => applyFunction(under, k, $1144_83),
-                $1144_53
-              )
-            ))
-              return BLOCKED;
-          }
-          // raftkvs.tla:1146
-          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1150_28), joinRequest(iface), $1150_28b)) {
-        // raftkvs.tla:1150
-        // raftkvs.tla:1151
-        const log = iface.readAt(frame.log, srvId);
-        if (log === undefined) return BLOCKED;
-        const isEmpty = lazy(() => equals(lastIndex(iface, log), 0, $1151_37));
-        const j = lazy(() => fieldOf(m, 'msource', $1151_68));
-        // raftkvs.tla:1152
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        const matchIndex = iface.readAt(frame.matchIndex, srvId);
-        if (matchIndex === undefined) return BLOCKED;
-        if (equals(state, leader(iface), $1152_29) && inDomain(j(), matchIndex, $1152_60, $1152_54)) {
-          // raftkvs.tla:1153
-          const joining = iface.readAt(frame.joining, srvId);
-          if (joining === undefined) return BLOCKED;
-          const joining_2 = iface.readAt(frame.joining, srvId);
-          if (joining_2 === undefined) return BLOCKED;
-          if (inDomain(j(), joining, $1153_42, $1153_36)
-            ? notEquals(
-              applyFunction(joining_2, j(), $1153_69),
-              fieldOf(m, 'mincarnation', $1153_89),
-              $1153_69b
-            )
-            : true) {
-            // raftkvs.tla:1155
-            const joining_3 = iface.readAt(frame.joining, srvId);
-            if (joining_3 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.joining,
-              srvId,
-              mergeFunctions(
-                singletonFunction(j(), fieldOf(m, 'mincarnation', $1155_57)),
-                joining_3,
-                $1155_51
-              )
-            ))
-              return BLOCKED;
-            // raftkvs.tla:1156
-            const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
-            if (matchIndex_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(frame.matchIndex, srvId, except(matchIndex_2, j(), 0, $1156_54)))
-              return BLOCKED;
-            // raftkvs.tla:1157
-            const nextIndex = iface.readAt(frame.nextIndex, srvId);
-            if (nextIndex === undefined) return BLOCKED;
-            if (!iface.writeAt(frame.nextIndex, srvId, except(nextIndex, j(), 1, $1157_53))) return BLOCKED;
-            // raftkvs.tla:1158
-            if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-          }
-        }
-        // raftkvs.tla:592
-        const fd = iface.readAt(frame.fd, j());
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $592_13)) {
-          // raftkvs.tla:593
-          switch (iface.choose(14, 2)) {
-            case 0: {
-              // raftkvs.tla:593
-              const currentTerm = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm === undefined) return BLOCKED;
+              // raftkvs.tla:930
+              const preVotes_2 = iface.readAt(frame.preVotes, srvId);
+              if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
-                frame.net,
-                j(),
-                joinAnswer(iface, currentTerm, fieldOf(m, 'mincarnation', $1161_73), isEmpty(), srvId, j())
+                frame.preVotes,
+                srvId,
+                unionWith(preVotes_2, fieldOf(m, 'msource', $930_54), $930_32)
               ))
                 return BLOCKED;
-              break;
             }
-            default: {}
+          } else if (equals(fieldOf(m, 'mtype', $1250_32), joinRequest(iface), $1250_32b)) {
+            // raftkvs.tla:1250
+            // raftkvs.tla:1251
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            reply = makeTuple(
+              joinAnswer(
+                iface,
+                currentTerm,
+                learnerOf(iface, m),
+                equals(lastIndex(iface, log), 0, $1251_81),
+                srvId,
+                fieldOf(m, 'msource', $1252_54)
+              )
+            );
+          } else {
+            // raftkvs.tla:999
+            const isLearner = iface.readAt(frame.isLearner, srvId);
+            if (isLearner === undefined) return BLOCKED;
+            const incarnation = iface.readAt(frame.incarnation, srvId);
+            if (incarnation === undefined) return BLOCKED;
+            if (asBoolean(isLearner, $999_13) &&
+              equals(fieldOf(m, 'mincarnation', $999_33), incarnation, $999_33b)) {
+              // raftkvs.tla:874
+              const origins = iface.readAt(frame.origins, srvId);
+              if (origins === undefined) return BLOCKED;
+              if (!inDomain(fieldOf(m, 'msource', $874_13), origins, $874_30, $874_13b) ||
+                equals(
+                  !asBoolean(fieldOf(m, 'misEmpty', $1000_28), $1000_28)
+                    ? 'data'
+                    : equals(learnerOf(iface, m), unknown_(iface), $1000_59) ? 'empty' : 'new',
+                  'data',
+                  $874_55
+                )) {
+                // raftkvs.tla:875
+                const origins_2 = iface.readAt(frame.origins, srvId);
+                if (origins_2 === undefined) return BLOCKED;
+                if (!iface.writeAt(
+                  frame.origins,
+                  srvId,
+                  mergeFunctions(
+                    singletonFunction(
+                      fieldOf(m, 'msource', $875_32),
+                      !asBoolean(fieldOf(m, 'misEmpty', $1000_28), $1000_28)
+                        ? 'data'
+                        : equals(learnerOf(iface, m), unknown_(iface), $1000_59) ? 'empty' : 'new'
+                    ),
+                    origins_2,
+                    $875_31
+                  )
+                ))
+                  return BLOCKED;
+                // raftkvs.tla:876
+                if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              }
+            }
           }
-        } else {
-          // raftkvs.tla:595
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.net,
-            j(),
-            joinAnswer(iface, currentTerm, fieldOf(m, 'mincarnation', $1161_73), isEmpty(), srvId, j())
-          ))
-            return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $1164_28), joinResponse(iface), $1164_28b)) {
-        // raftkvs.tla:1164
-        // raftkvs.tla:1165
-        const blank = iface.readAt(frame.blank, srvId);
-        if (blank === undefined) return BLOCKED;
-        const incarnation = iface.readAt(frame.incarnation, srvId);
-        if (incarnation === undefined) return BLOCKED;
-        if (asBoolean(blank, $1165_25) && equals(fieldOf(m, 'mincarnation', $1165_41), incarnation, $1165_41b)) {
-          // raftkvs.tla:601
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (greaterThan(fieldOf(m, 'mterm', $1166_36), currentTerm, $601_13)) {
-            // raftkvs.tla:602
-            const state = iface.readAt(frame.state, srvId);
-            if (state === undefined) return BLOCKED;
-            if (equals(state, leader(iface), $602_17)) {
-              // raftkvs.tla:604
-              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:606
-              const xlog = iface.readAt(frame.log, srvId);
-              if (xlog === undefined) return BLOCKED;
-              {
-                const matchIndex = iface.readAt(frame.matchIndex, srvId);
-                if (matchIndex === undefined) return BLOCKED;
-                const written = applyFunction(matchIndex, srvId, $606_52);
-                // raftkvs.tla:607
-                if (lessThan(written, lastIndex(iface, xlog), $607_25)) {
-                  // raftkvs.tla:608
-                  if (!iface.writeAt(
-                    frame.plog,
-                    srvId,
-                    record$32(
-                      /* cmd: */ logConcat(iface),
-                      /* entries: */ entriesFrom(
-                        iface,
-                        xlog,
-                        add(written, 1, $609_71),
-                        lastIndex(iface, xlog)
-                      )
-                    )
-                  ))
+          // raftkvs.tla:1257
+          if (greaterThan(len(reply, $1257_25), 0, $1257_25b)) {
+            // raftkvs.tla:648
+            {
+              const plain = lazy(() => applyFunction(reply, 1, $1258_30));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
+              // raftkvs.tla:649
+              const isLearner = iface.readAt(frame.isLearner, srvId);
+              if (isLearner === undefined) return BLOCKED;
+              if (!asBoolean(isLearner, $649_18)) {
+                // raftkvs.tla:638
+                if (asBoolean(exploreFail(iface), $638_13)) {
+                  // raftkvs.tla:639
+                  switch (iface.choose(1, 2)) {
+                    case 0: {
+                      // raftkvs.tla:639
+                      const cluster_2 = iface.readAt(frame.cluster, srvId);
+                      if (cluster_2 === undefined) return BLOCKED;
+                      if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
+                        return BLOCKED;
+                      break;
+                    }
+                    default: {
+                      // raftkvs.tla:639
+                      const fd = iface.readAt(frame.fd, to());
+                      if (fd === undefined) return BLOCKED;
+                      if (!asBoolean(fd, $639_57)) return BLOCKED;
+                    }
+                  }
+                } else {
+                  // raftkvs.tla:641
+                  const cluster_2 = iface.readAt(frame.cluster, srvId);
+                  if (cluster_2 === undefined) return BLOCKED;
+                  if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
                     return BLOCKED;
                 }
-              }
-              // raftkvs.tla:613
-              const reads_2 = reads;
-              const asked_2 = asked;
-              waiting = union(
-                union(
-                  waiting,
-                  setMap(
-                    interval(1, len(reads_2, $613_62), $613_59),
-                    (k) => applyFunction(reads_2, k, $613_42),
-                    $613_41
-                  ),
-                  $613_28
-                ),
-                setMap(
-                  interval(1, len(asked_2, $614_62), $614_59),
-                  (k) => applyFunction(asked_2, k, $614_42),
-                  $614_41
-                ),
-                $613_28b
-              );
-              // raftkvs.tla:615
-              reads = emptyTuple;
-              // raftkvs.tla:616
-              asked = emptyTuple;
-              // raftkvs.tla:581
-              if (asBoolean(debug(iface), $581_13)) {
-                // raftkvs.tla:581
-                iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1166_36)));
+              } else {
+                // raftkvs.tla:652
+                const known = iface.read(frame.versions);
+                if (known === undefined) return BLOCKED;
+                // raftkvs.tla:653
+                if (isNew(iface, known, to())) {
+                  // raftkvs.tla:638
+                  if (asBoolean(exploreFail(iface), $638_13)) {
+                    // raftkvs.tla:639
+                    switch (iface.choose(2, 2)) {
+                      case 0: {
+                        // raftkvs.tla:639
+                        const cluster_2 = iface.readAt(frame.cluster, srvId);
+                        if (cluster_2 === undefined) return BLOCKED;
+                        const incarnation = iface.readAt(frame.incarnation, srvId);
+                        if (incarnation === undefined) return BLOCKED;
+                        if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, incarnation)))
+                          return BLOCKED;
+                        break;
+                      }
+                      default: {
+                        // raftkvs.tla:639
+                        const fd = iface.readAt(frame.fd, to());
+                        if (fd === undefined) return BLOCKED;
+                        if (!asBoolean(fd, $639_57)) return BLOCKED;
+                      }
+                    }
+                  } else {
+                    // raftkvs.tla:641
+                    const cluster_2 = iface.readAt(frame.cluster, srvId);
+                    if (cluster_2 === undefined) return BLOCKED;
+                    const incarnation = iface.readAt(frame.incarnation, srvId);
+                    if (incarnation === undefined) return BLOCKED;
+                    if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, incarnation)))
+                      return BLOCKED;
+                  }
+                } else {
+                  // raftkvs.tla:655
+                  const members_2 = iface.readAt(frame.members, srvId);
+                  if (members_2 === undefined) return BLOCKED;
+                  if (memberOf(to(), fieldOf(known, 'old', $655_39), $655_32) &&
+                    equals(fieldOf(members_2, 'index', $655_52), 0, $655_52b) &&
+                    equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
+                    // raftkvs.tla:638
+                    if (asBoolean(exploreFail(iface), $638_13)) {
+                      // raftkvs.tla:639
+                      switch (iface.choose(3, 2)) {
+                        case 0: {
+                          // raftkvs.tla:639
+                          if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                          break;
+                        }
+                        default: {
+                          // raftkvs.tla:639
+                          const fd = iface.readAt(frame.fd, to());
+                          if (fd === undefined) return BLOCKED;
+                          if (!asBoolean(fd, $639_57)) return BLOCKED;
+                        }
+                      }
+                    } else {
+                      // raftkvs.tla:641
+                      if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                    }
+                  }
+                }
               }
             }
-            // raftkvs.tla:619
-            if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1166_36))) return BLOCKED;
-            // raftkvs.tla:621
-            const blank_2 = iface.readAt(frame.blank, srvId);
-            if (blank_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(frame.votedFor, srvId, asBoolean(blank_2, $621_35) ? srvId : nil(iface)))
-              return BLOCKED;
-            // raftkvs.tla:622
-            if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-            // raftkvs.tla:623
-            if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-          }
-          // raftkvs.tla:1167
-          const preVotes = iface.readAt(frame.preVotes, srvId);
-          if (preVotes === undefined) return BLOCKED;
-          const empty = lazy(() => unionWith(preVotes, fieldOf(m, 'msource', $1167_61), $1167_39));
-          // raftkvs.tla:1168
-          if (!asBoolean(fieldOf(m, 'misEmpty', $1168_34), $1168_34)) {
-            // raftkvs.tla:1170
-            if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-          } else {
-            // raftkvs.tla:1171
-            const members_2 = iface.readAt(frame.members, srvId);
-            if (members_2 === undefined) return BLOCKED;
-            if (subsetOf(
-              fieldOf(members_2, 'voters', $1171_40),
-              unionWith(empty(), srvId, $1171_72),
-              $1171_40b
-            )) {
-              // raftkvs.tla:1173
-              if (!iface.writeAt(frame.blank, srvId, false)) return BLOCKED;
-              // raftkvs.tla:1174
-              if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-            } else {
-              // raftkvs.tla:1176
-              if (!iface.writeAt(frame.preVotes, srvId, empty())) return BLOCKED;
-            }
+            // raftkvs.tla:1259
+            reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1183
+      // raftkvs.tla:1264
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
+      frame.reply = reply;
       frame.waiting = waiting;
       frame.reads = reads;
       frame.asked = asked;
@@ -4545,39 +3862,34 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1187
-      if (!notEquals(waiting, emptySet, $1187_23)) return BLOCKED;
-      // raftkvs.tla:1188
-      const hint = iface.readAt(frame.leader, srvId);
-      if (hint === undefined) return BLOCKED;
+      // raftkvs.tla:1268
+      if (!notEquals(waiting, emptySet, $1268_23)) return BLOCKED;
+      // raftkvs.tla:1269
+      const config = iface.readAt(frame.members, srvId);
+      if (config === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1189
-        if (!notEquals(hint, nil(iface), $1189_27)) return BLOCKED;
-        // raftkvs.tla:1190
-        if (notEquals(hint, srvId, $1190_25)) {
-          // raftkvs.tla:1190
+        const leader_2 = iface.readAt(frame.leader, srvId);
+        if (leader_2 === undefined) return BLOCKED;
+        const hint_set = hints(iface, srvId, leader_2, config);
+        const hint_count = elementCount(hint_set, $1269_57);
+        if (hint_count === 0) return BLOCKED;
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1269_57);
+        // raftkvs.tla:1270
+        if (notEquals(hint, srvId, $1270_25)) {
+          // raftkvs.tla:1270
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1190_48)) return BLOCKED;
+          if (!!asBoolean(fd, $1270_48)) return BLOCKED;
         }
-        // raftkvs.tla:1191
-        const request = choose(waiting, () => true, $1191_37);
-        // raftkvs.tla:1192
-        waiting = differenceWith(waiting, request, $1192_36);
-        // raftkvs.tla:1193
+        // raftkvs.tla:1271
+        const request = choose(waiting, () => true, $1271_37);
+        // raftkvs.tla:1272
+        waiting = differenceWith(waiting, request, $1272_36);
+        // raftkvs.tla:1273
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1193_29),
-          clientResponse(
-            iface,
-            fieldOf(request, 'mcmd', $1193_64),
-            false,
-            noValue(iface),
-            false,
-            hint,
-            srvId,
-            fieldOf(request, 'msource', $1194_77)
-          )
+          fieldOf(request, 'msource', $1273_29),
+          redirection(iface, request, hint, config)
         ))
           return BLOCKED;
       }
@@ -4585,26 +3897,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1201
-      if (!(notEquals(reads, emptyTuple, $1201_23) && equals(asked, emptyTuple, $1201_39))) return BLOCKED;
-      // raftkvs.tla:1202
+      // raftkvs.tla:1280
+      if (!(notEquals(reads, emptyTuple, $1280_23) && equals(asked, emptyTuple, $1280_39))) return BLOCKED;
+      // raftkvs.tla:1281
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1203
-        if (!(equals(arrived, 0, $1203_27) ||
-          greaterOrEqual(len(reads, $1203_42), maxAppendEntries(iface), $1203_42b)))
+        // raftkvs.tla:1282
+        if (!(equals(arrived, 0, $1282_27) ||
+          greaterOrEqual(len(reads, $1282_42), maxAppendEntries(iface), $1282_42b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1205
+      // raftkvs.tla:1284
       asked = reads;
-      // raftkvs.tla:1206
+      // raftkvs.tla:1285
       reads = emptyTuple;
-      // raftkvs.tla:1207
-      round = add(round, 1, $1207_26);
-      // raftkvs.tla:1208
-      confirmed = makeSet([srvId], $1208_30);
-      // raftkvs.tla:1209
+      // raftkvs.tla:1286
+      round = add(round, 1, $1286_26);
+      // raftkvs.tla:1287
+      confirmed = makeSet([srvId], $1287_30);
+      // raftkvs.tla:1288
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -4614,40 +3926,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1221
+      // raftkvs.tla:1301
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
-      if (!(notEquals(asked, emptyTuple, $1221_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
+      if (!(notEquals(asked, emptyTuple, $1301_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1236
-      if (!greaterThan(idx, 1, $1236_23)) return BLOCKED;
-      // raftkvs.tla:1237
+      // raftkvs.tla:1316
+      if (!greaterThan(idx, 1, $1316_23)) return BLOCKED;
+      // raftkvs.tla:1317
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1237_62), add(from_, maxApply(iface), $1237_71));
-        // raftkvs.tla:1238
-        if (lessThan(from_, to, $1238_25)) {
-          // raftkvs.tla:1239
+        const to = lesser(iface, subtract(idx, 1, $1317_62), add(from_, maxApply(iface), $1317_71));
+        // raftkvs.tla:1318
+        if (lessThan(from_, to, $1318_25)) {
+          // raftkvs.tla:1319
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1239_62), to, sm, smDomain);
-          // raftkvs.tla:1240
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1240_42))) return BLOCKED;
-          // raftkvs.tla:1241
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1241_48))) return BLOCKED;
-          // raftkvs.tla:1242
+          const applied = applyLog(iface, log, add(from_, 1, $1319_62), to, sm, smDomain);
+          // raftkvs.tla:1320
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1320_42))) return BLOCKED;
+          // raftkvs.tla:1321
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1321_48))) return BLOCKED;
+          // raftkvs.tla:1322
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1245
-        if (equals(to, subtract(idx, 1, $1245_30), $1245_25)) {
-          // raftkvs.tla:1245
+        // raftkvs.tla:1325
+        if (equals(to, subtract(idx, 1, $1325_30), $1325_25)) {
+          // raftkvs.tla:1325
           idx = 1;
         }
       }
@@ -4661,47 +3973,62 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1212
+  // raftkvs.tla:1291
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1212_32), $1212_24)) {
-    // raftkvs.tla:586
-    if (asBoolean(exploreFail(iface), $586_13)) {
-      // raftkvs.tla:586
+  if (lessOrEqual(next, len(matchIndex, $1291_32), $1291_24)) {
+    // raftkvs.tla:633
+    if (asBoolean(exploreFail(iface), $633_13)) {
+      // raftkvs.tla:633
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
     }
-    // raftkvs.tla:1214
+    // raftkvs.tla:1293
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1214_25) && memberOf(next, fieldOf(members_2, 'voters', $1214_50), $1214_41)) {
-      // raftkvs.tla:592
-      const fd = iface.readAt(frame.fd, next);
-      if (fd === undefined) return BLOCKED;
-      if (asBoolean(fd, $592_13)) {
-        // raftkvs.tla:593
+    if (notEquals(next, srvId, $1293_25) && memberOf(next, fieldOf(members_2, 'voters', $1293_50), $1293_41)) {
+      // raftkvs.tla:638
+      if (asBoolean(exploreFail(iface), $638_13)) {
+        // raftkvs.tla:639
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:593
+            // raftkvs.tla:639
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (!iface.writeAt(frame.net, next, readIndex(iface, currentTerm, round, srvId, next)))
+            const cluster = iface.readAt(frame.cluster, srvId);
+            if (cluster === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.net,
+              next,
+              signed(iface, readIndex(iface, currentTerm, round, srvId, next), cluster, unknown_(iface))
+            ))
               return BLOCKED;
             break;
           }
-          default: {}
+          default: {
+            // raftkvs.tla:639
+            const fd = iface.readAt(frame.fd, next);
+            if (fd === undefined) return BLOCKED;
+            if (!asBoolean(fd, $639_57)) return BLOCKED;
+          }
         }
       } else {
-        // raftkvs.tla:595
+        // raftkvs.tla:641
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (!iface.writeAt(frame.net, next, readIndex(iface, currentTerm, round, srvId, next)))
+        const cluster = iface.readAt(frame.cluster, srvId);
+        if (cluster === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.net,
+          next,
+          signed(iface, readIndex(iface, currentTerm, round, srvId, next), cluster, unknown_(iface))
+        ))
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1217
-    next = add(next, 1, $1217_29);
+    // raftkvs.tla:1297
+    next = add(next, 1, $1297_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4711,39 +4038,39 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1224
-  if (notEquals(asked, emptyTuple, $1224_24)) {
-    // raftkvs.tla:586
-    if (asBoolean(exploreFail(iface), $586_13)) {
-      // raftkvs.tla:586
+  // raftkvs.tla:1304
+  if (notEquals(asked, emptyTuple, $1304_24)) {
+    // raftkvs.tla:633
+    if (asBoolean(exploreFail(iface), $633_13)) {
+      // raftkvs.tla:633
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
     }
-    // raftkvs.tla:1226
+    // raftkvs.tla:1306
     {
-      const request = lazy(() => head(asked, $1226_37));
-      // raftkvs.tla:1227
+      const request = lazy(() => head(asked, $1306_37));
+      // raftkvs.tla:1307
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1227_29),
+        fieldOf(request(), 'msource', $1307_29),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1227_62),
+          fieldOf(request(), 'mcmd', $1307_62),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1228_69)
+          fieldOf(request(), 'msource', $1308_69)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1230
-    asked = tail(asked, $1230_30);
+    // raftkvs.tla:1310
+    asked = tail(asked, $1310_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -4774,273 +4101,432 @@ class AServerRequestVoteFrame extends Frame {
   leaderTimeout!: Resource;
   appendEntriesCh!: Resource;
   becomeLeaderCh!: Resource;
-  members!: Resource;
+  quorumTimeout!: Resource;
+  cluster!: Resource;
   incarnation!: Resource;
-  blank!: Resource;
+  isLearner!: Resource;
+  versions!: Resource;
+  members!: Resource;
+  heard!: Resource;
+  reachable!: Resource;
   preVotes!: Resource;
-  isAlone!: Resource;
+  learnerVotes!: Resource;
   idx: Value = defaultInitValue;
   term: Value = defaultInitValue;
-  asks: Value = defaultInitValue;
+  isPreVote: Value = defaultInitValue;
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1265
+  // raftkvs.tla:1347
   frame.idx = 1;
-  // raftkvs.tla:1266
+  // raftkvs.tla:1348
   frame.term = 0;
-  // raftkvs.tla:1267
-  frame.asks = 'votes';
+  // raftkvs.tla:1349
+  frame.isPreVote = false;
 }
 
 function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
   const srvId = frame.srvId;
   let idx = frame.idx;
   let term = frame.term;
-  let asks = frame.asks;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  let isPreVote = frame.isPreVote;
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:1272
+  // raftkvs.tla:1355
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!notEquals(state, leader(iface), $1272_19)) return BLOCKED;
-  // raftkvs.tla:1274
-  switch (iface.choose(0, 2)) {
-    case 0: {
-      // raftkvs.tla:1275
-      const leaderTimeout = iface.read(frame.leaderTimeout);
-      if (leaderTimeout === undefined) return BLOCKED;
-      if (!asBoolean(leaderTimeout, $1275_23)) return BLOCKED;
-      // raftkvs.tla:1277
-      const netLen = iface.readAt(frame.netLen, srvId);
-      if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1277_23)) return BLOCKED;
-      // raftkvs.tla:1278
-      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1280
-      const config = iface.readAt(frame.members, srvId);
-      if (config === undefined) return BLOCKED;
-      // raftkvs.tla:1281
-      const blank = iface.readAt(frame.blank, srvId);
-      if (blank === undefined) return BLOCKED;
-      if (asBoolean(blank, $1281_25)) {
-        // raftkvs.tla:1284
-        const alone = iface.readAt(frame.isAlone, srvId);
-        if (alone === undefined) return BLOCKED;
-        {
-          const preVotes = iface.readAt(frame.preVotes, srvId);
-          if (preVotes === undefined) return BLOCKED;
-          const empty = lazy(() => unionWith(preVotes, srvId, $1284_63));
-          // raftkvs.tla:1285
-          if (equals(fieldOf(config, 'voters', $1285_33), makeSet([srvId], $1285_49), $1285_33b) ||
-            (asBoolean(alone, $1285_61) && hasQuorum$lazy(iface, config, empty))) {
-            // raftkvs.tla:1286
-            if (!iface.writeAt(frame.blank, srvId, false)) return BLOCKED;
-          }
-        }
-        // raftkvs.tla:1289
-        asks = 'join';
-      } else {
-        // raftkvs.tla:1290
-        const incarnation = iface.readAt(frame.incarnation, srvId);
-        if (incarnation === undefined) return BLOCKED;
-        if (!mayVote(iface, srvId, config, incarnation, false)) {
-          // raftkvs.tla:1291
-          asks = 'nothing';
-        } else if (greaterThan(fieldOf(config, 'index', $1292_32), 0, $1292_32b) &&
-          notEquals(fieldOf(config, 'voters', $1292_52), makeSet([srvId], $1292_68), $1292_52b)) {
-          // raftkvs.tla:1292
-          // raftkvs.tla:1293
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-          // raftkvs.tla:1294
-          if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1294_44))) return BLOCKED;
-          // raftkvs.tla:1295
-          asks = 'preVotes';
-        } else {
-          // raftkvs.tla:1297
-          asks = 'votes';
-        }
-      }
-      break;
-    }
-    default: {
-      // raftkvs.tla:1302
-      const preVotes = iface.readAt(frame.preVotes, srvId);
-      if (preVotes === undefined) return BLOCKED;
-      const blank = iface.readAt(frame.blank, srvId);
-      if (blank === undefined) return BLOCKED;
-      if (!(notEquals(preVotes, emptySet, $1302_23) && !asBoolean(blank, $1302_48))) return BLOCKED;
-      // raftkvs.tla:1303
-      const members_2 = iface.readAt(frame.members, srvId);
-      if (members_2 === undefined) return BLOCKED;
-      const preVotes_2 = iface.readAt(frame.preVotes, srvId);
-      if (preVotes_2 === undefined) return BLOCKED;
-      const leader_2 = iface.readAt(frame.leader, srvId);
-      if (leader_2 === undefined) return BLOCKED;
-      const currentTerm = iface.readAt(frame.currentTerm, srvId);
-      if (currentTerm === undefined) return BLOCKED;
-      if (!(hasQuorum(iface, members_2, preVotes_2) && equals(leader_2, nil(iface), $1303_69) &&
-        equals(term, add(currentTerm, 1, $1303_99), $1303_92)))
-        return BLOCKED;
-      // raftkvs.tla:1304
-      if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1305
-      asks = 'votes';
-    }
-  }
-  // raftkvs.tla:1308
-  const currentTerm = iface.readAt(frame.currentTerm, srvId);
-  if (currentTerm === undefined) return BLOCKED;
-  term = add(currentTerm, 1, $1308_21);
-  // raftkvs.tla:1309
-  const matchIndex = iface.readAt(frame.matchIndex, srvId);
-  if (matchIndex === undefined) return BLOCKED;
-  idx = equals(asks, 'nothing', $1309_23) ? add(len(matchIndex, $1309_45), 1, $1309_45b) : 1;
-  // raftkvs.tla:1310
-  if (equals(asks, 'votes', $1310_17)) {
-    // raftkvs.tla:1312
-    if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:1313
-    if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-    // raftkvs.tla:1314
-    if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-    // raftkvs.tla:1315
-    if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-    // raftkvs.tla:1316
-    if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-    // raftkvs.tla:1317
-    if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1317_42))) return BLOCKED;
-    // raftkvs.tla:1318
-    if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1318_40))) return BLOCKED;
-    // raftkvs.tla:1319
+  if (equals(state, leader(iface), $1355_17)) {
+    // raftkvs.tla:1358
+    const quorumTimeout = iface.read(frame.quorumTimeout);
+    if (quorumTimeout === undefined) return BLOCKED;
+    if (!(asBoolean(sendPulses(iface), $1358_23) && asBoolean(quorumTimeout, $1358_37))) return BLOCKED;
+    // raftkvs.tla:1359
+    const netLen = iface.readAt(frame.netLen, srvId);
+    if (netLen === undefined) return BLOCKED;
+    if (!equals(netLen, 0, $1359_23)) return BLOCKED;
+    // raftkvs.tla:1360
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (hasQuorum$lazy(iface, members_2, lazy(() => makeSet([srvId], $1319_47)))) {
-      // raftkvs.tla:1319
-      if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
+    const heard = iface.readAt(frame.heard, srvId);
+    if (heard === undefined) return BLOCKED;
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1360_48)))) {
+      // raftkvs.tla:671
+      const currentTerm = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm === undefined) return BLOCKED;
+      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $671_28), false, srvId, srvId)))
+        return BLOCKED;
     }
-    // raftkvs.tla:581
-    if (asBoolean(debug(iface), $581_13)) {
-      // raftkvs.tla:581
-      iface.print(makeTuple('election', srvId, term));
+    // raftkvs.tla:1361
+    const heard_2 = iface.readAt(frame.heard, srvId);
+    if (heard_2 === undefined) return BLOCKED;
+    if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
+    // raftkvs.tla:1362
+    if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+    // raftkvs.tla:1363
+    if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+    // raftkvs.tla:1364
+    return label$AServerRequestVote_serverRequestVoteLoop;
+  } else {
+    // raftkvs.tla:1366
+    const config = iface.readAt(frame.members, srvId);
+    if (config === undefined) return BLOCKED;
+    {
+      const learns = iface.readAt(frame.isLearner, srvId);
+      if (learns === undefined) return BLOCKED;
+      // raftkvs.tla:1367
+      switch (iface.choose(0, 2)) {
+        case 0: {
+          // raftkvs.tla:1369
+          if (notMemberOf(srvId, fieldOf(config, 'voters', $1369_42), $1369_29)) {
+            // raftkvs.tla:1370
+            const commitIndex = iface.readAt(frame.commitIndex, srvId);
+            if (commitIndex === undefined) return BLOCKED;
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1370_45), $1370_35) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $1370_84), $1370_63)))
+              return BLOCKED;
+          }
+          // raftkvs.tla:1372
+          if (asBoolean(learns, $1372_29)) {
+            // raftkvs.tla:1372
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            if (!greaterThan(lastIndex(iface, log), 0, $1372_45)) return BLOCKED;
+          }
+          // raftkvs.tla:1373
+          const leaderTimeout = iface.read(frame.leaderTimeout);
+          if (leaderTimeout === undefined) return BLOCKED;
+          if (!asBoolean(leaderTimeout, $1373_31)) return BLOCKED;
+          // raftkvs.tla:1375
+          const netLen = iface.readAt(frame.netLen, srvId);
+          if (netLen === undefined) return BLOCKED;
+          if (!equals(netLen, 0, $1375_31)) return BLOCKED;
+          // raftkvs.tla:1376
+          const versions = iface.read(frame.versions);
+          if (versions === undefined) return BLOCKED;
+          isPreVote = greaterThan(fieldOf(config, 'index', $1376_38), 0, $1376_38b) ||
+            asBoolean(learns, $1376_58) ||
+            equals(fieldOf(versions, 'new', $1376_68), founders(iface), $1376_68b);
+          break;
+        }
+        default: {
+          // raftkvs.tla:1378
+          const preVotes = iface.readAt(frame.preVotes, srvId);
+          if (preVotes === undefined) return BLOCKED;
+          const leader_2 = iface.readAt(frame.leader, srvId);
+          if (leader_2 === undefined) return BLOCKED;
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!(notEquals(preVotes, emptySet, $1378_31) && equals(leader_2, nil(iface), $1378_55) &&
+            equals(term, add(currentTerm, 1, $1378_85), $1378_78)))
+            return BLOCKED;
+          // raftkvs.tla:1379
+          const preVotes_2 = iface.readAt(frame.preVotes, srvId);
+          if (preVotes_2 === undefined) return BLOCKED;
+          const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+          if (learnerVotes === undefined) return BLOCKED;
+          if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
+          // raftkvs.tla:1380
+          isPreVote = false;
+        }
+      }
+      // raftkvs.tla:1383
+      const currentTerm = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm === undefined) return BLOCKED;
+      term = add(currentTerm, 1, $1383_29);
+      // raftkvs.tla:1384
+      idx = 1;
+      // raftkvs.tla:1385
+      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:1386
+      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+      // raftkvs.tla:1387
+      if (!iface.writeAt(
+        frame.learnerVotes,
+        srvId,
+        asBoolean(learns, $1387_47) ? makeSet([srvId], $1387_59) : emptySet
+      ))
+        return BLOCKED;
+      // raftkvs.tla:1388
+      if (asBoolean(isPreVote, $1388_25)) {
+        // raftkvs.tla:1389
+        if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+        // raftkvs.tla:1390
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1390_44))) return BLOCKED;
+      } else {
+        // raftkvs.tla:1393
+        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
+        // raftkvs.tla:1394
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        // raftkvs.tla:1395
+        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
+        // raftkvs.tla:1396
+        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+        // raftkvs.tla:1397
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1397_50))) return BLOCKED;
+        // raftkvs.tla:1398
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1398_48))) return BLOCKED;
+        // raftkvs.tla:1399
+        const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+        if (learnerVotes === undefined) return BLOCKED;
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1399_50)), () => learnerVotes)) {
+          // raftkvs.tla:1399
+          if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
+        }
+        // raftkvs.tla:628
+        if (asBoolean(debug(iface), $628_13)) {
+          // raftkvs.tla:628
+          iface.print(makeTuple('election', srvId, term));
+        }
+      }
     }
+    frame.idx = idx;
+    frame.term = term;
+    frame.isPreVote = isPreVote;
+    return label$AServerRequestVote_requestVoteLoop;
   }
-  frame.idx = idx;
-  frame.term = term;
-  frame.asks = asks;
-  return label$AServerRequestVote_requestVoteLoop;
 }
 
 function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
   const srvId = frame.srvId;
   let idx = frame.idx;
   const term = frame.term;
-  const asks = frame.asks;
-  // raftkvs.tla:1324
-  const matchIndex = iface.readAt(frame.matchIndex, srvId);
-  if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1324_27), $1324_20)) {
-    // raftkvs.tla:586
-    if (asBoolean(exploreFail(iface), $586_13)) {
-      // raftkvs.tla:586
+  const isPreVote = frame.isPreVote;
+  // raftkvs.tla:1406
+  const members_2 = iface.readAt(frame.members, srvId);
+  if (members_2 === undefined) return BLOCKED;
+  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1406_20)) {
+    // raftkvs.tla:633
+    if (asBoolean(exploreFail(iface), $633_13)) {
+      // raftkvs.tla:633
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
     }
-    // raftkvs.tla:1326
-    const members_2 = iface.readAt(frame.members, srvId);
-    if (members_2 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1326_21) && memberOf(idx, fieldOf(members_2, 'voters', $1326_44), $1326_36)) {
-      // raftkvs.tla:1327
-      if (equals(asks, 'votes', $1327_25)) {
-        // raftkvs.tla:1328
+    // raftkvs.tla:1408
+    const members_3 = iface.readAt(frame.members, srvId);
+    if (members_3 === undefined) return BLOCKED;
+    if (notEquals(idx, srvId, $1408_21) && memberOf(idx, everybody(iface, members_3), $1408_36)) {
+      // raftkvs.tla:1409
+      if (asBoolean(isPreVote, $1409_25)) {
+        // raftkvs.tla:648
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        const plain = lazy(() => preVote(iface, term, log, srvId, idx));
+        const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
+        // raftkvs.tla:649
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!asBoolean(isLearner, $649_18)) {
+          // raftkvs.tla:638
+          if (asBoolean(exploreFail(iface), $638_13)) {
+            // raftkvs.tla:639
+            switch (iface.choose(0, 2)) {
+              case 0: {
+                // raftkvs.tla:639
+                const cluster = iface.readAt(frame.cluster, srvId);
+                if (cluster === undefined) return BLOCKED;
+                if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
+                  return BLOCKED;
+                break;
+              }
+              default: {
+                // raftkvs.tla:639
+                const fd = iface.readAt(frame.fd, to());
+                if (fd === undefined) return BLOCKED;
+                if (!asBoolean(fd, $639_57)) return BLOCKED;
+              }
+            }
+          } else {
+            // raftkvs.tla:641
+            const cluster = iface.readAt(frame.cluster, srvId);
+            if (cluster === undefined) return BLOCKED;
+            if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
+              return BLOCKED;
+          }
+        } else {
+          // raftkvs.tla:652
+          const known = iface.read(frame.versions);
+          if (known === undefined) return BLOCKED;
+          // raftkvs.tla:653
+          if (isNew(iface, known, to())) {
+            // raftkvs.tla:638
+            if (asBoolean(exploreFail(iface), $638_13)) {
+              // raftkvs.tla:639
+              switch (iface.choose(1, 2)) {
+                case 0: {
+                  // raftkvs.tla:639
+                  const cluster = iface.readAt(frame.cluster, srvId);
+                  if (cluster === undefined) return BLOCKED;
+                  const incarnation = iface.readAt(frame.incarnation, srvId);
+                  if (incarnation === undefined) return BLOCKED;
+                  if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:639
+                  const fd = iface.readAt(frame.fd, to());
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $639_57)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:641
+              const cluster = iface.readAt(frame.cluster, srvId);
+              if (cluster === undefined) return BLOCKED;
+              const incarnation = iface.readAt(frame.incarnation, srvId);
+              if (incarnation === undefined) return BLOCKED;
+              if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                return BLOCKED;
+            }
+          } else {
+            // raftkvs.tla:655
+            const members_4 = iface.readAt(frame.members, srvId);
+            if (members_4 === undefined) return BLOCKED;
+            if (memberOf(to(), fieldOf(known, 'old', $655_39), $655_32) &&
+              equals(fieldOf(members_4, 'index', $655_52), 0, $655_52b) &&
+              equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
+              // raftkvs.tla:638
+              if (asBoolean(exploreFail(iface), $638_13)) {
+                // raftkvs.tla:639
+                switch (iface.choose(2, 2)) {
+                  case 0: {
+                    // raftkvs.tla:639
+                    if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // raftkvs.tla:639
+                    const fd = iface.readAt(frame.fd, to());
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $639_57)) return BLOCKED;
+                  }
+                }
+              } else {
+                // raftkvs.tla:641
+                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+              }
+            }
+          }
+        }
+      } else {
+        // raftkvs.tla:1411
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1328_29) && equals(currentTerm, term, $1328_57)) {
-          // raftkvs.tla:592
-          const fd = iface.readAt(frame.fd, idx);
-          if (fd === undefined) return BLOCKED;
-          if (asBoolean(fd, $592_13)) {
-            // raftkvs.tla:593
-            switch (iface.choose(0, 2)) {
-              case 0: {
-                // raftkvs.tla:593
-                const log = iface.readAt(frame.log, srvId);
-                if (log === undefined) return BLOCKED;
-                if (!iface.writeAt(frame.net, idx, requestVote(iface, term, log, srvId, idx))) return BLOCKED;
-                break;
-              }
-              default: {}
-            }
-          } else {
-            // raftkvs.tla:595
-            const log = iface.readAt(frame.log, srvId);
-            if (log === undefined) return BLOCKED;
-            if (!iface.writeAt(frame.net, idx, requestVote(iface, term, log, srvId, idx))) return BLOCKED;
-          }
-        }
-      } else if (equals(asks, 'preVotes', $1331_32)) {
-        // raftkvs.tla:1331
-        // raftkvs.tla:592
-        const fd = iface.readAt(frame.fd, idx);
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $592_13)) {
-          // raftkvs.tla:593
-          switch (iface.choose(1, 2)) {
-            case 0: {
-              // raftkvs.tla:593
-              const log = iface.readAt(frame.log, srvId);
-              if (log === undefined) return BLOCKED;
-              if (!iface.writeAt(frame.net, idx, preVote(iface, term, log, srvId, idx))) return BLOCKED;
-              break;
-            }
-            default: {}
-          }
-        } else {
-          // raftkvs.tla:595
+        if (equals(state, candidate(iface), $1411_32) && equals(currentTerm, term, $1411_60)) {
+          // raftkvs.tla:648
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.net, idx, preVote(iface, term, log, srvId, idx))) return BLOCKED;
-        }
-      } else {
-        // raftkvs.tla:592
-        const fd = iface.readAt(frame.fd, idx);
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $592_13)) {
-          // raftkvs.tla:593
-          switch (iface.choose(2, 2)) {
-            case 0: {
-              // raftkvs.tla:593
-              const currentTerm = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm === undefined) return BLOCKED;
-              const incarnation = iface.readAt(frame.incarnation, srvId);
-              if (incarnation === undefined) return BLOCKED;
-              if (!iface.writeAt(frame.net, idx, join(iface, currentTerm, incarnation, srvId, idx)))
+          const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
+          const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
+          // raftkvs.tla:649
+          const isLearner = iface.readAt(frame.isLearner, srvId);
+          if (isLearner === undefined) return BLOCKED;
+          if (!asBoolean(isLearner, $649_18)) {
+            // raftkvs.tla:638
+            if (asBoolean(exploreFail(iface), $638_13)) {
+              // raftkvs.tla:639
+              switch (iface.choose(3, 2)) {
+                case 0: {
+                  // raftkvs.tla:639
+                  const cluster = iface.readAt(frame.cluster, srvId);
+                  if (cluster === undefined) return BLOCKED;
+                  if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:639
+                  const fd = iface.readAt(frame.fd, to());
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $639_57)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:641
+              const cluster = iface.readAt(frame.cluster, srvId);
+              if (cluster === undefined) return BLOCKED;
+              if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                 return BLOCKED;
-              break;
             }
-            default: {}
+          } else {
+            // raftkvs.tla:652
+            const known = iface.read(frame.versions);
+            if (known === undefined) return BLOCKED;
+            // raftkvs.tla:653
+            if (isNew(iface, known, to())) {
+              // raftkvs.tla:638
+              if (asBoolean(exploreFail(iface), $638_13)) {
+                // raftkvs.tla:639
+                switch (iface.choose(4, 2)) {
+                  case 0: {
+                    // raftkvs.tla:639
+                    const cluster = iface.readAt(frame.cluster, srvId);
+                    if (cluster === undefined) return BLOCKED;
+                    const incarnation = iface.readAt(frame.incarnation, srvId);
+                    if (incarnation === undefined) return BLOCKED;
+                    if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                      return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // raftkvs.tla:639
+                    const fd = iface.readAt(frame.fd, to());
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $639_57)) return BLOCKED;
+                  }
+                }
+              } else {
+                // raftkvs.tla:641
+                const cluster = iface.readAt(frame.cluster, srvId);
+                if (cluster === undefined) return BLOCKED;
+                const incarnation = iface.readAt(frame.incarnation, srvId);
+                if (incarnation === undefined) return BLOCKED;
+                if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                  return BLOCKED;
+              }
+            } else {
+              // raftkvs.tla:655
+              const members_4 = iface.readAt(frame.members, srvId);
+              if (members_4 === undefined) return BLOCKED;
+              if (memberOf(to(), fieldOf(known, 'old', $655_39), $655_32) &&
+                equals(fieldOf(members_4, 'index', $655_52), 0, $655_52b) &&
+                equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
+                // raftkvs.tla:638
+                if (asBoolean(exploreFail(iface), $638_13)) {
+                  // raftkvs.tla:639
+                  switch (iface.choose(5, 2)) {
+                    case 0: {
+                      // raftkvs.tla:639
+                      if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                      break;
+                    }
+                    default: {
+                      // raftkvs.tla:639
+                      const fd = iface.readAt(frame.fd, to());
+                      if (fd === undefined) return BLOCKED;
+                      if (!asBoolean(fd, $639_57)) return BLOCKED;
+                    }
+                  }
+                } else {
+                  // raftkvs.tla:641
+                  if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                }
+              }
+            }
           }
-        } else {
-          // raftkvs.tla:595
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          const incarnation = iface.readAt(frame.incarnation, srvId);
-          if (incarnation === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.net, idx, join(iface, currentTerm, incarnation, srvId, idx)))
-            return BLOCKED;
         }
       }
     }
-    // raftkvs.tla:1337
-    idx = add(idx, 1, $1337_24);
+    // raftkvs.tla:1415
+    idx = add(idx, 1, $1415_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -5071,8 +4557,8 @@ class AServerAppendEntriesFrame extends Frame {
   leaderTimeout!: Resource;
   appendEntriesCh!: Resource;
   becomeLeaderCh!: Resource;
+  cluster!: Resource;
   members!: Resource;
-  joining!: Resource;
   snapshot!: Resource;
   transfers!: Resource;
   idx: Value = defaultInitValue;
@@ -5080,7 +4566,7 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1357
+  // raftkvs.tla:1435
   frame.heartbeat = false;
 }
 
@@ -5091,40 +4577,40 @@ function AServerAppendEntries_serverAppendEntriesLoop(
   const srvId = frame.srvId;
   let idx = frame.idx;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:1362
+  // raftkvs.tla:1440
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1362_19)) return BLOCKED;
-  // raftkvs.tla:1363
+  if (!equals(state, leader(iface), $1440_19)) return BLOCKED;
+  // raftkvs.tla:1441
   const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
   if (appendEntriesCh === undefined) return BLOCKED;
   heartbeat = appendEntriesCh;
-  // raftkvs.tla:1364
-  if (!asBoolean(heartbeat, $1364_18)) {
-    // raftkvs.tla:1367
+  // raftkvs.tla:1442
+  if (!asBoolean(heartbeat, $1442_18)) {
+    // raftkvs.tla:1445
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1368
+    // raftkvs.tla:1446
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1368_27) ||
+    if (!(equals(arrived, 0, $1446_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1368_42),
+        subtract(lastIndex(iface, log), commitIndex, $1446_42),
         maxAppendEntries(iface),
-        $1368_42b
+        $1446_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1371
+  // raftkvs.tla:1449
   idx = 1;
   frame.idx = idx;
   frame.heartbeat = heartbeat;
@@ -5135,290 +4621,248 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   const srvId = frame.srvId;
   let idx = frame.idx;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1374
+  // raftkvs.tla:1452
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1374_27), $1374_20)) {
-    // raftkvs.tla:586
-    if (asBoolean(exploreFail(iface), $586_13)) {
-      // raftkvs.tla:586
+  if (lessOrEqual(idx, len(matchIndex, $1452_27), $1452_20)) {
+    // raftkvs.tla:633
+    if (asBoolean(exploreFail(iface), $633_13)) {
+      // raftkvs.tla:633
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
     }
-    // raftkvs.tla:1376
+    // raftkvs.tla:1454
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    const members_2 = iface.readAt(frame.members, srvId);
-    if (members_2 === undefined) return BLOCKED;
-    const joining = iface.readAt(frame.joining, srvId);
-    if (joining === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1376_24) &&
-      equals(state, leader(iface), $1377_24) &&
-      (memberOf(idx, fieldOf(members_2, 'voters', $1378_32), $1378_24) ||
-        inDomain(idx, joining, $1378_65, $1378_57))) {
-      // raftkvs.tla:1379
+    if (notEquals(idx, srvId, $1454_21) && equals(state, leader(iface), $1454_36)) {
+      // raftkvs.tla:1455
+      const config = iface.readAt(frame.members, srvId);
+      if (config === undefined) return BLOCKED;
+      const name = iface.readAt(frame.cluster, srvId);
+      if (name === undefined) return BLOCKED;
+      const term = iface.readAt(frame.currentTerm, srvId);
+      if (term === undefined) return BLOCKED;
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
+      const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
+      if (matchIndex_2 === undefined) return BLOCKED;
+      const match = lazy(() => applyFunction(matchIndex_2, idx, $1460_33));
       const next = iface.readAt(frame.nextIndex, srvId);
       if (next === undefined) return BLOCKED;
-      const prev = subtract(applyFunction(next, idx, $1382_32), 1, $1382_32b);
-      // raftkvs.tla:1384
-      if (lessThan(prev, fieldOf(xlog, 'index', $1384_36), $1384_29)) {
-        // raftkvs.tla:1387
-        const under = iface.readAt(frame.transfers, srvId);
-        if (under === undefined) return BLOCKED;
-        // raftkvs.tla:1388
-        if (inDomain(idx, under, $1388_45, $1388_37) &&
-          !asBoolean(fieldOf(applyFunction(under, idx, $1388_62), 'hasArrived', $1388_62b), $1388_62b)) {
-          // raftkvs.tla:1389
-          if (asBoolean(heartbeat, $1389_41)) {
-            // raftkvs.tla:592
-            const fd = iface.readAt(frame.fd, idx);
-            if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $592_13)) {
-              // raftkvs.tla:593
-              switch (iface.choose(0, 2)) {
-                case 0: {
-                  // raftkvs.tla:593
-                  const currentTerm = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm === undefined) return BLOCKED;
-                  if (!iface.writeAt(frame.net, idx, readIndex(iface, currentTerm, 0, srvId, idx)))
-                    return BLOCKED;
-                  break;
-                }
-                default: {}
+      const prev = lazy(() => subtract(applyFunction(next, idx, $1462_32), 1, $1462_32b));
+      // raftkvs.tla:1465
+      if (isMember(iface, config, idx) ||
+        (memberOf(idx, fieldOf(config, 'leaving', $1465_63), $1465_55) &&
+          lessThan(match(), fieldOf(config, 'index', $1465_89), $1465_81))) {
+        // raftkvs.tla:1466
+        if (asBoolean(heartbeat, $1466_33) && asBoolean(sendPulses(iface), $1466_46)) {
+          // raftkvs.tla:638
+          if (asBoolean(exploreFail(iface), $638_13)) {
+            // raftkvs.tla:639
+            switch (iface.choose(0, 2)) {
+              case 0: {
+                // raftkvs.tla:639
+                if (!iface.writeAt(
+                  frame.net,
+                  idx,
+                  signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+                ))
+                  return BLOCKED;
+                break;
               }
-            } else {
-              // raftkvs.tla:595
-              const currentTerm = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm === undefined) return BLOCKED;
-              if (!iface.writeAt(frame.net, idx, readIndex(iface, currentTerm, 0, srvId, idx)))
-                return BLOCKED;
+              default: {
+                // raftkvs.tla:639
+                const fd = iface.readAt(frame.fd, idx);
+                if (fd === undefined) return BLOCKED;
+                if (!asBoolean(fd, $639_57)) return BLOCKED;
+              }
             }
-            const fd_2 = iface.readAt(frame.fd, idx);
-            if (fd_2 === undefined) return BLOCKED;
-            if (asBoolean(fd_2, $592_13)) {
-              // raftkvs.tla:593
+          } else {
+            // raftkvs.tla:641
+            if (!iface.writeAt(
+              frame.net,
+              idx,
+              signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+            ))
+              return BLOCKED;
+          }
+        }
+        // raftkvs.tla:1469
+        if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1469_41), $1469_33)) {
+          // raftkvs.tla:1474
+          const entries = equals(match(), prev(), $1474_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+          // raftkvs.tla:1475
+          if (notEquals(entries, emptyTuple, $1475_41)) {
+            // raftkvs.tla:1476
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              except(
+                next,
+                idx,
+                () => add(add(prev(), len(entries, $1476_90), $1476_83), 1, $1476_83b),
+                $1476_61
+              )
+            ))
+              return BLOCKED;
+          }
+          // raftkvs.tla:1478
+          if (asBoolean(heartbeat, $1478_41) || notEquals(entries, emptyTuple, $1478_54)) {
+            // raftkvs.tla:638
+            if (asBoolean(exploreFail(iface), $638_13)) {
+              // raftkvs.tla:639
               switch (iface.choose(1, 2)) {
                 case 0: {
-                  // raftkvs.tla:593
-                  const currentTerm = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm === undefined) return BLOCKED;
+                  // raftkvs.tla:639
+                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                  if (commitIndex === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.net,
                     idx,
-                    installSnapshot(
+                    signed(
                       iface,
-                      currentTerm,
-                      fieldOf(applyFunction(under, idx, $1391_96), 'snapshot', $1391_96b),
-                      fieldOf(applyFunction(under, idx, $1392_76), 'part', $1392_76b),
-                      emptyTuple,
-                      srvId,
-                      idx
+                      appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                      name,
+                      unknown_(iface)
                     )
                   ))
                     return BLOCKED;
                   break;
                 }
-                default: {}
+                default: {
+                  // raftkvs.tla:639
+                  const fd = iface.readAt(frame.fd, idx);
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $639_57)) return BLOCKED;
+                }
               }
             } else {
-              // raftkvs.tla:595
-              const currentTerm = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm === undefined) return BLOCKED;
+              // raftkvs.tla:641
+              const commitIndex = iface.readAt(frame.commitIndex, srvId);
+              if (commitIndex === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.net,
                 idx,
-                installSnapshot(
+                signed(
                   iface,
-                  currentTerm,
-                  fieldOf(applyFunction(under, idx, $1391_96), 'snapshot', $1391_96b),
-                  fieldOf(applyFunction(under, idx, $1392_76), 'part', $1392_76b),
-                  emptyTuple,
-                  srvId,
-                  idx
+                  appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                  name,
+                  unknown_(iface)
                 )
               ))
                 return BLOCKED;
             }
           }
-        } else {
-          // raftkvs.tla:1395
+        } else if (asBoolean(heartbeat, $1484_40)) {
+          // raftkvs.tla:1484
+          // raftkvs.tla:1486
+          const under = iface.readAt(frame.transfers, srvId);
+          if (under === undefined) return BLOCKED;
           const snapshot = iface.readAt(frame.snapshot, srvId);
           if (snapshot === undefined) return BLOCKED;
-          const was = inDomain(idx, under, $1396_58, $1396_50)
-            ? applyFunction(under, idx, $1396_76)
-            : record$36(/* snapshot: */ snapshot, /* part: */ 0, /* to: */ emptyTuple);
-          const content = snapshotPart(
-            iface,
-            fieldOf(fieldOf(was, 'snapshot', $1398_64), 'sm', $1398_64b),
-            fieldOf(was, 'to', $1398_81)
+          const sent = lazy(
+            () => inDomain(idx, under, $1488_55, $1488_47)
+              ? applyFunction(under, idx, $1488_73)
+              : newTransfer(iface, snapshot)
           );
-          // raftkvs.tla:1400
-          if (!iface.writeAt(
-            frame.transfers,
-            srvId,
-            mergeFunctions(
-              singletonFunction(
-                idx,
-                transfer(
-                  iface,
-                  fieldOf(was, 'snapshot', $1400_78),
-                  add(fieldOf(was, 'part', $1400_92), 1, $1400_92b),
-                  fieldOf(was, 'to', $1400_106),
-                  content,
-                  false
-                )
-              ),
-              under,
-              $1400_61
-            )
-          ))
-            return BLOCKED;
-          // raftkvs.tla:592
-          const fd = iface.readAt(frame.fd, idx);
-          if (fd === undefined) return BLOCKED;
-          if (asBoolean(fd, $592_13)) {
-            // raftkvs.tla:593
+          // raftkvs.tla:638
+          if (asBoolean(exploreFail(iface), $638_13)) {
+            // raftkvs.tla:639
             switch (iface.choose(2, 2)) {
               case 0: {
-                // raftkvs.tla:593
-                const currentTerm = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm === undefined) return BLOCKED;
+                // raftkvs.tla:639
                 if (!iface.writeAt(
                   frame.net,
                   idx,
-                  installSnapshot(
+                  signed(
                     iface,
-                    currentTerm,
-                    fieldOf(was, 'snapshot', $1402_96),
-                    add(fieldOf(was, 'part', $1403_76), 1, $1403_76b),
-                    makeTuple(content),
-                    srvId,
-                    idx
+                    installSnapshot(
+                      iface,
+                      term,
+                      fieldOf(sent(), 'snapshot', $1491_71),
+                      fieldOf(sent(), 'part', $1491_86),
+                      emptyTuple,
+                      srvId,
+                      idx
+                    ),
+                    name,
+                    unknown_(iface)
                   )
                 ))
                   return BLOCKED;
                 break;
               }
-              default: {}
-            }
-          } else {
-            // raftkvs.tla:595
-            const currentTerm = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.net,
-              idx,
-              installSnapshot(
-                iface,
-                currentTerm,
-                fieldOf(was, 'snapshot', $1402_96),
-                add(fieldOf(was, 'part', $1403_76), 1, $1403_76b),
-                makeTuple(content),
-                srvId,
-                idx
-              )
-            ))
-              return BLOCKED;
-          }
-        }
-      } else {
-        // raftkvs.tla:1412
-        const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
-        if (matchIndex_2 === undefined) return BLOCKED;
-        const entries = equals(applyFunction(matchIndex_2, idx, $1412_48), prev, $1412_48b)
-          ? entriesAfter(iface, xlog, prev)
-          : emptyTuple;
-        // raftkvs.tla:1413
-        if (notEquals(entries, emptyTuple, $1413_37)) {
-          // raftkvs.tla:1414
-          if (!iface.writeAt(
-            frame.nextIndex,
-            srvId,
-            except(next, idx, () => add(add(prev, len(entries, $1414_86), $1414_79), 1, $1414_79b), $1414_57)
-          ))
-            return BLOCKED;
-        }
-        // raftkvs.tla:1416
-        if (asBoolean(heartbeat, $1416_37) || notEquals(entries, emptyTuple, $1416_50)) {
-          // raftkvs.tla:592
-          const fd = iface.readAt(frame.fd, idx);
-          if (fd === undefined) return BLOCKED;
-          if (asBoolean(fd, $592_13)) {
-            // raftkvs.tla:593
-            switch (iface.choose(3, 2)) {
-              case 0: {
-                // raftkvs.tla:593
-                const currentTerm = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm === undefined) return BLOCKED;
-                const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                if (commitIndex === undefined) return BLOCKED;
-                if (!iface.writeAt(
-                  frame.net,
-                  idx,
-                  appendEntries(iface, currentTerm, xlog, prev, entries, commitIndex, srvId, idx)
-                ))
-                  return BLOCKED;
-                break;
+              default: {
+                // raftkvs.tla:639
+                const fd = iface.readAt(frame.fd, idx);
+                if (fd === undefined) return BLOCKED;
+                if (!asBoolean(fd, $639_57)) return BLOCKED;
               }
-              default: {}
             }
           } else {
-            // raftkvs.tla:595
-            const currentTerm = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm === undefined) return BLOCKED;
-            const commitIndex = iface.readAt(frame.commitIndex, srvId);
-            if (commitIndex === undefined) return BLOCKED;
+            // raftkvs.tla:641
             if (!iface.writeAt(
               frame.net,
               idx,
-              appendEntries(iface, currentTerm, xlog, prev, entries, commitIndex, srvId, idx)
+              signed(
+                iface,
+                installSnapshot(
+                  iface,
+                  term,
+                  fieldOf(sent(), 'snapshot', $1491_71),
+                  fieldOf(sent(), 'part', $1491_86),
+                  emptyTuple,
+                  srvId,
+                  idx
+                ),
+                name,
+                unknown_(iface)
+              )
             ))
               return BLOCKED;
           }
         }
       }
     }
-    // raftkvs.tla:1424
-    idx = add(idx, 1, $1424_24);
+    // raftkvs.tla:1498
+    idx = add(idx, 1, $1498_24);
     frame.idx = idx;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1426
+  // raftkvs.tla:1500
   heartbeat = false;
-  // raftkvs.tla:1428
+  // raftkvs.tla:1502
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1428_17)) {
-    // raftkvs.tla:1429
+  if (equals(state, leader(iface), $1502_17)) {
+    // raftkvs.tla:1503
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1430
-    if (lessThan(applyFunction(matched, srvId, $1430_25), lastIndex(iface, xlog), $1430_25b)) {
-      // raftkvs.tla:1431
+    // raftkvs.tla:1504
+    if (lessThan(applyFunction(matched, srvId, $1504_25), lastIndex(iface, xlog), $1504_25b)) {
+      // raftkvs.tla:1505
       if (!iface.writeAt(
         frame.plog,
         srvId,
-        record$32(
+        record$35(
           /* cmd: */ logConcat(iface),
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1432_71), 1, $1432_71b),
+            add(applyFunction(matched, srvId, $1506_71), 1, $1506_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1433
+      // raftkvs.tla:1507
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1433_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1507_46)
       ))
         return BLOCKED;
     }
@@ -5452,11 +4896,12 @@ class AServerAdvanceCommitIndexFrame extends Frame {
   appendEntriesCh!: Resource;
   becomeLeaderCh!: Resource;
   members!: Resource;
+  joining!: Resource;
   newCommitIndex: Value = defaultInitValue;
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1454
+  // raftkvs.tla:1528
   frame.newCommitIndex = 0;
 }
 
@@ -5466,52 +4911,49 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:1459
+  // raftkvs.tla:1533
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1459_19)) return BLOCKED;
-  // raftkvs.tla:1460
+  if (!equals(state, leader(iface), $1533_19)) return BLOCKED;
+  // raftkvs.tla:1534
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
-    const matched = iface.readAt(frame.matchIndex, srvId);
-    if (matched === undefined) return BLOCKED;
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    const voters = fieldOf(members_2, 'voters', $1460_89);
-    // raftkvs.tla:1462
+    const matchIndex = iface.readAt(frame.matchIndex, srvId);
+    if (matchIndex === undefined) return BLOCKED;
+    const joining = iface.readAt(frame.joining, srvId);
+    if (joining === undefined) return BLOCKED;
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1536_35), matchIndex, joining);
+    // raftkvs.tla:1539
     if (!isQuorum(
       iface,
       makeFunction(
-        voters,
-        (k) => greaterThan(applyFunction(matched, k, $1462_50), committed, $1462_50b),
-        $1462_32
+        domain(matched, $1539_39),
+        (k) => greaterThan(applyFunction(matched, k, $1539_58), committed, $1539_58b),
+        $1539_32
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1463
+    // raftkvs.tla:1540
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    const agreed = findMaxAgreeIndex$lazy(
-      iface,
-      xlog,
-      () => srvId,
-      lazy(() => makeFunction(voters, (k) => applyFunction(matched, k, $1463_100), $1463_82))
-    );
-    // raftkvs.tla:1464
-    if (!greaterThan(agreed, committed, $1464_27)) return BLOCKED;
-    // raftkvs.tla:1466
+    const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
+    // raftkvs.tla:1541
+    if (!greaterThan(agreed, committed, $1541_27)) return BLOCKED;
+    // raftkvs.tla:1543
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1466_27)) return BLOCKED;
-    // raftkvs.tla:1467
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1543_27)) return BLOCKED;
+    // raftkvs.tla:1544
     newCommitIndex = agreed;
   }
   frame.newCommitIndex = newCommitIndex;
@@ -5521,65 +4963,87 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1474
+  // raftkvs.tla:1551
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1474_20)) {
-    // raftkvs.tla:586
-    if (asBoolean(exploreFail(iface), $586_13)) {
-      // raftkvs.tla:586
+  if (lessThan(commitIndex, newCommitIndex, $1551_20)) {
+    // raftkvs.tla:633
+    if (asBoolean(exploreFail(iface), $633_13)) {
+      // raftkvs.tla:633
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
     }
-    // raftkvs.tla:1476
+    // raftkvs.tla:1553
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1480_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1557_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1481_29) ? far() : add(from_, 1, $1481_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1558_29) ? far() : add(from_, 1, $1558_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1482_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1559_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1485
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1485_34))) return BLOCKED;
-      // raftkvs.tla:1486
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1486_40))) return BLOCKED;
-      // raftkvs.tla:1487
+      // raftkvs.tla:1562
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1562_34))) return BLOCKED;
+      // raftkvs.tla:1563
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1563_40))) return BLOCKED;
+      // raftkvs.tla:1564
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1488
-      if (equals(fieldOf(entry(), 'term', $1488_25), ownTerm(), $1488_25b)) {
-        // raftkvs.tla:1489
+      // raftkvs.tla:1565
+      if (equals(fieldOf(entry(), 'term', $1565_25), ownTerm(), $1565_25b)) {
+        // raftkvs.tla:1566
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1489_63)),
-          lazy(() => applyFunction(applied, 2, $1489_75)),
+          lazy(() => applyFunction(applied, 1, $1566_63)),
+          lazy(() => applyFunction(applied, 2, $1566_75)),
           () => srvId
         );
-        // raftkvs.tla:1490
-        if (notEquals(answer_2, emptyTuple, $1490_33)) {
-          // raftkvs.tla:1490
-          if (!iface.writeAt(
-            frame.net,
-            fieldOf(entry(), 'client', $1490_54),
-            applyFunction(answer_2, 1, $1490_71)
-          ))
-            return BLOCKED;
+        // raftkvs.tla:1567
+        if (greaterThan(len(answer_2, $1567_33), 0, $1567_33b)) {
+          // raftkvs.tla:1568
+          if (equals(
+            fieldOf(fieldOf(entry(), 'cmd', $1568_37), 'type', $1568_37b),
+            openSession(iface),
+            $1568_37c
+          ) ||
+            equals(
+              fieldOf(fieldOf(entry(), 'cmd', $1568_69), 'type', $1568_69b),
+              changeServer(iface),
+              $1568_69c
+            )) {
+            // raftkvs.tla:1569
+            const members_2 = iface.readAt(frame.members, srvId);
+            if (members_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.net,
+              fieldOf(entry(), 'client', $1569_41),
+              withServers(iface, applyFunction(answer_2, 1, $1569_70), members_2)
+            ))
+              return BLOCKED;
+          } else {
+            // raftkvs.tla:1571
+            if (!iface.writeAt(
+              frame.net,
+              fieldOf(entry(), 'client', $1571_41),
+              applyFunction(answer_2, 1, $1571_58)
+            ))
+              return BLOCKED;
+          }
         }
       }
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1497
+  // raftkvs.tla:1580
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5588,13 +5052,13 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1497_20) &&
-    notMemberOf(srvId, fieldOf(members_2, 'voters', $1498_33), $1498_20) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1499_20), commitIndex_2, $1499_20b)) {
-    // raftkvs.tla:1501
+  if (equals(state, leader(iface), $1580_20) &&
+    notMemberOf(srvId, fieldOf(members_2, 'voters', $1581_33), $1581_20) &&
+    lessOrEqual(fieldOf(members_3, 'index', $1582_20), commitIndex_2, $1582_20b)) {
+    // raftkvs.tla:671
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $1501_36), false, srvId, srvId)))
+    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $671_28), false, srvId, srvId)))
       return BLOCKED;
   }
   return label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop;
@@ -5624,9 +5088,13 @@ class AServerBecomeLeaderFrame extends Frame {
   leaderTimeout!: Resource;
   appendEntriesCh!: Resource;
   becomeLeaderCh!: Resource;
+  quorumTimeout!: Resource;
+  isLearner!: Resource;
   members!: Resource;
   joining!: Resource;
-  transfers!: Resource;
+  heard!: Resource;
+  reachable!: Resource;
+  learnerVotes!: Resource;
 }
 
 function AServerBecomeLeader_serverBecomeLeaderLoop(
@@ -5634,63 +5102,70 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:1523
+  // raftkvs.tla:1606
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
-    const granted = iface.readAt(frame.votesGranted, srvId);
-    if (granted === undefined) return BLOCKED;
+    const config = iface.readAt(frame.members, srvId);
+    if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1525
+    // raftkvs.tla:1608
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    const members_2 = iface.readAt(frame.members, srvId);
-    if (members_2 === undefined) return BLOCKED;
-    if (asBoolean(signal, $1525_21) && equals(state, candidate(iface), $1525_31) &&
-      hasQuorum(iface, members_2, granted)) {
-      // raftkvs.tla:1526
-      const matchIndex = iface.readAt(frame.matchIndex, srvId);
-      if (matchIndex === undefined) return BLOCKED;
+    const votesGranted = iface.readAt(frame.votesGranted, srvId);
+    if (votesGranted === undefined) return BLOCKED;
+    const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+    if (learnerVotes === undefined) return BLOCKED;
+    if (asBoolean(signal, $1608_24) &&
+      equals(state, candidate(iface), $1609_24) &&
+      winsElection(iface, config, votesGranted, learnerVotes)) {
+      // raftkvs.tla:1611
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
-        makeFunction(domain(matchIndex, $1526_48), () => add(lastIndex(iface, xlog), 1, $1526_77), $1526_41)
+        makeFunction(
+          domain(fieldOf(config, 'servers', $1611_55), $1611_48),
+          () => add(lastIndex(iface, xlog), 1, $1611_74),
+          $1611_41
+        )
       ))
         return BLOCKED;
-      // raftkvs.tla:1527
-      const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
-      if (matchIndex_2 === undefined) return BLOCKED;
+      // raftkvs.tla:1612
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(matchIndex_2, $1527_49),
-          (j) => equals(j, srvId, $1528_50) ? lastIndex(iface, xlog) : 0,
-          $1527_42
+          domain(fieldOf(config, 'servers', $1612_56), $1612_49),
+          (j) => equals(j, srvId, $1612_78) ? lastIndex(iface, xlog) : 0,
+          $1612_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1529
+      // raftkvs.tla:1613
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1530
+      // raftkvs.tla:1614
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1531
+      // raftkvs.tla:1616
+      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+      // raftkvs.tla:1617
       if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1532
-      if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1533
-      const members_3 = iface.readAt(frame.members, srvId);
-      if (members_3 === undefined) return BLOCKED;
-      if (greaterThan(fieldOf(members_3, 'index', $1533_25), 0, $1533_25b)) {
-        // raftkvs.tla:1535
+      // raftkvs.tla:1618
+      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+      // raftkvs.tla:1619
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1619_41))) return BLOCKED;
+      // raftkvs.tla:1620
+      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:1621
+      if (greaterThan(fieldOf(config, 'index', $1621_25), 0, $1621_25b)) {
+        // raftkvs.tla:1623
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5700,11 +5175,11 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1537
+      // raftkvs.tla:1625
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:581
-      if (asBoolean(debug(iface), $581_13)) {
-        // raftkvs.tla:581
+      // raftkvs.tla:628
+      if (asBoolean(debug(iface), $628_13)) {
+        // raftkvs.tla:628
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -5729,228 +5204,286 @@ class AServerReconfigureFrame extends Frame {
   members!: Resource;
   joining!: Resource;
   changesCh!: Resource;
-  allAreNew!: Resource;
+  heard!: Resource;
+  reachable!: Resource;
+  sm!: Resource;
+  incarnation!: Resource;
+  versions!: Resource;
 }
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:1556
-  const state = iface.readAt(frame.state, srvId);
-  if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1556_19)) return BLOCKED;
-  // raftkvs.tla:1557
-  const config = iface.readAt(frame.members, srvId);
-  if (config === undefined) return BLOCKED;
+  // raftkvs.tla:1645
+  const members_2 = iface.readAt(frame.members, srvId);
+  if (members_2 === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1558
-    switch (iface.choose(0, 3)) {
-      case 0: {
-        // raftkvs.tla:1560
-        const allAreNew_2 = iface.readAt(frame.allAreNew, srvId);
-        if (allAreNew_2 === undefined) return BLOCKED;
-        if (!(equals(fieldOf(config, 'index', $1560_27), 0, $1560_27b) && asBoolean(allAreNew_2, $1560_47)))
-          return BLOCKED;
-        // raftkvs.tla:652
-        const xlog = iface.readAt(frame.log, srvId);
-        if (xlog === undefined) return BLOCKED;
-        {
-          // raftkvs.tla:653
-          if (!iface.writeAt(
-            frame.members,
-            srvId,
-            except(config, 'index', () => add(lastIndex(iface, xlog), 1, $653_56), $653_31)
-          ))
-            return BLOCKED;
-          // raftkvs.tla:654
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.log,
-            srvId,
-            logAnd$lazy(
-              iface,
-              xlog,
-              lazy(
-                () => record$1(
-                  /* term: */ currentTerm,
-                  /* client: */ nil(iface),
-                  /* cmd: */ membersCommand(iface, config)
-                )
-              )
-            )
-          ))
-            return BLOCKED;
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1645_28));
+    // raftkvs.tla:1646
+    const state = iface.readAt(frame.state, srvId);
+    if (state === undefined) return BLOCKED;
+    if (notEquals(state, leader(iface), $1646_21)) {
+      // raftkvs.tla:1648
+      const changesCh = iface.readAt(frame.changesCh, srvId);
+      if (changesCh === undefined) return BLOCKED;
+      if (!notEquals(fieldOf(changesCh, 'msource', $1648_27), nil(iface), $1648_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1649_28), 0, $1649_28b)) {
+      // raftkvs.tla:1649
+      // raftkvs.tla:1652
+      const known = iface.read(frame.versions);
+      if (known === undefined) return BLOCKED;
+      {
+        // raftkvs.tla:1653
+        if (!equals(fieldOf(known, 'old', $1653_31), emptySet, $1653_31b)) return BLOCKED;
+        // raftkvs.tla:1654
+        if (notEquals(fieldOf(known, 'new', $1654_29), founders(iface), $1654_29b)) {
+          // raftkvs.tla:1654
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1654_59)) return BLOCKED;
         }
-        // raftkvs.tla:656
-        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-        break;
       }
-      case 1: {
-        // raftkvs.tla:1563
-        const request = iface.readAt(frame.changesCh, srvId);
-        if (request === undefined) return BLOCKED;
-        const cmd = lazy(() => fieldOf(request, 'mcmd', $1565_31));
-        const new_ = lazy(
-          () => withServer$lazy(
-            iface,
-            config,
-            lazy(() => fieldOf(cmd(), 'server', $1566_50)),
-            fieldOf(cmd(), 'value', $1566_62)
-          )
+      // raftkvs.tla:720
+      const xlog = iface.readAt(frame.log, srvId);
+      if (xlog === undefined) return BLOCKED;
+      {
+        const incarnation = iface.readAt(frame.incarnation, srvId);
+        if (incarnation === undefined) return BLOCKED;
+        const indexed = except(
+          except(config(), 'cluster', incarnation, $1656_35),
+          'index',
+          () => add(lastIndex(iface, xlog), 1, $720_69),
+          $720_44
         );
-        const matched = iface.readAt(frame.matchIndex, srvId);
-        if (matched === undefined) return BLOCKED;
-        // raftkvs.tla:646
-        const commitIndex = iface.readAt(frame.commitIndex, srvId);
-        if (commitIndex === undefined) return BLOCKED;
-        if (!(greaterThan(fieldOf(config, 'index', $646_15), 0, $646_15b) &&
-          lessOrEqual(fieldOf(config, 'index', $646_35), commitIndex, $646_35b)))
-          return BLOCKED;
-        // raftkvs.tla:647
-        const log = iface.readAt(frame.log, srvId);
-        if (log === undefined) return BLOCKED;
-        const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
-        if (commitIndex_2 === undefined) return BLOCKED;
+        // raftkvs.tla:721
+        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+        // raftkvs.tla:722
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $647_15)) return BLOCKED;
-        // raftkvs.tla:652
-        const xlog = iface.readAt(frame.log, srvId);
-        if (xlog === undefined) return BLOCKED;
-        {
-          // raftkvs.tla:653
-          if (!iface.writeAt(
-            frame.members,
-            srvId,
-            except(new_(), 'index', () => add(lastIndex(iface, xlog), 1, $653_56), $653_31)
-          ))
-            return BLOCKED;
-          // raftkvs.tla:654
-          const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm_2 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.log,
-            srvId,
-            logAnd$lazy(
-              iface,
-              xlog,
-              lazy(
-                () => record$1(
-                  /* term: */ currentTerm_2,
-                  /* client: */ fieldOf(request, 'msource', $1570_44),
-                  /* cmd: */ mergeFunctions(cmd(), record$10(/* members: */ new_()), $1570_61)
+        if (!iface.writeAt(
+          frame.log,
+          srvId,
+          logAnd$lazy(
+            iface,
+            xlog,
+            lazy(
+              () => record$1(
+                /* term: */ currentTerm,
+                /* client: */ nil(iface),
+                /* cmd: */ mergeFunctions(
+                  command(iface, members(iface)),
+                  record$34(/* members: */ indexed),
+                  $723_49
                 )
               )
             )
-          ))
-            return BLOCKED;
-        }
-        // raftkvs.tla:656
-        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-        // raftkvs.tla:1571
-        if (!inDomain(fieldOf(cmd(), 'server', $1571_29), matched, $1571_47, $1571_29b)) {
-          // raftkvs.tla:1572
-          if (!iface.writeAt(
-            frame.matchIndex,
-            srvId,
-            mergeFunctions(singletonFunction(fieldOf(cmd(), 'server', $1572_51), 0), matched, $1572_50)
-          ))
-            return BLOCKED;
-          // raftkvs.tla:1573
-          const nextIndex = iface.readAt(frame.nextIndex, srvId);
-          if (nextIndex === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.nextIndex,
-            srvId,
-            mergeFunctions(singletonFunction(fieldOf(cmd(), 'server', $1573_50), 1), nextIndex, $1573_49)
-          ))
-            return BLOCKED;
-        }
-        break;
+          )
+        ))
+          return BLOCKED;
+        // raftkvs.tla:724
+        const matchIndex = iface.readAt(frame.matchIndex, srvId);
+        if (matchIndex === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.matchIndex,
+          srvId,
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+        ))
+          return BLOCKED;
+        // raftkvs.tla:725
+        const nextIndex = iface.readAt(frame.nextIndex, srvId);
+        if (nextIndex === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.nextIndex,
+          srvId,
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+        ))
+          return BLOCKED;
       }
-      default: {
-        // raftkvs.tla:1577
-        const joining = iface.readAt(frame.joining, srvId);
-        if (joining === undefined) return BLOCKED;
-        const j_set = domain(joining, $1577_33);
-        const j_count = elementCount(j_set, $1577_33);
-        if (j_count === 0) return BLOCKED;
-        const j = elementAt(j_set, iface.choose(1, j_count), $1577_33);
-        const joining_2 = iface.readAt(frame.joining, srvId);
-        if (joining_2 === undefined) return BLOCKED;
-        const its = lazy(() => applyFunction(joining_2, j, $1577_62));
-        // raftkvs.tla:1578
-        if (memberOf(j, fieldOf(config, 'voters', $1578_35), $1578_29) &&
-          equals(applyFunction(fieldOf(config, 'incarnations', $1578_52), j, $1578_52b), its(), $1578_52c)) {
-          // raftkvs.tla:1580
-          const joining_3 = iface.readAt(frame.joining, srvId);
-          if (joining_3 === undefined) return BLOCKED;
-          const joining_4 = iface.readAt(frame.joining, srvId);
-          if (joining_4 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.joining,
-            srvId,
-            makeFunction(
-              differenceWith(domain(joining_3, $1580_54), j, $1580_54b),
-              (k) => applyFunction(joining_4, k, $1580_86),
-              $1580_47
-            )
-          ))
-            return BLOCKED;
-        } else if (memberOf(j, fieldOf(config, 'voters', $1581_42), $1581_36)) {
-          // raftkvs.tla:1581
-          // raftkvs.tla:646
+      // raftkvs.tla:727
+      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+    } else {
+      // raftkvs.tla:1658
+      switch (iface.choose(0, 3)) {
+        case 0: {
+          // raftkvs.tla:1659
+          const request = iface.readAt(frame.changesCh, srvId);
+          if (request === undefined) return BLOCKED;
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1659_65));
+          // raftkvs.tla:714
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config, 'index', $646_15), 0, $646_15b) &&
-            lessOrEqual(fieldOf(config, 'index', $646_35), commitIndex, $646_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $714_15), 0, $714_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $714_35), commitIndex, $714_35b)))
             return BLOCKED;
-          // raftkvs.tla:647
+          // raftkvs.tla:715
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $647_15)) return BLOCKED;
-          // raftkvs.tla:1585
-          const new_ = lazy(() => withoutVoter(iface, config, j));
-          const matched = iface.readAt(frame.matchIndex, srvId);
-          if (matched === undefined) return BLOCKED;
-          // raftkvs.tla:1586
-          const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex_3 === undefined) return BLOCKED;
-          if (!hasQuorum$lazy(
-            iface,
-            new_(),
-            lazy(
-              () => setFilter(
-                fieldOf(new_(), 'voters', $1586_61),
-                (k) => greaterOrEqual(applyFunction(matched, k, $1586_74), commitIndex_3, $1586_74b),
-                $1586_54
-              )
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $715_15)) return BLOCKED;
+          // raftkvs.tla:1661
+          const reachable = iface.readAt(frame.reachable, srvId);
+          if (reachable === undefined) return BLOCKED;
+          const heard = iface.readAt(frame.heard, srvId);
+          if (heard === undefined) return BLOCKED;
+          const joining = iface.readAt(frame.joining, srvId);
+          if (joining === undefined) return BLOCKED;
+          const working = lazy(
+            () => difference(
+              unionWith(union(reachable, heard, $1662_44), srvId, $1662_44b),
+              domain(joining, $1662_95),
+              $1662_43
             )
-          ))
-            return BLOCKED;
-          // raftkvs.tla:652
+          );
+          const refusal_2 = lazy(
+            () => refusal$lazy(
+              iface,
+              config,
+              fieldOf(cmd(), 'server', $1663_59),
+              lazy(() => fieldOf(cmd(), 'value', $1663_71)),
+              working
+            )
+          );
+          const sm = iface.readAt(frame.sm, srvId);
+          if (sm === undefined) return BLOCKED;
+          const isDue = lazy(
+            () => equals(refusal_2(), noValue(iface), $1664_41) &&
+              isNewRequest(
+                iface,
+                cmd(),
+                fieldOf(request, 'msource', $1664_80),
+                fieldOf(sm, 'sessions', $1664_97)
+              )
+          );
+          // raftkvs.tla:720
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
-            // raftkvs.tla:653
+            const indexed = except(
+              isDue()
+                ? withServer$lazy(
+                  iface,
+                  config(),
+                  lazy(() => fieldOf(cmd(), 'server', $1666_80)),
+                  fieldOf(cmd(), 'value', $1666_92)
+                )
+                : config(),
+              'index',
+              () => add(lastIndex(iface, xlog), 1, $720_69),
+              $720_44
+            );
+            // raftkvs.tla:721
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:722
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
-              frame.members,
+              frame.log,
               srvId,
-              except(new_(), 'index', () => add(lastIndex(iface, xlog), 1, $653_56), $653_31)
+              logAnd$lazy(
+                iface,
+                xlog,
+                lazy(
+                  () => record$1(
+                    /* term: */ currentTerm_2,
+                    /* client: */ fieldOf(request, 'msource', $1667_47),
+                    /* cmd: */ mergeFunctions(
+                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1667_64),
+                      record$34(/* members: */ indexed),
+                      $723_49
+                    )
+                  )
+                )
+              )
             ))
               return BLOCKED;
-            // raftkvs.tla:654
+            // raftkvs.tla:724
+            const matchIndex = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.matchIndex,
+              srvId,
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:725
+            const nextIndex = iface.readAt(frame.nextIndex, srvId);
+            if (nextIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+            ))
+              return BLOCKED;
+          }
+          // raftkvs.tla:727
+          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+          break;
+        }
+        case 1: {
+          // raftkvs.tla:1672
+          const joining = iface.readAt(frame.joining, srvId);
+          if (joining === undefined) return BLOCKED;
+          const j_set = domain(joining, $1672_37);
+          const j_count = elementCount(j_set, $1672_37);
+          if (j_count === 0) return BLOCKED;
+          const j = elementAt(j_set, iface.choose(1, j_count), $1672_37);
+          const joining_2 = iface.readAt(frame.joining, srvId);
+          if (joining_2 === undefined) return BLOCKED;
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1672_67), 'name', $1672_67b));
+          // raftkvs.tla:1673
+          if (!(isMember(iface, config(), j) &&
+            notEquals(
+              fieldOf(
+                applyFunction(fieldOf(config(), 'incarnations', $1673_58), j, $1673_58b),
+                'name',
+                $1673_58c
+              ),
+              name(),
+              $1673_58d
+            )))
+            return BLOCKED;
+          // raftkvs.tla:714
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          if (!(greaterThan(fieldOf(config(), 'index', $714_15), 0, $714_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $714_35), commitIndex, $714_35b)))
+            return BLOCKED;
+          // raftkvs.tla:715
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex_2 === undefined) return BLOCKED;
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $715_15)) return BLOCKED;
+          // raftkvs.tla:1675
+          const log_2 = iface.readAt(frame.log, srvId);
+          if (log_2 === undefined) return BLOCKED;
+          const accepted = lazy(
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1675_72))
+          );
+          // raftkvs.tla:720
+          const xlog = iface.readAt(frame.log, srvId);
+          if (xlog === undefined) return BLOCKED;
+          {
+            const indexed = except(
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1676_47),
+              'index',
+              () => add(lastIndex(iface, xlog), 1, $720_69),
+              $720_44
+            );
+            // raftkvs.tla:721
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:722
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5963,58 +5496,111 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                   () => record$1(
                     /* term: */ currentTerm_2,
                     /* client: */ nil(iface),
-                    /* cmd: */ membersCommand(iface, new_())
+                    /* cmd: */ mergeFunctions(
+                      command(iface, members(iface)),
+                      record$34(/* members: */ indexed),
+                      $723_49
+                    )
                   )
                 )
               )
             ))
               return BLOCKED;
+            // raftkvs.tla:724
+            const matchIndex = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.matchIndex,
+              srvId,
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:725
+            const nextIndex = iface.readAt(frame.nextIndex, srvId);
+            if (nextIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+            ))
+              return BLOCKED;
           }
-          // raftkvs.tla:656
+          // raftkvs.tla:727
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-        } else {
-          // raftkvs.tla:1591
-          if (!notEquals(
-            applyFunction(fieldOf(config, 'servers', $1591_35), j, $1591_35b),
-            removed(iface),
-            $1591_35c
-          ))
-            return BLOCKED;
-          // raftkvs.tla:646
+          break;
+        }
+        default: {
+          // raftkvs.tla:1681
+          const j_set = setFilter(
+            difference(
+              domain(fieldOf(config(), 'servers', $1681_51), $1681_44),
+              fieldOf(config(), 'voters', $1681_68),
+              $1681_44b
+            ),
+            (k) => isMember(iface, config(), k),
+            $1681_37
+          );
+          const j_count = elementCount(j_set, $1681_37);
+          if (j_count === 0) return BLOCKED;
+          const j = elementAt(j_set, iface.choose(2, j_count), $1681_37);
+          // raftkvs.tla:714
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config, 'index', $646_15), 0, $646_15b) &&
-            lessOrEqual(fieldOf(config, 'index', $646_35), commitIndex, $646_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $714_15), 0, $714_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $714_35), commitIndex, $714_35b)))
             return BLOCKED;
-          // raftkvs.tla:647
+          // raftkvs.tla:715
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $647_15)) return BLOCKED;
-          // raftkvs.tla:1593
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $715_15)) return BLOCKED;
+          // raftkvs.tla:1683
+          const joining = iface.readAt(frame.joining, srvId);
+          if (joining === undefined) return BLOCKED;
+          const joining_2 = iface.readAt(frame.joining, srvId);
+          if (joining_2 === undefined) return BLOCKED;
+          if (!(!inDomain(j, joining, $1683_41, $1683_35) ||
+            equals(
+              fieldOf(applyFunction(joining_2, j, $1683_66), 'name', $1683_66b),
+              fieldOf(
+                applyFunction(fieldOf(config(), 'incarnations', $1683_91), j, $1683_91b),
+                'name',
+                $1683_91c
+              ),
+              $1683_66c
+            )))
+            return BLOCKED;
+          // raftkvs.tla:1684
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
-          if (!greaterOrEqual(applyFunction(matchIndex, j, $1593_35), commitIndex_3, $1593_35b))
+          if (!greaterOrEqual(
+            applyFunction(matchIndex, j, $1684_35),
+            greater(
+              iface,
+              fieldOf(config(), 'index', $1684_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1684_81)
+            ),
+            $1684_35b
+          ))
             return BLOCKED;
-          // raftkvs.tla:1594
-          const new_ = lazy(() => withVoter$lazy(iface, config, () => j, its));
-          // raftkvs.tla:652
+          // raftkvs.tla:720
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
-            // raftkvs.tla:653
-            if (!iface.writeAt(
-              frame.members,
-              srvId,
-              except(new_(), 'index', () => add(lastIndex(iface, xlog), 1, $653_56), $653_31)
-            ))
-              return BLOCKED;
-            // raftkvs.tla:654
+            const indexed = except(
+              except(config(), 'voters', (old) => unionWith(old, j, $1685_69), $1685_43),
+              'index',
+              () => add(lastIndex(iface, xlog), 1, $720_69),
+              $720_44
+            );
+            // raftkvs.tla:721
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:722
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6027,20 +5613,349 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                   () => record$1(
                     /* term: */ currentTerm_2,
                     /* client: */ nil(iface),
-                    /* cmd: */ membersCommand(iface, new_())
+                    /* cmd: */ mergeFunctions(
+                      command(iface, members(iface)),
+                      record$34(/* members: */ indexed),
+                      $723_49
+                    )
                   )
                 )
               )
             ))
               return BLOCKED;
+            // raftkvs.tla:724
+            const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.matchIndex,
+              srvId,
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:725
+            const nextIndex = iface.readAt(frame.nextIndex, srvId);
+            if (nextIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+            ))
+              return BLOCKED;
           }
-          // raftkvs.tla:656
+          // raftkvs.tla:727
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
     }
   }
   return label$AServerReconfigure_serverReconfigureLoop;
+}
+
+// -------- archetype AServerJoin --------
+
+class AServerJoinFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  net!: Resource;
+  netEnabled!: Resource;
+  fd!: Resource;
+  leaderTimeout!: Resource;
+  joinTimeout!: Resource;
+  foundingTimeout!: Resource;
+  log!: Resource;
+  commitIndex!: Resource;
+  votedFor!: Resource;
+  cluster!: Resource;
+  incarnation!: Resource;
+  isLearner!: Resource;
+  versions!: Resource;
+  members!: Resource;
+  origins!: Resource;
+  isVouchedFor!: Resource;
+  greeted: Value = defaultInitValue;
+}
+
+function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
+  // raftkvs.tla:1701
+  frame.greeted = emptySet;
+}
+
+function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
+  const srvId = frame.srvId;
+  let greeted = frame.greeted;
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+  }
+  // raftkvs.tla:1706
+  const config = iface.readAt(frame.members, srvId);
+  if (config === undefined) return BLOCKED;
+  {
+    // raftkvs.tla:1707
+    switch (iface.choose(0, 4)) {
+      case 0: {
+        // raftkvs.tla:1709
+        const cluster = iface.readAt(frame.cluster, srvId);
+        if (cluster === undefined) return BLOCKED;
+        if (!(equals(cluster, unknown_(iface), $1709_27) &&
+          notEquals(fieldOf(config, 'cluster', $1709_55), unknown_(iface), $1709_55b)))
+          return BLOCKED;
+        // raftkvs.tla:1710
+        const commitIndex = iface.readAt(frame.commitIndex, srvId);
+        if (commitIndex === undefined) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1710_49), $1710_27)) return BLOCKED;
+        // raftkvs.tla:1711
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1711_39))) return BLOCKED;
+        break;
+      }
+      case 1: {
+        // raftkvs.tla:1714
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $1714_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1714_64), $1714_57, $1714_47)))
+          return BLOCKED;
+        // raftkvs.tla:1715
+        const incarnation = iface.readAt(frame.incarnation, srvId);
+        if (incarnation === undefined) return BLOCKED;
+        if (!equals(
+          fieldOf(
+            applyFunction(fieldOf(config, 'incarnations', $1715_27), srvId, $1715_27b),
+            'name',
+            $1715_27c
+          ),
+          incarnation,
+          $1715_27d
+        ))
+          return BLOCKED;
+        // raftkvs.tla:1716
+        const commitIndex = iface.readAt(frame.commitIndex, srvId);
+        if (commitIndex === undefined) return BLOCKED;
+        if (!greaterOrEqual(
+          commitIndex,
+          fieldOf(
+            applyFunction(fieldOf(config, 'incarnations', $1716_49), srvId, $1716_49b),
+            'index',
+            $1716_49c
+          ),
+          $1716_27
+        ))
+          return BLOCKED;
+        // raftkvs.tla:665
+        if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+        // raftkvs.tla:666
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        break;
+      }
+      case 2: {
+        // raftkvs.tla:1720
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
+        if (isVouchedFor === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $1720_27) && asBoolean(isVouchedFor, $1720_47))) return BLOCKED;
+        // raftkvs.tla:665
+        if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+        // raftkvs.tla:666
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        break;
+      }
+      default: {
+        // raftkvs.tla:1725
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $1725_27) && memberOf(srvId, founders(iface), $1725_47))) return BLOCKED;
+        // raftkvs.tla:1726
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        if (!equals(lastIndex(iface, log), 0, $1726_27)) return BLOCKED;
+        // raftkvs.tla:1727
+        const origins = iface.readAt(frame.origins, srvId);
+        if (origins === undefined) return BLOCKED;
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1727_35);
+        // raftkvs.tla:1728
+        if (!forAll(
+          domain(known, $1728_40),
+          (j) => notEquals(applyFunction(known, j, $1728_55), 'data', $1728_55b),
+          $1728_31
+        ))
+          return BLOCKED;
+        // raftkvs.tla:1729
+        if (subsetOf(contacts(iface), domain(known, $1729_48), $1729_29)) {
+          // raftkvs.tla:665
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:666
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+          // raftkvs.tla:1731
+          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        } else {
+          // raftkvs.tla:1733
+          switch (iface.choose(1, 3)) {
+            case 0: {
+              // raftkvs.tla:1734
+              if (!hasQuorum$lazy(
+                iface,
+                config,
+                lazy(
+                  () => setFilter(
+                    domain(known, $1734_64),
+                    (j) => equals(applyFunction(known, j, $1734_79), 'new', $1734_79b),
+                    $1734_57
+                  )
+                )
+              ))
+                return BLOCKED;
+              // raftkvs.tla:1735
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1735_39)) return BLOCKED;
+              // raftkvs.tla:665
+              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+              // raftkvs.tla:666
+              if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+              // raftkvs.tla:1737
+              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              break;
+            }
+            case 1: {
+              // raftkvs.tla:1739
+              const j_set = difference(
+                contacts(iface),
+                union(domain(known, $1739_57), greeted, $1739_57b),
+                $1739_45
+              );
+              const j_count = elementCount(j_set, $1739_45);
+              if (j_count === 0) return BLOCKED;
+              const j = elementAt(j_set, iface.choose(2, j_count), $1739_45);
+              // raftkvs.tla:1740
+              const versions = iface.read(frame.versions);
+              if (versions === undefined) return BLOCKED;
+              if (!isNew(iface, versions, j)) return BLOCKED;
+              // raftkvs.tla:648
+              {
+                const plain = lazy(() => join(iface, srvId, j));
+                const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
+                // raftkvs.tla:649
+                const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+                if (isLearner_2 === undefined) return BLOCKED;
+                if (!asBoolean(isLearner_2, $649_18)) {
+                  // raftkvs.tla:638
+                  if (asBoolean(exploreFail(iface), $638_13)) {
+                    // raftkvs.tla:639
+                    switch (iface.choose(3, 2)) {
+                      case 0: {
+                        // raftkvs.tla:639
+                        const cluster = iface.readAt(frame.cluster, srvId);
+                        if (cluster === undefined) return BLOCKED;
+                        if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
+                          return BLOCKED;
+                        break;
+                      }
+                      default: {
+                        // raftkvs.tla:639
+                        const fd = iface.readAt(frame.fd, to());
+                        if (fd === undefined) return BLOCKED;
+                        if (!asBoolean(fd, $639_57)) return BLOCKED;
+                      }
+                    }
+                  } else {
+                    // raftkvs.tla:641
+                    const cluster = iface.readAt(frame.cluster, srvId);
+                    if (cluster === undefined) return BLOCKED;
+                    if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
+                      return BLOCKED;
+                  }
+                } else {
+                  // raftkvs.tla:652
+                  const known_2 = iface.read(frame.versions);
+                  if (known_2 === undefined) return BLOCKED;
+                  // raftkvs.tla:653
+                  if (isNew(iface, known_2, to())) {
+                    // raftkvs.tla:638
+                    if (asBoolean(exploreFail(iface), $638_13)) {
+                      // raftkvs.tla:639
+                      switch (iface.choose(4, 2)) {
+                        case 0: {
+                          // raftkvs.tla:639
+                          const cluster = iface.readAt(frame.cluster, srvId);
+                          if (cluster === undefined) return BLOCKED;
+                          const incarnation = iface.readAt(frame.incarnation, srvId);
+                          if (incarnation === undefined) return BLOCKED;
+                          if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                            return BLOCKED;
+                          break;
+                        }
+                        default: {
+                          // raftkvs.tla:639
+                          const fd = iface.readAt(frame.fd, to());
+                          if (fd === undefined) return BLOCKED;
+                          if (!asBoolean(fd, $639_57)) return BLOCKED;
+                        }
+                      }
+                    } else {
+                      // raftkvs.tla:641
+                      const cluster = iface.readAt(frame.cluster, srvId);
+                      if (cluster === undefined) return BLOCKED;
+                      const incarnation = iface.readAt(frame.incarnation, srvId);
+                      if (incarnation === undefined) return BLOCKED;
+                      if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                        return BLOCKED;
+                    }
+                  } else {
+                    // raftkvs.tla:655
+                    const members_2 = iface.readAt(frame.members, srvId);
+                    if (members_2 === undefined) return BLOCKED;
+                    if (memberOf(to(), fieldOf(known_2, 'old', $655_39), $655_32) &&
+                      equals(fieldOf(members_2, 'index', $655_52), 0, $655_52b) &&
+                      equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
+                      // raftkvs.tla:638
+                      if (asBoolean(exploreFail(iface), $638_13)) {
+                        // raftkvs.tla:639
+                        switch (iface.choose(5, 2)) {
+                          case 0: {
+                            // raftkvs.tla:639
+                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                            break;
+                          }
+                          default: {
+                            // raftkvs.tla:639
+                            const fd = iface.readAt(frame.fd, to());
+                            if (fd === undefined) return BLOCKED;
+                            if (!asBoolean(fd, $639_57)) return BLOCKED;
+                          }
+                        }
+                      } else {
+                        // raftkvs.tla:641
+                        if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                      }
+                    }
+                  }
+                }
+              }
+              // raftkvs.tla:1742
+              greeted = unionWith(greeted, j, $1742_48);
+              // raftkvs.tla:1743
+              if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              break;
+            }
+            default: {
+              // raftkvs.tla:1746
+              const joinTimeout = iface.read(frame.joinTimeout);
+              if (joinTimeout === undefined) return BLOCKED;
+              if (!(notEquals(greeted, emptySet, $1746_39) && asBoolean(joinTimeout, $1746_55)))
+                return BLOCKED;
+              // raftkvs.tla:1747
+              greeted = emptySet;
+            }
+          }
+        }
+      }
+    }
+  }
+  frame.greeted = greeted;
+  return label$AServerJoin_serverJoinLoop;
 }
 
 // -------- archetype AServerTakeSnapshot --------
@@ -6066,22 +5981,22 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
   frame: AServerTakeSnapshotFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:586
-  if (asBoolean(exploreFail(iface), $586_13)) {
-    // raftkvs.tla:586
+  // raftkvs.tla:633
+  if (asBoolean(exploreFail(iface), $633_13)) {
+    // raftkvs.tla:633
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $586_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
   }
-  // raftkvs.tla:1614
+  // raftkvs.tla:1766
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1616
-    if (!greaterThan(fieldOf(config, 'index', $1616_23), 0, $1616_23b)) return BLOCKED;
-    // raftkvs.tla:1617
+    // raftkvs.tla:1768
+    if (!greaterThan(fieldOf(config, 'index', $1768_23), 0, $1768_23b)) return BLOCKED;
+    // raftkvs.tla:1769
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6089,52 +6004,53 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1620_34) ? applyFunction(matchIndex, srvId, $1620_61) : committed
+      () => equals(state, leader(iface), $1772_34) ? applyFunction(matchIndex, srvId, $1772_61) : committed
     );
-    const start = lazy(() => lesser(iface, upTo, lesser(iface, committed, written())));
+    const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const before = iface.readAt(frame.snapshot, srvId);
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1627
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1627_35), $1627_27) &&
-      lessOrEqual(fieldOf(config, 'index', $1627_49), committed, $1627_49b)))
+    // raftkvs.tla:1779
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1779_35), $1779_27) &&
+      greaterOrEqual(written(), committed, $1779_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1779_73), committed, $1779_73b)))
       return BLOCKED;
-    // raftkvs.tla:1628
+    // raftkvs.tla:1780
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
       record$7(
         /* index: */ committed,
         /* term: */ termAt(iface, xlog, committed),
-        /* start: */ record$35(/* index: */ start(), /* term: */ termAt(iface, xlog, start())),
+        /* start: */ record$38(/* index: */ start(), /* term: */ termAt(iface, xlog, start())),
         /* members: */ config,
         /* sm: */ now
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1633
+    // raftkvs.tla:1785
     if (!iface.writeAt(
       frame.plog,
       srvId,
-      record$33(
+      record$37(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1633_70), $1633_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1785_70), $1785_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1634
+    // raftkvs.tla:1786
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1634_25) &&
+    if (equals(state_2, leader(iface), $1786_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1634_69), $1634_62), $1634_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1786_69), $1786_62), $1786_50),
         maxSessions(iface),
-        $1634_50b
+        $1786_50b
       )) {
-      // raftkvs.tla:1636
+      // raftkvs.tla:1788
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6147,16 +6063,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1637_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1789_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1638
+      // raftkvs.tla:1790
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1640
+      // raftkvs.tla:1792
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6173,14 +6089,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1650
+  // raftkvs.tla:1802
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1652
+  // raftkvs.tla:1804
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6194,6 +6110,8 @@ class AClientFrame extends Frame {
   reqCh!: Resource;
   respCh!: Resource;
   timeout!: Resource;
+  versions!: Resource;
+  servers: Value = defaultInitValue;
   leader: Value = defaultInitValue;
   req: Value = defaultInitValue;
   resp: Value = defaultInitValue;
@@ -6202,216 +6120,296 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1657
+  // raftkvs.tla:1809
+  frame.servers = contacts(iface);
+  // raftkvs.tla:1810
   frame.leader = nil(iface);
-  // raftkvs.tla:1660
+  // raftkvs.tla:1813
   frame.reqIdx = 0;
-  // raftkvs.tla:1661
+  // raftkvs.tla:1814
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  let session = frame.session;
-  // raftkvs.tla:1665
+  // raftkvs.tla:1818
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1666
-  reqIdx = add(reqIdx, 1, $1666_23);
-  // raftkvs.tla:1667
-  if (greaterThan(fieldOf(req, 'session', $1667_17), session, $1667_17b)) {
-    // raftkvs.tla:1667
-    session = fieldOf(req, 'session', $1667_53);
-  }
+  // raftkvs.tla:1819
+  reqIdx = add(reqIdx, 1, $1819_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
-  frame.session = session;
   return label$AClient_sendRequest;
 }
 
 function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): number {
+  const servers = frame.servers;
   let leader_2 = frame.leader;
   const req = frame.req;
   const reqIdx = frame.reqIdx;
-  const session = frame.session;
-  // raftkvs.tla:1670
-  if (equals(leader_2, nil(iface), $1670_17)) {
-    // raftkvs.tla:1671
-    const i_set = serverSet(iface);
-    const i_count = elementCount(i_set, $1671_29);
+  let session = frame.session;
+  // raftkvs.tla:1822
+  if (equals(leader_2, nil(iface), $1822_17)) {
+    // raftkvs.tla:1823
+    const i_set = servers;
+    const i_count = elementCount(i_set, $1823_29);
     if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1671_29);
-    // raftkvs.tla:1673
+    const i = elementAt(i_set, iface.choose(0, i_count), $1823_29);
+    // raftkvs.tla:1825
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs.tla:1673
+        // raftkvs.tla:1825
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1673_37)) return BLOCKED;
+        if (!!asBoolean(fd, $1825_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1673
+        // raftkvs.tla:1825
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1673_57)) return BLOCKED;
+        if (!asBoolean(timeout, $1825_57)) return BLOCKED;
       }
     }
-    // raftkvs.tla:1674
+    // raftkvs.tla:1826
     leader_2 = i;
   }
-  // raftkvs.tla:1677
-  if (!iface.write(frame.timeout, true)) return BLOCKED;
-  // raftkvs.tla:592
-  const fd = iface.readAt(frame.fd, leader_2);
-  if (fd === undefined) return BLOCKED;
-  if (asBoolean(fd, $592_13)) {
-    // raftkvs.tla:593
-    switch (iface.choose(2, 2)) {
-      case 0: {
-        // raftkvs.tla:593
+  // raftkvs.tla:1829
+  if (equals(session, nil(iface), $1829_17)) {
+    // raftkvs.tla:1830
+    const versions = iface.read(frame.versions);
+    if (versions === undefined) return BLOCKED;
+    if (memberOf(leader_2, fieldOf(versions, 'old', $1830_32), $1830_21)) {
+      // raftkvs.tla:1830
+      session = fieldOf(req, 'session', $1830_59);
+    }
+  }
+  // raftkvs.tla:1832
+  if (notEquals(session, nil(iface), $1832_17) &&
+    memberOf(fieldOf(req, 'type', $1832_34), makeSet([put(iface), get_(iface)], $1832_47), $1832_34b)) {
+    // raftkvs.tla:638
+    if (asBoolean(exploreFail(iface), $638_13)) {
+      // raftkvs.tla:639
+      switch (iface.choose(2, 2)) {
+        case 0: {
+          // raftkvs.tla:639
+          if (!iface.writeAt(
+            frame.net,
+            leader_2,
+            clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
+          ))
+            return BLOCKED;
+          break;
+        }
+        default: {
+          // raftkvs.tla:639
+          const fd = iface.readAt(frame.fd, leader_2);
+          if (fd === undefined) return BLOCKED;
+          if (!asBoolean(fd, $639_57)) return BLOCKED;
+        }
+      }
+    } else {
+      // raftkvs.tla:641
+      if (!iface.writeAt(
+        frame.net,
+        leader_2,
+        clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
+      ))
+        return BLOCKED;
+    }
+    // raftkvs.tla:1834
+    if (!iface.write(frame.timeout, true)) return BLOCKED;
+    frame.leader = leader_2;
+    frame.session = session;
+    return label$AClient_receiveResponse;
+  } else {
+    // raftkvs.tla:1835
+    const versions = iface.read(frame.versions);
+    if (versions === undefined) return BLOCKED;
+    if (isNew(iface, versions, leader_2)) {
+      // raftkvs.tla:638
+      if (asBoolean(exploreFail(iface), $638_13)) {
+        // raftkvs.tla:639
+        switch (iface.choose(3, 2)) {
+          case 0: {
+            // raftkvs.tla:639
+            if (!iface.writeAt(
+              frame.net,
+              leader_2,
+              equals(session, nil(iface), $1837_25)
+                ? clientRequest(
+                  iface,
+                  openSessionCommand(iface, req),
+                  nil(iface),
+                  fieldOf(req, 'nonce', $1837_88),
+                  iface.self,
+                  leader_2
+                )
+                : clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
+            ))
+              return BLOCKED;
+            break;
+          }
+          default: {
+            // raftkvs.tla:639
+            const fd = iface.readAt(frame.fd, leader_2);
+            if (fd === undefined) return BLOCKED;
+            if (!asBoolean(fd, $639_57)) return BLOCKED;
+          }
+        }
+      } else {
+        // raftkvs.tla:641
         if (!iface.writeAt(
           frame.net,
           leader_2,
-          clientRequest(
-            iface,
-            equals(session, nil(iface), $1678_52) ? openSessionCommand(iface) : req,
-            session,
-            reqIdx,
-            iface.self,
-            leader_2
-          )
+          equals(session, nil(iface), $1837_25)
+            ? clientRequest(
+              iface,
+              openSessionCommand(iface, req),
+              nil(iface),
+              fieldOf(req, 'nonce', $1837_88),
+              iface.self,
+              leader_2
+            )
+            : clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
         ))
           return BLOCKED;
-        break;
       }
-      default: {}
+      // raftkvs.tla:1839
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      frame.leader = leader_2;
+      frame.session = session;
+      return label$AClient_receiveResponse;
+    } else {
+      // raftkvs.tla:1842
+      const timeout = iface.read(frame.timeout);
+      if (timeout === undefined) return BLOCKED;
+      if (!asBoolean(timeout, $1842_23)) return BLOCKED;
+      // raftkvs.tla:1843
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      // raftkvs.tla:1844
+      leader_2 = nil(iface);
+      // raftkvs.tla:1845
+      frame.leader = leader_2;
+      frame.session = session;
+      return label$AClient_sendRequest;
     }
-  } else {
-    // raftkvs.tla:595
-    if (!iface.writeAt(
-      frame.net,
-      leader_2,
-      clientRequest(
-        iface,
-        equals(session, nil(iface), $1678_52) ? openSessionCommand(iface) : req,
-        session,
-        reqIdx,
-        iface.self,
-        leader_2
-      )
-    ))
-      return BLOCKED;
   }
-  frame.leader = leader_2;
-  return label$AClient_receiveResponse;
 }
 
 function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame): number {
+  let servers = frame.servers;
   let leader_2 = frame.leader;
   let req = frame.req;
   let resp = frame.resp;
-  let reqIdx = frame.reqIdx;
+  const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1682
+  // raftkvs.tla:1849
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1683
+      // raftkvs.tla:1850
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1684
-      if (notEquals(fieldOf(fieldOf(resp, 'mresponse', $1684_21), 'session', $1684_21b), session, $1684_21c) ||
-        notEquals(fieldOf(fieldOf(resp, 'mresponse', $1684_57), 'idx', $1684_57b), reqIdx, $1684_57c)) {
-        // raftkvs.tla:1686
-        resp = nil(iface);
-        // raftkvs.tla:1687
+      // raftkvs.tla:1851
+      const message = resp;
+      const result = fieldOf(message, 'mresponse', $1851_48);
+      // raftkvs.tla:1852
+      resp = nil(iface);
+      // raftkvs.tla:1853
+      if (notEquals(fieldOf(result, 'session', $1853_25), session, $1853_25b) ||
+        notEquals(
+          fieldOf(result, 'idx', $1853_53),
+          equals(session, nil(iface), $1853_70) ? fieldOf(req, 'nonce', $1853_89) : reqIdx,
+          $1853_53b
+        )) {
+        // raftkvs.tla:1855
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs.tla:1689
-        leader_2 = fieldOf(resp, 'mleaderHint', $1689_31);
-        // raftkvs.tla:1690
-        if (asBoolean(fieldOf(resp, 'msuccess', $1690_25), $1690_25) && equals(session, nil(iface), $1690_42)) {
-          // raftkvs.tla:1691
-          session = fieldOf(fieldOf(resp, 'mresponse', $1691_36), 'opened', $1691_36b);
-          // raftkvs.tla:1692
-          reqIdx = add(reqIdx, 1, $1692_35);
-          // raftkvs.tla:1693
-          resp = nil(iface);
-          // raftkvs.tla:1694
+        // raftkvs.tla:1857
+        leader_2 = fieldOf(message, 'mleaderHint', $1857_35);
+        // raftkvs.tla:1858
+        if (inDomain('mservers', message, $1858_44, $1858_29)) {
+          // raftkvs.tla:1859
+          servers = union(
+            servers,
+            setFilter(
+              domain(fieldOf(message, 'mservers', $1859_67), $1859_60),
+              (j) => notEquals(
+                applyFunction(fieldOf(message, 'mservers', $1859_86), j, $1859_86b),
+                removed(iface),
+                $1859_86c
+              ),
+              $1859_53
+            ),
+            $1859_40
+          );
+        }
+        // raftkvs.tla:1861
+        if (!asBoolean(fieldOf(message, 'msuccess', $1861_30), $1861_30) &&
+          notEquals(leader_2, nil(iface), $1861_50)) {
+          // raftkvs.tla:1862
+          frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
-          frame.reqIdx = reqIdx;
-          frame.session = session;
           return label$AClient_sendRequest;
-        } else if (!asBoolean(fieldOf(resp, 'msuccess', $1695_33), $1695_33) &&
-          equals(leader_2, nil(iface), $1695_50) &&
-          notEquals(fieldOf(req, 'session', $1695_66), nil(iface), $1695_66b)) {
-          // raftkvs.tla:1695
-          // raftkvs.tla:1697
-          session = add(fieldOf(fieldOf(resp, 'mresponse', $1697_36), 'opened', $1697_36b), 1, $1697_36c);
-          // raftkvs.tla:1698
-          resp = nil(iface);
-          // raftkvs.tla:1699
+        } else if (equals(session, nil(iface), $1863_36)) {
+          // raftkvs.tla:1863
+          // raftkvs.tla:1864
+          session = equals(fieldOf(result, 'opened', $1864_43), nil(iface), $1864_43b)
+            ? fieldOf(req, 'session', $1864_68)
+            : fieldOf(result, 'opened', $1864_85);
+          // raftkvs.tla:1865
+          frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
-        } else if (asBoolean(fieldOf(resp, 'msuccess', $1700_32), $1700_32) ||
-          equals(leader_2, nil(iface), $1700_49)) {
-          // raftkvs.tla:1700
-          // raftkvs.tla:1701
-          if (!iface.write(frame.respCh, answer(iface, iface.self, req, resp))) return BLOCKED;
-          // raftkvs.tla:1702
-          if (!asBoolean(fieldOf(resp, 'msuccess', $1702_30), $1702_30)) {
-            // raftkvs.tla:1702
+        } else {
+          // raftkvs.tla:1867
+          if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
+          // raftkvs.tla:1868
+          if (!asBoolean(fieldOf(message, 'msuccess', $1868_34), $1868_34)) {
+            // raftkvs.tla:1868
             session = nil(iface);
           }
-          // raftkvs.tla:1703
+          // raftkvs.tla:1869
           req = nil(iface);
-          // raftkvs.tla:1704
-          resp = nil(iface);
+          frame.servers = servers;
           frame.leader = leader_2;
           frame.req = req;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_clientLoop;
-        } else {
-          // raftkvs.tla:1706
-          resp = nil(iface);
-          // raftkvs.tla:1707
-          frame.leader = leader_2;
-          frame.resp = resp;
-          return label$AClient_sendRequest;
         }
       }
     }
     case 1: {
-      // raftkvs.tla:1711
+      // raftkvs.tla:1874
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1711_23)) return BLOCKED;
-      // raftkvs.tla:1712
+      if (!asBoolean(fd, $1874_23)) return BLOCKED;
+      // raftkvs.tla:1875
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1712_23)) return BLOCKED;
-      // raftkvs.tla:1713
+      if (!equals(netLen, 0, $1875_23)) return BLOCKED;
+      // raftkvs.tla:1876
       leader_2 = nil(iface);
-      // raftkvs.tla:1714
+      // raftkvs.tla:1877
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1716
+      // raftkvs.tla:1879
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1716_23)) return BLOCKED;
-      // raftkvs.tla:1717
+      if (!asBoolean(timeout, $1879_23)) return BLOCKED;
+      // raftkvs.tla:1880
       leader_2 = nil(iface);
-      // raftkvs.tla:1718
+      // raftkvs.tla:1881
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -6430,6 +6428,7 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop },
   { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop },
   { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop },
   { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop },
   { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash },
   { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash },
@@ -6464,20 +6463,27 @@ export const AServer: MPCalArchetype = {
     'AServer.leaderTimeout',
     'AServer.appendEntriesCh',
     'AServer.becomeLeaderCh',
-    'AServer.members',
-    'AServer.incarnation',
-    'AServer.blank',
-    'AServer.joining',
+    'AServer.leaseTimeout',
+    'AServer.foundingTimeout',
     'AServer.changesCh',
+    'AServer.cluster',
+    'AServer.incarnation',
+    'AServer.isLearner',
+    'AServer.versions',
+    'AServer.members',
+    'AServer.joining',
+    'AServer.origins',
+    'AServer.heard',
     'AServer.snapshot',
     'AServer.transfers',
-    'AServer.preVotes'
+    'AServer.preVotes',
+    'AServer.learnerVotes'
   ],
   requiredValParams: ['AServer.srvId'],
   module: mpcalModule,
   jumpTable,
   procTable,
-  locals: ['idx', 'm', 'waiting', 'reads', 'asked', 'round', 'confirmed', 'next', 'incoming'],
+  locals: ['idx', 'm', 'reply', 'waiting', 'reads', 'asked', 'round', 'confirmed', 'next', 'incoming'],
   newFrame: () => new AServerFrame(),
   preAmble: AServer_preAmble,
 };
@@ -6506,17 +6512,22 @@ export const AServerRequestVote: MPCalArchetype = {
     'AServerRequestVote.leaderTimeout',
     'AServerRequestVote.appendEntriesCh',
     'AServerRequestVote.becomeLeaderCh',
-    'AServerRequestVote.members',
+    'AServerRequestVote.quorumTimeout',
+    'AServerRequestVote.cluster',
     'AServerRequestVote.incarnation',
-    'AServerRequestVote.blank',
+    'AServerRequestVote.isLearner',
+    'AServerRequestVote.versions',
+    'AServerRequestVote.members',
+    'AServerRequestVote.heard',
+    'AServerRequestVote.reachable',
     'AServerRequestVote.preVotes',
-    'AServerRequestVote.isAlone'
+    'AServerRequestVote.learnerVotes'
   ],
   requiredValParams: ['AServerRequestVote.srvId'],
   module: mpcalModule,
   jumpTable,
   procTable,
-  locals: ['idx', 'term', 'asks'],
+  locals: ['idx', 'term', 'isPreVote'],
   newFrame: () => new AServerRequestVoteFrame(),
   preAmble: AServerRequestVote_preAmble,
 };
@@ -6545,8 +6556,8 @@ export const AServerAppendEntries: MPCalArchetype = {
     'AServerAppendEntries.leaderTimeout',
     'AServerAppendEntries.appendEntriesCh',
     'AServerAppendEntries.becomeLeaderCh',
+    'AServerAppendEntries.cluster',
     'AServerAppendEntries.members',
-    'AServerAppendEntries.joining',
     'AServerAppendEntries.snapshot',
     'AServerAppendEntries.transfers'
   ],
@@ -6583,7 +6594,8 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
     'AServerAdvanceCommitIndex.leaderTimeout',
     'AServerAdvanceCommitIndex.appendEntriesCh',
     'AServerAdvanceCommitIndex.becomeLeaderCh',
-    'AServerAdvanceCommitIndex.members'
+    'AServerAdvanceCommitIndex.members',
+    'AServerAdvanceCommitIndex.joining'
   ],
   requiredValParams: ['AServerAdvanceCommitIndex.srvId'],
   module: mpcalModule,
@@ -6618,9 +6630,13 @@ export const AServerBecomeLeader: MPCalArchetype = {
     'AServerBecomeLeader.leaderTimeout',
     'AServerBecomeLeader.appendEntriesCh',
     'AServerBecomeLeader.becomeLeaderCh',
+    'AServerBecomeLeader.quorumTimeout',
+    'AServerBecomeLeader.isLearner',
     'AServerBecomeLeader.members',
     'AServerBecomeLeader.joining',
-    'AServerBecomeLeader.transfers'
+    'AServerBecomeLeader.heard',
+    'AServerBecomeLeader.reachable',
+    'AServerBecomeLeader.learnerVotes'
   ],
   requiredValParams: ['AServerBecomeLeader.srvId'],
   module: mpcalModule,
@@ -6646,7 +6662,11 @@ export const AServerReconfigure: MPCalArchetype = {
     'AServerReconfigure.members',
     'AServerReconfigure.joining',
     'AServerReconfigure.changesCh',
-    'AServerReconfigure.allAreNew'
+    'AServerReconfigure.heard',
+    'AServerReconfigure.reachable',
+    'AServerReconfigure.sm',
+    'AServerReconfigure.incarnation',
+    'AServerReconfigure.versions'
   ],
   requiredValParams: ['AServerReconfigure.srvId'],
   module: mpcalModule,
@@ -6655,6 +6675,36 @@ export const AServerReconfigure: MPCalArchetype = {
   locals: [],
   newFrame: () => new AServerReconfigureFrame(),
   preAmble: () => undefined,
+};
+
+export const AServerJoin: MPCalArchetype = {
+  name: 'AServerJoin',
+  label: 'AServerJoin.serverJoinLoop',
+  requiredRefParams: [
+    'AServerJoin.net',
+    'AServerJoin.netEnabled',
+    'AServerJoin.fd',
+    'AServerJoin.leaderTimeout',
+    'AServerJoin.joinTimeout',
+    'AServerJoin.foundingTimeout',
+    'AServerJoin.log',
+    'AServerJoin.commitIndex',
+    'AServerJoin.votedFor',
+    'AServerJoin.cluster',
+    'AServerJoin.incarnation',
+    'AServerJoin.isLearner',
+    'AServerJoin.versions',
+    'AServerJoin.members',
+    'AServerJoin.origins',
+    'AServerJoin.isVouchedFor'
+  ],
+  requiredValParams: ['AServerJoin.srvId'],
+  module: mpcalModule,
+  jumpTable,
+  procTable,
+  locals: ['greeted'],
+  newFrame: () => new AServerJoinFrame(),
+  preAmble: AServerJoin_preAmble,
 };
 
 export const AServerTakeSnapshot: MPCalArchetype = {
@@ -6705,1063 +6755,1233 @@ export const AClient: MPCalArchetype = {
     'AClient.fd',
     'AClient.reqCh',
     'AClient.respCh',
-    'AClient.timeout'
+    'AClient.timeout',
+    'AClient.versions'
   ],
   requiredValParams: [],
   module: mpcalModule,
   jumpTable,
   procTable,
-  locals: ['leader', 'req', 'resp', 'reqIdx', 'session'],
+  locals: ['servers', 'leader', 'req', 'resp', 'reqIdx', 'session'],
   newFrame: () => new AClientFrame(),
   preAmble: AClient_preAmble,
 };
 
-const $67_32 = site('raftkvs.tla', 67, 32, '1..NumServers');
-const $68_32 = site('raftkvs.tla', 68, 32, '(1 * NumServers + 1)..(2 * NumServers)');
-const $68_33 = site('raftkvs.tla', 68, 33, '1 * NumServers');
-const $68_33b = site('raftkvs.tla', 68, 33, '1 * NumServers + 1');
-const $68_55 = site('raftkvs.tla', 68, 55, '2 * NumServers');
-const $69_32 = site('raftkvs.tla', 69, 32, '(2 * NumServers + 1)..(3 * NumServers)');
-const $69_33 = site('raftkvs.tla', 69, 33, '2 * NumServers');
-const $69_33b = site('raftkvs.tla', 69, 33, '2 * NumServers + 1');
-const $69_55 = site('raftkvs.tla', 69, 55, '3 * NumServers');
-const $70_32 = site('raftkvs.tla', 70, 32, '(3 * NumServers + 1)..(4 * NumServers)');
-const $70_33 = site('raftkvs.tla', 70, 33, '3 * NumServers');
-const $70_33b = site('raftkvs.tla', 70, 33, '3 * NumServers + 1');
-const $70_55 = site('raftkvs.tla', 70, 55, '4 * NumServers');
-const $71_32 = site('raftkvs.tla', 71, 32, '(4 * NumServers + 1)..(5 * NumServers)');
-const $71_33 = site('raftkvs.tla', 71, 33, '4 * NumServers');
-const $71_33b = site('raftkvs.tla', 71, 33, '4 * NumServers + 1');
-const $71_55 = site('raftkvs.tla', 71, 55, '5 * NumServers');
-const $72_35 = site('raftkvs.tla', 72, 35, 'ExploreFail');
-const $72_52 = site('raftkvs.tla', 72, 52, '(5 * NumServers + 1)..(6 * NumServers)');
-const $72_53 = site('raftkvs.tla', 72, 53, '5 * NumServers');
-const $72_53b = site('raftkvs.tla', 72, 53, '5 * NumServers + 1');
-const $72_75 = site('raftkvs.tla', 72, 75, '6 * NumServers');
-const $73_32 = site('raftkvs.tla', 73, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
-const $73_33 = site('raftkvs.tla', 73, 33, '6 * NumServers');
-const $73_33b = site('raftkvs.tla', 73, 33, '6 * NumServers + 1');
-const $73_55 = site('raftkvs.tla', 73, 55, '6 * NumServers');
-const $73_55b = site('raftkvs.tla', 73, 55, '6 * NumServers + NumClients');
-const $74_32 = site('raftkvs.tla', 74, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
-const $74_33 = site('raftkvs.tla', 74, 33, '6 * NumServers');
-const $74_33b = site('raftkvs.tla', 74, 33, '6 * NumServers + NumClients');
-const $74_33c = site('raftkvs.tla', 74, 33, '6 * NumServers + NumClients + 1');
-const $74_68 = site('raftkvs.tla', 74, 68, '6 * NumServers');
-const $74_68b = site('raftkvs.tla', 74, 68, '6 * NumServers + NumClients');
-const $74_68c = site('raftkvs.tla', 74, 68, '6 * NumServers + NumClients + NumGuests');
-const $75_32 = site('raftkvs.tla', 75, 32, '(-NumServers)..(-1)');
-const $75_33 = site('raftkvs.tla', 75, 33, '-NumServers');
-const $76_32 = site('raftkvs.tla', 76, 32, '(-2 * NumServers)..(-NumServers - 1)');
-const $76_33 = site('raftkvs.tla', 76, 33, '-2 * NumServers');
-const $76_34 = site('raftkvs.tla', 76, 34, '2 * NumServers');
-const $76_52 = site('raftkvs.tla', 76, 52, '-NumServers');
-const $76_52b = site('raftkvs.tla', 76, 52, '-NumServers - 1');
-const $79_12 = site('raftkvs.tla', 79, 12, 'ServerSet \\cup ClientSet');
-const $79_12b = site('raftkvs.tla', 79, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
-const $126_11 = site('raftkvs.tla', 126, 11, '{Key1, Key2}');
-const $133_21 = site('raftkvs.tla', 133, 21, 'a < b');
-const $134_21 = site('raftkvs.tla', 134, 21, 'a > b');
-const $138_8 = site('raftkvs.tla', 138, 8, 's = {}');
-const $139_20 = site('raftkvs.tla', 139, 20, 'CHOOSE e \\in s : TRUE');
-const $139_52 = site('raftkvs.tla', 139, 52, 's \\ {e2}');
-const $143_8 = site('raftkvs.tla', 143, 8, 's = {}');
-const $144_20 = site('raftkvs.tla', 144, 20, 'CHOOSE e \\in s : TRUE');
-const $144_52 = site('raftkvs.tla', 144, 52, 's \\ {e2}');
-const $147_20 = site('raftkvs.tla', 147, 20, 'CHOOSE e \\in s : TRUE');
-const $147_52 = site('raftkvs.tla', 147, 52, 's \\ {e}');
-const $148_20 = site('raftkvs.tla', 148, 20, 'CHOOSE e \\in s : TRUE');
-const $148_52 = site('raftkvs.tla', 148, 52, 's \\ {e}');
-const $151_16 = site('raftkvs.tla', 151, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
-const $151_16b = site('raftkvs.tla', 151, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
-const $151_16c = site('raftkvs.tla', 151, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
-const $151_28 = site('raftkvs.tla', 151, 28, '{k \\in DOMAIN s : s[k]}');
-const $151_35 = site('raftkvs.tla', 151, 35, 'DOMAIN s');
-const $151_46 = site('raftkvs.tla', 151, 46, 's[k]');
-const $151_59 = site('raftkvs.tla', 151, 59, 'Cardinality(DOMAIN s)');
-const $151_71 = site('raftkvs.tla', 151, 71, 'DOMAIN s');
-const $161_20 = site('raftkvs.tla', 161, 20, 'xlog.index');
-const $161_20b = site('raftkvs.tla', 161, 20, 'xlog.index + Len(xlog.entries)');
-const $161_33 = site('raftkvs.tla', 161, 33, 'Len(xlog.entries)');
-const $161_37 = site('raftkvs.tla', 161, 37, 'xlog.entries');
-const $163_25 = site('raftkvs.tla', 163, 25, 'xlog.entries');
-const $163_25b = site('raftkvs.tla', 163, 25, 'xlog.entries[index - xlog.index]');
-const $163_38 = site('raftkvs.tla', 163, 38, 'index - xlog.index');
-const $163_46 = site('raftkvs.tla', 163, 46, 'xlog.index');
-const $165_27 = site('raftkvs.tla', 165, 27, 'index = xlog.index');
-const $165_35 = site('raftkvs.tla', 165, 35, 'xlog.index');
-const $165_51 = site('raftkvs.tla', 165, 51, 'xlog.term');
-const $165_66 = site('raftkvs.tla', 165, 66, 'xlog.entries');
-const $165_66b = site('raftkvs.tla', 165, 66, 'xlog.entries[index - xlog.index]');
-const $165_66c = site('raftkvs.tla', 165, 66, 'xlog.entries[index - xlog.index].term');
-const $165_79 = site('raftkvs.tla', 165, 79, 'index - xlog.index');
-const $165_87 = site('raftkvs.tla', 165, 87, 'xlog.index');
-const $170_35 = site('raftkvs.tla', 170, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
-const $170_42 = site('raftkvs.tla', 170, 42, 'xlog.entries');
-const $170_56 = site('raftkvs.tla', 170, 56, 'first - xlog.index');
-const $170_64 = site('raftkvs.tla', 170, 64, 'xlog.index');
-const $170_76 = site('raftkvs.tla', 170, 76, 'last - xlog.index');
-const $170_83 = site('raftkvs.tla', 170, 83, 'xlog.index');
-const $174_5 = site('raftkvs.tla', 174, 5, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
-const $174_30 = site('raftkvs.tla', 174, 30, 'SubSeq(@, 1, last - xlog.index)');
-const $174_30b = site('raftkvs.tla', 174, 30, 'SubSeq(@, 1, last - xlog.index) \\o entries');
-const $174_43 = site('raftkvs.tla', 174, 43, 'last - xlog.index');
-const $174_50 = site('raftkvs.tla', 174, 50, 'xlog.index');
-const $177_24 = site('raftkvs.tla', 177, 24, '[xlog EXCEPT !.entries = Append(@, entry)]');
-const $177_49 = site('raftkvs.tla', 177, 49, 'Append(@, entry)');
-const $184_83 = site('raftkvs.tla', 184, 83, 'index + 1');
-const $188_35 = site('raftkvs.tla', 188, 35, 'prev + 1');
-const $188_69 = site('raftkvs.tla', 188, 69, 'prev + MaxAppendEntries');
-const $190_11 = site('raftkvs.tla', 190, 11, 'fit = Len(next)');
-const $190_17 = site('raftkvs.tla', 190, 17, 'Len(next)');
-const $190_42 = site('raftkvs.tla', 190, 42, 'SubSeq(next, 1, fit)');
-const $195_5 = site('raftkvs.tla', 195, 5, 'index <= LastIndex(xlog)');
-const $195_34 = site('raftkvs.tla', 195, 34, 'index < xlog.index');
-const $195_42 = site('raftkvs.tla', 195, 42, 'xlog.index');
-const $195_56 = site('raftkvs.tla', 195, 56, 'TermAt(xlog, index) = term');
-const $201_8 = site('raftkvs.tla', 201, 8, 'known = Len(entries)');
-const $201_16 = site('raftkvs.tla', 201, 16, 'Len(entries)');
-const $201_34 = site('raftkvs.tla', 201, 34, 'prev + known');
-const $202_13 = site('raftkvs.tla', 202, 13, 'prev + known');
-const $202_13b = site('raftkvs.tla', 202, 13, 'prev + known = LastIndex(xlog)');
-const $202_49 = site('raftkvs.tla', 202, 49, 'prev + known');
-const $203_13 = site('raftkvs.tla', 203, 13, 'prev + known');
-const $203_13b = site('raftkvs.tla', 203, 13, 'prev + known >= xlog.index');
-const $203_29 = site('raftkvs.tla', 203, 29, 'xlog.index');
-const $203_43 = site('raftkvs.tla', 203, 43, 'EntryAt(xlog, prev + known + 1).term');
-const $203_43b = site('raftkvs.tla', 203, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $203_57 = site('raftkvs.tla', 203, 57, 'prev + known');
-const $203_57b = site('raftkvs.tla', 203, 57, 'prev + known + 1');
-const $203_82 = site('raftkvs.tla', 203, 82, 'entries[known + 1]');
-const $203_82b = site('raftkvs.tla', 203, 82, 'entries[known + 1].term');
-const $203_90 = site('raftkvs.tla', 203, 90, 'known + 1');
-const $204_10 = site('raftkvs.tla', 204, 10, 'prev + known');
-const $205_42 = site('raftkvs.tla', 205, 42, 'known + 1');
-const $210_8 = site('raftkvs.tla', 210, 8, 'index <= low');
-const $211_13 = site('raftkvs.tla', 211, 13, 'TermAt(xlog, index) # term');
-const $212_32 = site('raftkvs.tla', 212, 32, 'index - 1');
-const $218_8 = site('raftkvs.tla', 218, 8, 'prev > LastIndex(xlog)');
-const $227_8 = site('raftkvs.tla', 227, 8, 'index = 0');
-const $228_22 = site('raftkvs.tla', 228, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
-const $228_29 = site('raftkvs.tla', 228, 29, 'DOMAIN matchIndex');
-const $228_51 = site('raftkvs.tla', 228, 51, 'matchIndex[k]');
-const $228_51b = site('raftkvs.tla', 228, 51, 'matchIndex[k] >= index');
-const $229_22 = site('raftkvs.tla', 229, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $229_23 = site('raftkvs.tla', 229, 23, 'matchIndex[k]');
-const $229_45 = site('raftkvs.tla', 229, 45, 'DOMAIN matchIndex');
-const $230_63 = site('raftkvs.tla', 230, 63, '{0} \\cup {e \\in ends : e < index}');
-const $230_72 = site('raftkvs.tla', 230, 72, '{e \\in ends : e < index}');
-const $230_86 = site('raftkvs.tla', 230, 86, 'e < index');
-const $248_23 = site('raftkvs.tla', 248, 23, '[i \\in ServerSet |-> Unknown]');
-const $249_23 = site('raftkvs.tla', 249, 23, '[i \\in ServerSet |-> Unknown]');
-const $256_8 = site('raftkvs.tla', 256, 8, 'index <= xlog.index');
-const $256_17 = site('raftkvs.tla', 256, 17, 'xlog.index');
-const $257_21 = site('raftkvs.tla', 257, 21, 'EntryAt(xlog, index).cmd');
-const $258_16 = site('raftkvs.tla', 258, 16, 'cmd.type');
-const $258_16b = site('raftkvs.tla', 258, 16, 'cmd.type \\in {Members, ChangeServer}');
-const $258_29 = site('raftkvs.tla', 258, 29, '{Members, ChangeServer}');
-const $258_58 = site('raftkvs.tla', 258, 58, '[cmd.members EXCEPT !.index = index]');
-const $258_59 = site('raftkvs.tla', 258, 59, 'cmd.members');
-const $259_36 = site('raftkvs.tla', 259, 36, 'index - 1');
-const $262_24 = site('raftkvs.tla', 262, 24, '\\E k \\in 1..Len(entries) : entries[k].cmd.type \\in {Members, ChangeSe...');
-const $262_33 = site('raftkvs.tla', 262, 33, '1..Len(entries)');
-const $262_36 = site('raftkvs.tla', 262, 36, 'Len(entries)');
-const $262_51 = site('raftkvs.tla', 262, 51, 'entries[k]');
-const $262_51b = site('raftkvs.tla', 262, 51, 'entries[k].cmd');
-const $262_51c = site('raftkvs.tla', 262, 51, 'entries[k].cmd.type');
-const $262_51d = site('raftkvs.tla', 262, 51, 'entries[k].cmd.type \\in {Members, ChangeServer}');
-const $262_75 = site('raftkvs.tla', 262, 75, '{Members, ChangeServer}');
-const $266_9 = site('raftkvs.tla', 266, 9, 'isBlank');
-const $267_8 = site('raftkvs.tla', 267, 8, 'server \\in members.voters');
-const $267_19 = site('raftkvs.tla', 267, 19, 'members.voters');
-const $268_8 = site('raftkvs.tla', 268, 8, 'members.incarnations');
-const $268_8b = site('raftkvs.tla', 268, 8, 'members.incarnations[server]');
-const $268_8c = site('raftkvs.tla', 268, 8, 'members.incarnations[server] \\in {Unknown, incarnation}');
-const $268_41 = site('raftkvs.tla', 268, 41, '{Unknown, incarnation}');
-const $271_35 = site('raftkvs.tla', 271, 35, '[k \\in members.voters |-> k \\in s]');
-const $271_42 = site('raftkvs.tla', 271, 42, 'members.voters');
-const $271_61 = site('raftkvs.tla', 271, 61, 'k \\in s');
-const $273_34 = site('raftkvs.tla', 273, 34, '[members EXCEPT !.voters = @ \\ {server}]');
-const $273_61 = site('raftkvs.tla', 273, 61, '@ \\ {server}');
-const $276_5 = site('raftkvs.tla', 276, 5, '[members EXCEPT !.voters = @ \\cup {server}, !.incarnations[server] = ...');
-const $276_32 = site('raftkvs.tla', 276, 32, '@ \\cup {server}');
-const $280_8 = site('raftkvs.tla', 280, 8, 'address = Removed');
-const $281_10 = site('raftkvs.tla', 281, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server}]');
-const $281_66 = site('raftkvs.tla', 281, 66, '@ \\ {server}');
-const $282_10 = site('raftkvs.tla', 282, 10, '[members EXCEPT !.servers = (server :> address) @@ @, !.incarnations ...');
-const $282_43 = site('raftkvs.tla', 282, 43, '(server :> address) @@ @');
-const $283_43 = site('raftkvs.tla', 283, 43, '(server :> Unknown) @@ @');
-const $298_8 = site('raftkvs.tla', 298, 8, 'client \\in DOMAIN sessions');
-const $298_19 = site('raftkvs.tla', 298, 19, 'DOMAIN sessions');
-const $299_22 = site('raftkvs.tla', 299, 22, 'sessions[client]');
-const $300_16 = site('raftkvs.tla', 300, 16, 'cmd.session');
-const $300_16b = site('raftkvs.tla', 300, 16, 'cmd.session > last.session');
-const $300_30 = site('raftkvs.tla', 300, 30, 'last.session');
-const $301_16 = site('raftkvs.tla', 301, 16, 'cmd.session');
-const $301_16b = site('raftkvs.tla', 301, 16, 'cmd.session = last.session');
-const $301_30 = site('raftkvs.tla', 301, 30, 'last.session');
-const $301_46 = site('raftkvs.tla', 301, 46, 'cmd.idx');
-const $301_46b = site('raftkvs.tla', 301, 46, 'cmd.idx > last.idx');
-const $301_56 = site('raftkvs.tla', 301, 56, 'last.idx');
-const $302_10 = site('raftkvs.tla', 302, 10, 'cmd.session');
-const $302_10b = site('raftkvs.tla', 302, 10, 'cmd.session >= 0');
-const $306_18 = site('raftkvs.tla', 306, 18, 'cmd.key');
-const $306_18b = site('raftkvs.tla', 306, 18, 'cmd.key \\in xsmDomain');
-const $307_32 = site('raftkvs.tla', 307, 32, 'data[cmd.key]');
-const $307_37 = site('raftkvs.tla', 307, 37, 'cmd.key');
-const $309_36 = site('raftkvs.tla', 309, 36, '(cmd.key :> new) @@ data');
-const $309_37 = site('raftkvs.tla', 309, 37, 'cmd.key');
-const $309_73 = site('raftkvs.tla', 309, 73, 'xsmDomain \\cup {cmd.key}');
-const $309_89 = site('raftkvs.tla', 309, 89, 'cmd.key');
-const $311_13 = site('raftkvs.tla', 311, 13, 'cmd.type');
-const $311_13b = site('raftkvs.tla', 311, 13, 'cmd.type = Get');
-const $312_13 = site('raftkvs.tla', 312, 13, 'cmd.type');
-const $312_13b = site('raftkvs.tla', 312, 13, 'cmd.type = Delete');
-const $314_34 = site('raftkvs.tla', 314, 34, '[k \\in DOMAIN data \\ {cmd.key} |-> data[k]]');
-const $314_41 = site('raftkvs.tla', 314, 41, 'DOMAIN data');
-const $314_41b = site('raftkvs.tla', 314, 41, 'DOMAIN data \\ {cmd.key}');
-const $314_56 = site('raftkvs.tla', 314, 56, 'cmd.key');
-const $314_69 = site('raftkvs.tla', 314, 69, 'data[k]');
-const $315_34 = site('raftkvs.tla', 315, 34, 'xsmDomain \\ {cmd.key}');
-const $315_47 = site('raftkvs.tla', 315, 47, 'cmd.key');
-const $317_13 = site('raftkvs.tla', 317, 13, 'cmd.type');
-const $317_13b = site('raftkvs.tla', 317, 13, 'cmd.type = CompareAndSet');
-const $318_20 = site('raftkvs.tla', 318, 20, 'cmd.expected');
-const $318_20b = site('raftkvs.tla', 318, 20, 'cmd.expected = (IF found THEN <<value>> ELSE <<>>)');
-const $318_84 = site('raftkvs.tla', 318, 84, 'cmd.value');
-const $323_16 = site('raftkvs.tla', 323, 16, 'xentry.cmd');
-const $324_11 = site('raftkvs.tla', 324, 11, 'cmd.type');
-const $324_11b = site('raftkvs.tla', 324, 11, 'cmd.type = OpenSession');
-const $324_37 = site('raftkvs.tla', 324, 37, 'xentry.client');
-const $324_37b = site('raftkvs.tla', 324, 37, 'xentry.client \\notin DOMAIN xsm.sessions');
-const $324_58 = site('raftkvs.tla', 324, 58, 'DOMAIN xsm.sessions');
-const $324_65 = site('raftkvs.tla', 324, 65, 'xsm.sessions');
-const $325_30 = site('raftkvs.tla', 325, 30, 'xsm.data');
-const $326_30 = site('raftkvs.tla', 326, 30, '(xentry.client :> [session |-> -(xsm.opened + 1), idx |-> cmd.idx, va...');
-const $326_31 = site('raftkvs.tla', 326, 31, 'xentry.client');
-const $326_61 = site('raftkvs.tla', 326, 61, '-(xsm.opened + 1)');
-const $326_63 = site('raftkvs.tla', 326, 63, 'xsm.opened');
-const $326_63b = site('raftkvs.tla', 326, 63, 'xsm.opened + 1');
-const $326_88 = site('raftkvs.tla', 326, 88, 'cmd.idx');
-const $327_85 = site('raftkvs.tla', 327, 85, 'xsm.sessions');
-const $328_30 = site('raftkvs.tla', 328, 30, 'xsm.opened');
-const $328_30b = site('raftkvs.tla', 328, 30, 'xsm.opened + 1');
-const $330_16 = site('raftkvs.tla', 330, 16, 'cmd.type');
-const $330_16b = site('raftkvs.tla', 330, 16, 'cmd.type = EndSessions');
-const $331_35 = site('raftkvs.tla', 331, 35, 'c \\in DOMAIN cmd.unused');
-const $331_41 = site('raftkvs.tla', 331, 41, 'DOMAIN cmd.unused');
-const $331_48 = site('raftkvs.tla', 331, 48, 'cmd.unused');
-const $332_35 = site('raftkvs.tla', 332, 35, 'xsm.sessions');
-const $332_35b = site('raftkvs.tla', 332, 35, 'xsm.sessions[c]');
-const $332_35c = site('raftkvs.tla', 332, 35, 'xsm.sessions[c].session');
-const $332_35d = site('raftkvs.tla', 332, 35, 'xsm.sessions[c].session < 0');
-const $333_35 = site('raftkvs.tla', 333, 35, 'xsm.sessions');
-const $333_35b = site('raftkvs.tla', 333, 35, 'xsm.sessions[c]');
-const $333_35c = site('raftkvs.tla', 333, 35, 'xsm.sessions[c].idx');
-const $333_35d = site('raftkvs.tla', 333, 35, 'xsm.sessions[c].idx = cmd.unused[c]');
-const $333_57 = site('raftkvs.tla', 333, 57, 'cmd.unused');
-const $333_57b = site('raftkvs.tla', 333, 57, 'cmd.unused[c]');
-const $334_25 = site('raftkvs.tla', 334, 25, '{c \\in DOMAIN xsm.sessions : ~IsUnused(c)}');
-const $334_32 = site('raftkvs.tla', 334, 32, 'DOMAIN xsm.sessions');
-const $334_39 = site('raftkvs.tla', 334, 39, 'xsm.sessions');
-const $335_19 = site('raftkvs.tla', 335, 19, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $335_44 = site('raftkvs.tla', 335, 44, '[c \\in kept |-> xsm.sessions[c]]');
-const $335_60 = site('raftkvs.tla', 335, 60, 'xsm.sessions');
-const $335_60b = site('raftkvs.tla', 335, 60, 'xsm.sessions[c]');
-const $340_16 = site('raftkvs.tla', 340, 16, 'xentry.cmd');
-const $342_13 = site('raftkvs.tla', 342, 13, '(xentry.client :> [session |-> cmd.session, idx |-> cmd.idx, value |-...');
-const $342_14 = site('raftkvs.tla', 342, 14, 'xentry.client');
-const $342_44 = site('raftkvs.tla', 342, 44, 'cmd.session');
-const $342_65 = site('raftkvs.tla', 342, 65, 'cmd.idx');
-const $343_20 = site('raftkvs.tla', 343, 20, 'xsm.sessions');
-const $344_11 = site('raftkvs.tla', 344, 11, 'cmd.type');
-const $344_11b = site('raftkvs.tla', 344, 11, 'cmd.type \\in {OpenSession, Members, NoOperation, EndSessions}');
-const $344_24 = site('raftkvs.tla', 344, 24, '{OpenSession, Members, NoOperation, EndSessions}');
-const $346_35 = site('raftkvs.tla', 346, 35, 'xentry.client');
-const $346_50 = site('raftkvs.tla', 346, 50, 'xsm.sessions');
-const $348_16 = site('raftkvs.tla', 348, 16, 'cmd.type');
-const $348_16b = site('raftkvs.tla', 348, 16, 'cmd.type = Put');
-const $349_30 = site('raftkvs.tla', 349, 30, '(cmd.key :> cmd.value) @@ xsm.data');
-const $349_31 = site('raftkvs.tla', 349, 31, 'cmd.key');
-const $349_42 = site('raftkvs.tla', 349, 42, 'cmd.value');
-const $349_56 = site('raftkvs.tla', 349, 56, 'xsm.data');
-const $350_43 = site('raftkvs.tla', 350, 43, 'cmd.value');
-const $351_30 = site('raftkvs.tla', 351, 30, 'xsm.opened');
-const $352_19 = site('raftkvs.tla', 352, 19, 'cmd.key');
-const $352_19b = site('raftkvs.tla', 352, 19, 'cmd.key \\in xsmDomain');
-const $352_61 = site('raftkvs.tla', 352, 61, 'xsmDomain \\cup {cmd.key}');
-const $352_77 = site('raftkvs.tla', 352, 77, 'cmd.key');
-const $353_37 = site('raftkvs.tla', 353, 37, 'xsm.data');
-const $354_33 = site('raftkvs.tla', 354, 33, 'new.data');
-const $355_46 = site('raftkvs.tla', 355, 46, 'new.value');
-const $355_57 = site('raftkvs.tla', 355, 57, 'new.ok');
-const $356_33 = site('raftkvs.tla', 356, 33, 'xsm.opened');
-const $357_19 = site('raftkvs.tla', 357, 19, 'new.domain');
-const $361_8 = site('raftkvs.tla', 361, 8, 'start > end');
-const $363_28 = site('raftkvs.tla', 363, 28, 'start + 1');
-const $363_44 = site('raftkvs.tla', 363, 44, 'applied[1]');
-const $363_56 = site('raftkvs.tla', 363, 56, 'applied[2]');
-const $366_36 = site('raftkvs.tla', 366, 36, 'key \\in xsmDomain');
-const $366_59 = site('raftkvs.tla', 366, 59, 'xsm.data');
-const $366_59b = site('raftkvs.tla', 366, 59, 'xsm.data[key]');
-const $370_35 = site('raftkvs.tla', 370, 35, 'cmd.key');
-const $370_44 = site('raftkvs.tla', 370, 44, 'cmd.from');
-const $370_54 = site('raftkvs.tla', 370, 54, 'cmd.limit');
-const $371_8 = site('raftkvs.tla', 371, 8, '[k \\in 1..Len(keys) |-> <<keys[k], xsm.data[keys[k]]>>]');
-const $371_15 = site('raftkvs.tla', 371, 15, '1..Len(keys)');
-const $371_18 = site('raftkvs.tla', 371, 18, 'Len(keys)');
-const $371_34 = site('raftkvs.tla', 371, 34, 'keys[k]');
-const $371_43 = site('raftkvs.tla', 371, 43, 'xsm.data');
-const $371_43b = site('raftkvs.tla', 371, 43, 'xsm.data[keys[k]]');
-const $371_52 = site('raftkvs.tla', 371, 52, 'keys[k]');
-const $387_66 = site('raftkvs.tla', 387, 66, 'content.last');
-const $387_91 = site('raftkvs.tla', 387, 91, 'content.isLast');
-const $392_19 = site('raftkvs.tla', 392, 19, '[i \\in ServerSet |-> EmptyLog]');
-const $402_28 = site('raftkvs.tla', 402, 28, 'Command(Members) @@ [members |-> members]');
-const $406_19 = site('raftkvs.tla', 406, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
-const $406_26 = site('raftkvs.tla', 406, 26, 'DOMAIN before.sessions');
-const $406_26b = site('raftkvs.tla', 406, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $406_33 = site('raftkvs.tla', 406, 33, 'before.sessions');
-const $406_54 = site('raftkvs.tla', 406, 54, 'DOMAIN now.sessions');
-const $406_61 = site('raftkvs.tla', 406, 61, 'now.sessions');
-const $407_23 = site('raftkvs.tla', 407, 23, 'now.sessions');
-const $407_23b = site('raftkvs.tla', 407, 23, 'now.sessions[c]');
-const $407_23c = site('raftkvs.tla', 407, 23, 'now.sessions[c].session');
-const $407_23d = site('raftkvs.tla', 407, 23, 'now.sessions[c].session < 0');
-const $407_54 = site('raftkvs.tla', 407, 54, 'now.sessions');
-const $407_54b = site('raftkvs.tla', 407, 54, 'now.sessions[c]');
-const $407_54c = site('raftkvs.tla', 407, 54, 'now.sessions[c] = before.sessions[c]');
-const $407_72 = site('raftkvs.tla', 407, 72, 'before.sessions');
-const $407_72b = site('raftkvs.tla', 407, 72, 'before.sessions[c]');
-const $408_8 = site('raftkvs.tla', 408, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $408_44 = site('raftkvs.tla', 408, 44, '[c \\in unused |-> now.sessions[c].idx]');
-const $408_62 = site('raftkvs.tla', 408, 62, 'now.sessions');
-const $408_62b = site('raftkvs.tla', 408, 62, 'now.sessions[c]');
-const $408_62c = site('raftkvs.tla', 408, 62, 'now.sessions[c].idx');
-const $452_17 = site('raftkvs.tla', 452, 17, 'snapshot.index');
-const $452_48 = site('raftkvs.tla', 452, 48, 'snapshot.term');
-const $452_76 = site('raftkvs.tla', 452, 76, 'snapshot.members');
-const $453_18 = site('raftkvs.tla', 453, 18, 'snapshot.sm');
-const $453_18b = site('raftkvs.tla', 453, 18, 'snapshot.sm.opened');
-const $482_63 = site('raftkvs.tla', 482, 63, 'req.type');
-const $482_81 = site('raftkvs.tla', 482, 81, 'req.key');
-const $482_100 = site('raftkvs.tla', 482, 100, 'req.value');
-const $483_24 = site('raftkvs.tla', 483, 24, 'req.type');
-const $483_24b = site('raftkvs.tla', 483, 24, 'req.type = Put');
-const $484_24 = site('raftkvs.tla', 484, 24, 'req.type');
-const $484_24b = site('raftkvs.tla', 484, 24, 'req.type = Get');
-const $486_22 = site('raftkvs.tla', 486, 22, 'req.type');
-const $486_22b = site('raftkvs.tla', 486, 22, 'req.type \\in {Put, Get}');
-const $486_35 = site('raftkvs.tla', 486, 35, '{Put, Get}');
-const $486_63 = site('raftkvs.tla', 486, 63, 'common @@ req');
-const $490_10 = site('raftkvs.tla', 490, 10, 'type = Put');
-const $490_45 = site('raftkvs.tla', 490, 45, 'type = Get');
-const $494_28 = site('raftkvs.tla', 494, 28, 'cmd.type');
-const $496_33 = site('raftkvs.tla', 496, 33, 'cmd.session');
-const $496_54 = site('raftkvs.tla', 496, 54, 'cmd.idx');
-const $497_29 = site('raftkvs.tla', 497, 29, 'cmd.key');
-const $503_19 = site('raftkvs.tla', 503, 19, 'response.mresponse');
-const $504_51 = site('raftkvs.tla', 504, 51, 'result.session');
-const $504_75 = site('raftkvs.tla', 504, 75, 'result.idx');
-const $505_29 = site('raftkvs.tla', 505, 29, 'req.type');
-const $505_47 = site('raftkvs.tla', 505, 47, 'req.key');
-const $505_66 = site('raftkvs.tla', 505, 66, 'result.value');
-const $505_87 = site('raftkvs.tla', 505, 87, 'result.ok');
-const $506_12 = site('raftkvs.tla', 506, 12, 'response.msuccess');
-const $506_35 = site('raftkvs.tla', 506, 35, 'common @@ [ended |-> TRUE]');
-const $507_16 = site('raftkvs.tla', 507, 16, 'req.type');
-const $507_16b = site('raftkvs.tla', 507, 16, 'req.type = List');
-const $507_37 = site('raftkvs.tla', 507, 37, 'common @@ [found |-> result.found]');
-const $507_58 = site('raftkvs.tla', 507, 58, 'result.found');
-const $512_55 = site('raftkvs.tla', 512, 55, 'cmd.key');
-const $512_81 = site('raftkvs.tla', 512, 81, 'cmd.key');
-const $512_81b = site('raftkvs.tla', 512, 81, 'cmd.key \\in xsmDomain');
-const $514_11 = site('raftkvs.tla', 514, 11, 'cmd.type');
-const $514_11b = site('raftkvs.tla', 514, 11, 'cmd.type = List');
-const $515_13 = site('raftkvs.tla', 515, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm, xsmD...');
-const $515_44 = site('raftkvs.tla', 515, 44, '@ @@ [found |-> Listing(cmd, xsm, xsmDomain)]');
-const $520_5 = site('raftkvs.tla', 520, 5, '[ClientResponse(cmd, FALSE, NoValue, FALSE, Nil, source, dest) EXCEPT...');
-const $520_89 = site('raftkvs.tla', 520, 89, '@ @@ [opened |-> open]');
-const $524_19 = site('raftkvs.tla', 524, 19, 'entry.cmd');
-const $525_19 = site('raftkvs.tla', 525, 19, 'entry.client');
-const $527_11 = site('raftkvs.tla', 527, 11, 'client = Nil');
-const $528_16 = site('raftkvs.tla', 528, 16, 'client \\notin DOMAIN xsm.sessions');
-const $528_30 = site('raftkvs.tla', 528, 30, 'DOMAIN xsm.sessions');
-const $528_37 = site('raftkvs.tla', 528, 37, 'xsm.sessions');
-const $530_25 = site('raftkvs.tla', 530, 25, 'xsm.sessions');
-const $530_25b = site('raftkvs.tla', 530, 25, 'xsm.sessions[client]');
-const $531_19 = site('raftkvs.tla', 531, 19, 'cmd.type');
-const $531_19b = site('raftkvs.tla', 531, 19, 'cmd.type = OpenSession');
-const $532_24 = site('raftkvs.tla', 532, 24, 'last.idx');
-const $532_24b = site('raftkvs.tla', 532, 24, 'last.idx = cmd.idx');
-const $532_35 = site('raftkvs.tla', 532, 35, 'cmd.idx');
-const $533_29 = site('raftkvs.tla', 533, 29, '[Result(NoValue, TRUE) EXCEPT !.mresponse = @ @@ [opened |-> last.ses...');
-const $533_73 = site('raftkvs.tla', 533, 73, '@ @@ [opened |-> last.session]');
-const $533_90 = site('raftkvs.tla', 533, 90, 'last.session');
-const $535_24 = site('raftkvs.tla', 535, 24, 'last.session');
-const $535_24b = site('raftkvs.tla', 535, 24, 'last.session = cmd.session');
-const $535_39 = site('raftkvs.tla', 535, 39, 'cmd.session');
-const $535_54 = site('raftkvs.tla', 535, 54, 'last.idx');
-const $535_54b = site('raftkvs.tla', 535, 54, 'last.idx = cmd.idx');
-const $535_65 = site('raftkvs.tla', 535, 65, 'cmd.idx');
-const $536_24 = site('raftkvs.tla', 536, 24, 'cmd.type');
-const $536_24b = site('raftkvs.tla', 536, 24, 'cmd.type = List');
-const $538_35 = site('raftkvs.tla', 538, 35, 'last.value');
-const $538_47 = site('raftkvs.tla', 538, 47, 'last.ok');
-const $540_24 = site('raftkvs.tla', 540, 24, 'cmd.session');
-const $540_24b = site('raftkvs.tla', 540, 24, 'cmd.session < last.session');
-const $540_38 = site('raftkvs.tla', 540, 38, 'last.session');
-const $540_79 = site('raftkvs.tla', 540, 79, 'last.session');
-const $557_26 = site('raftkvs.tla', 557, 26, 'Len(entries)');
-const $561_8 = site('raftkvs.tla', 561, 8, 'after = <<>>');
-const $562_20 = site('raftkvs.tla', 562, 20, 'xsm.data');
-const $563_39 = site('raftkvs.tla', 563, 39, 'xsm.sessions');
-const $567_17 = site('raftkvs.tla', 567, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $567_54 = site('raftkvs.tla', 567, 54, 'k \\in xsmDomain');
-const $567_74 = site('raftkvs.tla', 567, 74, 'k = Key1');
-const $567_86 = site('raftkvs.tla', 567, 86, 'from # Key2');
-const $568_8 = site('raftkvs.tla', 568, 8, 'SubSeq(keys, 1, Lesser(limit, Len(keys)))');
-const $568_38 = site('raftkvs.tla', 568, 38, 'Len(keys)');
-const $572_34 = site('raftkvs.tla', 572, 34, 'type \\in {Put, CompareAndSet}');
-const $572_43 = site('raftkvs.tla', 572, 43, '{Put, CompareAndSet}');
-const $573_13 = site('raftkvs.tla', 573, 13, 'type = CompareAndSet');
-const $573_37 = site('raftkvs.tla', 573, 37, 'request @@ [expected |-> <<>>]');
-const $574_13 = site('raftkvs.tla', 574, 13, 'type = List');
-const $574_28 = site('raftkvs.tla', 574, 28, '[request EXCEPT !.key = NoValue]');
-const $574_28b = site('raftkvs.tla', 574, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $581_13 = site('raftkvs.tla', 581, 13, 'Debug');
-const $586_13 = site('raftkvs.tla', 586, 13, 'ExploreFail');
-const $586_34 = site('raftkvs.tla', 586, 34, 'netEnabled[i]');
-const $592_13 = site('raftkvs.tla', 592, 13, 'fd[dest]');
-const $601_13 = site('raftkvs.tla', 601, 13, 'term > currentTerm[srvId]');
-const $602_17 = site('raftkvs.tla', 602, 17, 'state[srvId] = Leader');
-const $606_52 = site('raftkvs.tla', 606, 52, 'matchIndex[srvId][srvId]');
-const $607_25 = site('raftkvs.tla', 607, 25, 'written < LastIndex(xlog)');
-const $609_71 = site('raftkvs.tla', 609, 71, 'written + 1');
-const $613_28 = site('raftkvs.tla', 613, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $613_28b = site('raftkvs.tla', 613, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $613_41 = site('raftkvs.tla', 613, 41, '{reads[k] : k \\in 1..Len(reads)}');
-const $613_42 = site('raftkvs.tla', 613, 42, 'reads[k]');
-const $613_59 = site('raftkvs.tla', 613, 59, '1..Len(reads)');
-const $613_62 = site('raftkvs.tla', 613, 62, 'Len(reads)');
-const $614_41 = site('raftkvs.tla', 614, 41, '{asked[k] : k \\in 1..Len(asked)}');
-const $614_42 = site('raftkvs.tla', 614, 42, 'asked[k]');
-const $614_59 = site('raftkvs.tla', 614, 59, '1..Len(asked)');
-const $614_62 = site('raftkvs.tla', 614, 62, 'Len(asked)');
-const $621_35 = site('raftkvs.tla', 621, 35, 'blank[srvId]');
-const $629_16 = site('raftkvs.tla', 629, 16, 'state[srvId] # Leader');
-const $630_13 = site('raftkvs.tla', 630, 13, 'state[srvId] = Candidate');
-const $631_13 = site('raftkvs.tla', 631, 13, 'leader[srvId] # source');
-const $638_13 = site('raftkvs.tla', 638, 13, 'blank[srvId]');
-const $638_29 = site('raftkvs.tla', 638, 29, 'srvId \\in config.voters');
-const $638_39 = site('raftkvs.tla', 638, 39, 'config.voters');
-const $638_56 = site('raftkvs.tla', 638, 56, 'config.incarnations');
-const $638_56b = site('raftkvs.tla', 638, 56, 'config.incarnations[srvId]');
-const $638_56c = site('raftkvs.tla', 638, 56, 'config.incarnations[srvId] = incarnation[srvId]');
-const $646_15 = site('raftkvs.tla', 646, 15, 'config.index');
-const $646_15b = site('raftkvs.tla', 646, 15, 'config.index > 0');
-const $646_35 = site('raftkvs.tla', 646, 35, 'config.index');
-const $646_35b = site('raftkvs.tla', 646, 35, 'config.index <= commitIndex[srvId]');
-const $647_15 = site('raftkvs.tla', 647, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $653_31 = site('raftkvs.tla', 653, 31, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $653_56 = site('raftkvs.tla', 653, 56, 'LastIndex(xlog) + 1');
-const $855_21 = site('raftkvs.tla', 855, 21, 'm.mtype');
-const $855_21b = site('raftkvs.tla', 855, 21, 'm.mtype = AppendEntriesResponse');
-const $856_32 = site('raftkvs.tla', 856, 32, 'm.mterm');
-const $857_25 = site('raftkvs.tla', 857, 25, 'm.mterm');
-const $857_25b = site('raftkvs.tla', 857, 25, 'm.mterm = currentTerm[srvId]');
-const $857_57 = site('raftkvs.tla', 857, 57, 'state[srvId] = Leader');
-const $858_35 = site('raftkvs.tla', 858, 35, 'm.msource');
-const $859_33 = site('raftkvs.tla', 859, 33, 'j \\in DOMAIN transfers[srvId]');
-const $859_39 = site('raftkvs.tla', 859, 39, 'DOMAIN transfers[srvId]');
-const $860_37 = site('raftkvs.tla', 860, 37, 'm.msuccess');
-const $860_51 = site('raftkvs.tla', 860, 51, 'm.mmatchIndex');
-const $860_51b = site('raftkvs.tla', 860, 51, 'm.mmatchIndex >= transfers[srvId][j].snapshot.index');
-const $860_68 = site('raftkvs.tla', 860, 68, 'transfers[srvId][j]');
-const $860_68b = site('raftkvs.tla', 860, 68, 'transfers[srvId][j].snapshot');
-const $860_68c = site('raftkvs.tla', 860, 68, 'transfers[srvId][j].snapshot.index');
-const $862_57 = site('raftkvs.tla', 862, 57, '[k \\in DOMAIN transfers[srvId] \\ {j} |-> transfers[srvId][k]]');
-const $862_64 = site('raftkvs.tla', 862, 64, 'DOMAIN transfers[srvId]');
-const $862_64b = site('raftkvs.tla', 862, 64, 'DOMAIN transfers[srvId] \\ {j}');
-const $862_98 = site('raftkvs.tla', 862, 98, 'transfers[srvId][k]');
-const $865_33 = site('raftkvs.tla', 865, 33, 'm.msuccess');
-const $868_37 = site('raftkvs.tla', 868, 37, 'm.mmatchIndex');
-const $868_37b = site('raftkvs.tla', 868, 37, 'm.mmatchIndex > matched[j]');
-const $868_53 = site('raftkvs.tla', 868, 53, 'matched[j]');
-const $869_58 = site('raftkvs.tla', 869, 58, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $869_81 = site('raftkvs.tla', 869, 81, 'm.mmatchIndex');
-const $870_41 = site('raftkvs.tla', 870, 41, 'm.mmatchIndex');
-const $870_41b = site('raftkvs.tla', 870, 41, 'm.mmatchIndex >= nexts[j] - 1');
-const $870_58 = site('raftkvs.tla', 870, 58, 'nexts[j]');
-const $870_58b = site('raftkvs.tla', 870, 58, 'nexts[j] - 1');
-const $872_45 = site('raftkvs.tla', 872, 45, 'm.mmatchIndex');
-const $872_45b = site('raftkvs.tla', 872, 45, 'm.mmatchIndex >= nexts[j]');
-const $872_62 = site('raftkvs.tla', 872, 62, 'nexts[j]');
-const $873_65 = site('raftkvs.tla', 873, 65, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
-const $873_86 = site('raftkvs.tla', 873, 86, 'm.mmatchIndex');
-const $873_86b = site('raftkvs.tla', 873, 86, 'm.mmatchIndex + 1');
-const $875_45 = site('raftkvs.tla', 875, 45, 'LastIndex(log[srvId]) > m.mmatchIndex');
-const $875_69 = site('raftkvs.tla', 875, 69, 'm.mmatchIndex');
-const $879_44 = site('raftkvs.tla', 879, 44, 'asked # <<>>');
-const $879_60 = site('raftkvs.tla', 879, 60, 'j \\notin confirmed');
-const $884_40 = site('raftkvs.tla', 884, 40, 'm.mprevLogIndex');
-const $884_40b = site('raftkvs.tla', 884, 40, 'm.mprevLogIndex > matched[j]');
-const $884_58 = site('raftkvs.tla', 884, 58, 'matched[j]');
-const $884_72 = site('raftkvs.tla', 884, 72, 'm.mmatchIndex');
-const $884_72b = site('raftkvs.tla', 884, 72, 'm.mmatchIndex < matched[j]');
-const $884_88 = site('raftkvs.tla', 884, 88, 'matched[j]');
-const $891_48 = site('raftkvs.tla', 891, 48, 'm.mprevLogIndex');
-const $891_48b = site('raftkvs.tla', 891, 48, 'm.mprevLogIndex > matched[j]');
-const $891_66 = site('raftkvs.tla', 891, 66, 'matched[j]');
-const $891_82 = site('raftkvs.tla', 891, 82, 'matched[j]');
-const $892_52 = site('raftkvs.tla', 892, 52, 'm.mmatchIndex');
-const $894_41 = site('raftkvs.tla', 894, 41, 'prev < matched[j]');
-const $894_48 = site('raftkvs.tla', 894, 48, 'matched[j]');
-const $895_62 = site('raftkvs.tla', 895, 62, '[matched EXCEPT ![j] = prev]');
-const $897_41 = site('raftkvs.tla', 897, 41, 'prev < xlog.index');
-const $897_48 = site('raftkvs.tla', 897, 48, 'xlog.index');
-const $899_61 = site('raftkvs.tla', 899, 61, '[nexts EXCEPT ![j] = prev + 1]');
-const $899_82 = site('raftkvs.tla', 899, 82, 'prev + 1');
-const $903_65 = site('raftkvs.tla', 903, 65, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
-const $903_86 = site('raftkvs.tla', 903, 86, 'prev + Len(entries)');
-const $903_86b = site('raftkvs.tla', 903, 86, 'prev + Len(entries) + 1');
-const $903_93 = site('raftkvs.tla', 903, 93, 'Len(entries)');
-const $913_28 = site('raftkvs.tla', 913, 28, 'm.mtype');
-const $913_28b = site('raftkvs.tla', 913, 28, 'm.mtype = AppendEntriesRequest');
-const $914_32 = site('raftkvs.tla', 914, 32, 'm.mterm');
-const $915_25 = site('raftkvs.tla', 915, 25, 'm.mterm');
-const $915_25b = site('raftkvs.tla', 915, 25, 'm.mterm < currentTerm[srvId]');
-const $917_39 = site('raftkvs.tla', 917, 39, 'm.msource');
-const $918_90 = site('raftkvs.tla', 918, 90, 'm.msource');
-const $920_35 = site('raftkvs.tla', 920, 35, 'm.msource');
-const $922_57 = site('raftkvs.tla', 922, 57, 'm.mprevLogIndex');
-const $922_84 = site('raftkvs.tla', 922, 84, 'm.mentries');
-const $923_52 = site('raftkvs.tla', 923, 52, 'm.mprevLogTerm');
-const $928_44 = site('raftkvs.tla', 928, 44, 'prev + Len(entries)');
-const $928_51 = site('raftkvs.tla', 928, 51, 'Len(entries)');
-const $930_56 = site('raftkvs.tla', 930, 56, 'm.mcommitIndex');
-const $932_41 = site('raftkvs.tla', 932, 41, 'agreed < last');
-const $934_51 = site('raftkvs.tla', 934, 51, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $934_67 = site('raftkvs.tla', 934, 67, 'agreed - prev');
-const $934_67b = site('raftkvs.tla', 934, 67, 'agreed - prev + 1');
-const $934_86 = site('raftkvs.tla', 934, 86, 'Len(entries)');
-const $937_49 = site('raftkvs.tla', 937, 49, 'agreed < LastIndex(xlog)');
-const $938_89 = site('raftkvs.tla', 938, 89, 'LastIndex(xlog) - agreed');
-const $942_49 = site('raftkvs.tla', 942, 49, 'members[srvId].index');
-const $942_49b = site('raftkvs.tla', 942, 49, 'members[srvId].index > agreed');
-const $943_90 = site('raftkvs.tla', 943, 90, 'snapshot[srvId].members');
-const $949_41 = site('raftkvs.tla', 949, 41, 'committed >= idx');
-const $949_61 = site('raftkvs.tla', 949, 61, 'committed > commitIndex[srvId]');
-const $950_48 = site('raftkvs.tla', 950, 48, 'committed + 1');
-const $952_51 = site('raftkvs.tla', 952, 51, 'm.msource');
-const $954_69 = site('raftkvs.tla', 954, 69, 'm.msource');
-const $958_51 = site('raftkvs.tla', 958, 51, 'm.msource');
-const $960_69 = site('raftkvs.tla', 960, 69, 'm.msource');
-const $966_28 = site('raftkvs.tla', 966, 28, 'm.mtype');
-const $966_28b = site('raftkvs.tla', 966, 28, 'm.mtype \\in {ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $966_40 = site('raftkvs.tla', 966, 40, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $967_25 = site('raftkvs.tla', 967, 25, 'state[srvId] # Leader');
-const $968_36 = site('raftkvs.tla', 968, 36, 'waiting \\cup {m}');
-const $969_32 = site('raftkvs.tla', 969, 32, 'm.mtype');
-const $969_32b = site('raftkvs.tla', 969, 32, 'm.mtype = ClientCommandRequest');
-const $969_66 = site('raftkvs.tla', 969, 66, 'members[srvId].index');
-const $969_66b = site('raftkvs.tla', 969, 66, 'members[srvId].index = 0');
-const $972_32 = site('raftkvs.tla', 972, 32, 'm.mcmd');
-const $972_32b = site('raftkvs.tla', 972, 32, 'm.mcmd.type');
-const $972_32c = site('raftkvs.tla', 972, 32, 'm.mcmd.type = ChangeServer');
-const $976_33 = site('raftkvs.tla', 976, 33, 'm.mcmd');
-const $976_33b = site('raftkvs.tla', 976, 33, 'm.mcmd.type');
-const $976_33c = site('raftkvs.tla', 976, 33, 'm.mcmd.type \\in {Get, List}');
-const $976_49 = site('raftkvs.tla', 976, 49, '{Get, List}');
-const $976_64 = site('raftkvs.tla', 976, 64, 'TermAt(xlog, committed) = currentTerm[srvId]');
-const $979_42 = site('raftkvs.tla', 979, 42, 'Append(reads, m)');
-const $983_86 = site('raftkvs.tla', 983, 86, 'm.msource');
-const $983_105 = site('raftkvs.tla', 983, 105, 'm.mcmd');
-const $987_41 = site('raftkvs.tla', 987, 41, 'Len(matched)');
-const $987_41b = site('raftkvs.tla', 987, 41, 'Len(matched) = 1');
-const $987_61 = site('raftkvs.tla', 987, 61, '\\E j \\in 1..Len(matched) : j # srvId /\\ matched[j] = LastIndex(xlog)');
-const $987_70 = site('raftkvs.tla', 987, 70, '1..Len(matched)');
-const $987_73 = site('raftkvs.tla', 987, 73, 'Len(matched)');
-const $988_64 = site('raftkvs.tla', 988, 64, 'j # srvId');
-const $988_77 = site('raftkvs.tla', 988, 77, 'matched[j]');
-const $988_77b = site('raftkvs.tla', 988, 77, 'matched[j] = LastIndex(xlog)');
-const $997_28 = site('raftkvs.tla', 997, 28, 'm.mtype');
-const $997_28b = site('raftkvs.tla', 997, 28, 'm.mtype = ReadIndexRequest');
-const $998_32 = site('raftkvs.tla', 998, 32, 'm.mterm');
-const $999_25 = site('raftkvs.tla', 999, 25, 'm.mterm');
-const $999_25b = site('raftkvs.tla', 999, 25, 'm.mterm = currentTerm[srvId]');
-const $999_67 = site('raftkvs.tla', 999, 67, 'm.msource');
-const $1000_35 = site('raftkvs.tla', 1000, 35, 'm.msource');
-const $1001_62 = site('raftkvs.tla', 1001, 62, 'm.mround');
-const $1001_79 = site('raftkvs.tla', 1001, 79, 'm.msource');
-const $1003_28 = site('raftkvs.tla', 1003, 28, 'm.mtype');
-const $1003_28b = site('raftkvs.tla', 1003, 28, 'm.mtype = ReadIndexResponse');
-const $1004_32 = site('raftkvs.tla', 1004, 32, 'm.mterm');
-const $1005_25 = site('raftkvs.tla', 1005, 25, 'm.mterm');
-const $1005_25b = site('raftkvs.tla', 1005, 25, 'm.mterm = currentTerm[srvId]');
-const $1005_57 = site('raftkvs.tla', 1005, 57, 'state[srvId] = Leader');
-const $1005_82 = site('raftkvs.tla', 1005, 82, 'm.mround');
-const $1005_82b = site('raftkvs.tla', 1005, 82, 'm.mround = round');
-const $1006_38 = site('raftkvs.tla', 1006, 38, 'confirmed \\cup {m.msource}');
-const $1006_54 = site('raftkvs.tla', 1006, 54, 'm.msource');
-const $1009_28 = site('raftkvs.tla', 1009, 28, 'm.mtype');
-const $1009_28b = site('raftkvs.tla', 1009, 28, 'm.mtype = RequestVoteRequest');
-const $1010_32 = site('raftkvs.tla', 1010, 32, 'm.mterm');
-const $1014_39 = site('raftkvs.tla', 1014, 39, 'm.mlastLogTerm');
-const $1014_39b = site('raftkvs.tla', 1014, 39, 'm.mlastLogTerm > LastTerm(xlog)');
-const $1015_39 = site('raftkvs.tla', 1015, 39, 'm.mlastLogTerm');
-const $1015_39b = site('raftkvs.tla', 1015, 39, 'm.mlastLogTerm = LastTerm(xlog)');
-const $1015_74 = site('raftkvs.tla', 1015, 74, 'm.mlastLogIndex');
-const $1015_74b = site('raftkvs.tla', 1015, 74, 'm.mlastLogIndex >= LastIndex(xlog)');
-const $1016_36 = site('raftkvs.tla', 1016, 36, 'm.mterm');
-const $1016_36b = site('raftkvs.tla', 1016, 36, 'm.mterm = currentTerm[srvId]');
-const $1017_36 = site('raftkvs.tla', 1017, 36, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $1017_56 = site('raftkvs.tla', 1017, 56, '{Nil, m.msource}');
-const $1017_62 = site('raftkvs.tla', 1017, 62, 'm.msource');
-const $1019_37 = site('raftkvs.tla', 1019, 37, 'blank[srvId]');
-const $1022_48 = site('raftkvs.tla', 1022, 48, 'm.msource');
-const $1025_39 = site('raftkvs.tla', 1025, 39, 'm.msource');
-const $1025_89 = site('raftkvs.tla', 1025, 89, 'm.msource');
-const $1028_28 = site('raftkvs.tla', 1028, 28, 'm.mtype');
-const $1028_28b = site('raftkvs.tla', 1028, 28, 'm.mtype = RequestVoteResponse');
-const $1029_32 = site('raftkvs.tla', 1029, 32, 'm.mterm');
-const $1030_25 = site('raftkvs.tla', 1030, 25, 'm.mterm');
-const $1030_25b = site('raftkvs.tla', 1030, 25, 'm.mterm = currentTerm[srvId]');
-const $1030_57 = site('raftkvs.tla', 1030, 57, 'state[srvId] = Candidate');
-const $1031_50 = site('raftkvs.tla', 1031, 50, 'votesResponded[srvId] \\cup {m.msource}');
-const $1031_78 = site('raftkvs.tla', 1031, 78, 'm.msource');
-const $1032_29 = site('raftkvs.tla', 1032, 29, 'm.mvoteGranted');
-const $1033_45 = site('raftkvs.tla', 1033, 45, 'votesGranted[srvId] \\cup {m.msource}');
-const $1033_71 = site('raftkvs.tla', 1033, 71, 'm.msource');
-const $1040_28 = site('raftkvs.tla', 1040, 28, 'm.mtype');
-const $1040_28b = site('raftkvs.tla', 1040, 28, 'm.mtype = PreVoteRequest');
-const $1044_39 = site('raftkvs.tla', 1044, 39, 'm.mlastLogTerm');
-const $1044_39b = site('raftkvs.tla', 1044, 39, 'm.mlastLogTerm > LastTerm(xlog)');
-const $1045_39 = site('raftkvs.tla', 1045, 39, 'm.mlastLogTerm');
-const $1045_39b = site('raftkvs.tla', 1045, 39, 'm.mlastLogTerm = LastTerm(xlog)');
-const $1045_74 = site('raftkvs.tla', 1045, 74, 'm.mlastLogIndex');
-const $1045_74b = site('raftkvs.tla', 1045, 74, 'm.mlastLogIndex >= LastIndex(xlog)');
-const $1046_33 = site('raftkvs.tla', 1046, 33, 'm.mterm');
-const $1046_33b = site('raftkvs.tla', 1046, 33, 'm.mterm > currentTerm[srvId]');
-const $1046_77 = site('raftkvs.tla', 1046, 77, 'leader[srvId] = Nil');
-const $1046_101 = site('raftkvs.tla', 1046, 101, 'blank[srvId]');
-const $1048_39 = site('raftkvs.tla', 1048, 39, 'm.msource');
-const $1049_64 = site('raftkvs.tla', 1049, 64, 'm.mterm');
-const $1049_87 = site('raftkvs.tla', 1049, 87, 'm.msource');
-const $1052_28 = site('raftkvs.tla', 1052, 28, 'm.mtype');
-const $1052_28b = site('raftkvs.tla', 1052, 28, 'm.mtype = PreVoteResponse');
-const $1053_32 = site('raftkvs.tla', 1053, 32, 'm.mterm');
-const $1054_25 = site('raftkvs.tla', 1054, 25, 'm.mvoteGranted');
-const $1054_43 = site('raftkvs.tla', 1054, 43, 'm.masked');
-const $1054_43b = site('raftkvs.tla', 1054, 43, 'm.masked = currentTerm[srvId] + 1');
-const $1054_54 = site('raftkvs.tla', 1054, 54, 'currentTerm[srvId] + 1');
-const $1054_80 = site('raftkvs.tla', 1054, 80, 'preVotes[srvId] # {}');
-const $1055_44 = site('raftkvs.tla', 1055, 44, 'preVotes[srvId] \\cup {m.msource}');
-const $1055_66 = site('raftkvs.tla', 1055, 66, 'm.msource');
-const $1058_28 = site('raftkvs.tla', 1058, 28, 'm.mtype');
-const $1058_28b = site('raftkvs.tla', 1058, 28, 'm.mtype = InstallSnapshotRequest');
-const $1059_32 = site('raftkvs.tla', 1059, 32, 'm.mterm');
-const $1060_25 = site('raftkvs.tla', 1060, 25, 'm.mterm');
-const $1060_25b = site('raftkvs.tla', 1060, 25, 'm.mterm < currentTerm[srvId]');
-const $1061_39 = site('raftkvs.tla', 1061, 39, 'm.msource');
-const $1062_90 = site('raftkvs.tla', 1062, 90, 'm.msource');
-const $1064_35 = site('raftkvs.tla', 1064, 35, 'm.msource');
-const $1065_29 = site('raftkvs.tla', 1065, 29, 'm.mindex');
-const $1065_29b = site('raftkvs.tla', 1065, 29, 'm.mindex <= commitIndex[srvId]');
-const $1067_43 = site('raftkvs.tla', 1067, 43, 'm.msource');
-const $1068_80 = site('raftkvs.tla', 1068, 80, 'm.mindex');
-const $1068_90 = site('raftkvs.tla', 1068, 90, 'm.mindex');
-const $1068_107 = site('raftkvs.tla', 1068, 107, 'm.msource');
-const $1071_42 = site('raftkvs.tla', 1071, 42, 'incoming.index');
-const $1071_42b = site('raftkvs.tla', 1071, 42, 'incoming.index = m.mindex');
-const $1071_59 = site('raftkvs.tla', 1071, 59, 'm.mindex');
-const $1071_71 = site('raftkvs.tla', 1071, 71, 'incoming.term');
-const $1071_71b = site('raftkvs.tla', 1071, 71, 'incoming.term = m.mterm');
-const $1071_87 = site('raftkvs.tla', 1071, 87, 'm.mterm');
-const $1072_54 = site('raftkvs.tla', 1072, 54, 'm.mindex');
-const $1072_64 = site('raftkvs.tla', 1072, 64, 'm.mterm');
-const $1074_37 = site('raftkvs.tla', 1074, 37, 'm.mcontent');
-const $1074_37b = site('raftkvs.tla', 1074, 37, 'm.mcontent = <<>>');
-const $1074_58 = site('raftkvs.tla', 1074, 58, 'm.mpart');
-const $1074_58b = site('raftkvs.tla', 1074, 58, 'm.mpart # had.part + 1');
-const $1074_68 = site('raftkvs.tla', 1074, 68, 'had.part');
-const $1074_68b = site('raftkvs.tla', 1074, 68, 'had.part + 1');
-const $1075_51 = site('raftkvs.tla', 1075, 51, 'm.msource');
-const $1076_84 = site('raftkvs.tla', 1076, 84, 'm.mindex');
-const $1076_94 = site('raftkvs.tla', 1076, 94, 'had.part');
-const $1077_71 = site('raftkvs.tla', 1077, 71, 'm.msource');
-const $1080_51 = site('raftkvs.tla', 1080, 51, 'm.mcontent');
-const $1080_51b = site('raftkvs.tla', 1080, 51, 'm.mcontent[1]');
-const $1081_48 = site('raftkvs.tla', 1081, 48, 'content.data');
-const $1081_48b = site('raftkvs.tla', 1081, 48, 'content.data @@ had.data');
-const $1081_64 = site('raftkvs.tla', 1081, 64, 'had.data');
-const $1082_52 = site('raftkvs.tla', 1082, 52, 'content.sessions');
-const $1082_52b = site('raftkvs.tla', 1082, 52, 'content.sessions @@ had.sessions');
-const $1082_72 = site('raftkvs.tla', 1082, 72, 'had.sessions');
-const $1084_46 = site('raftkvs.tla', 1084, 46, 'content.isLast');
-const $1085_57 = site('raftkvs.tla', 1085, 57, '[had EXCEPT !.part = m.mpart, !.data = data, !.sessions = sessions]');
-const $1085_78 = site('raftkvs.tla', 1085, 78, 'm.mpart');
-const $1087_59 = site('raftkvs.tla', 1087, 59, 'm.msource');
-const $1088_92 = site('raftkvs.tla', 1088, 92, 'm.mindex');
-const $1088_102 = site('raftkvs.tla', 1088, 102, 'm.mpart');
-const $1089_79 = site('raftkvs.tla', 1089, 79, 'm.msource');
-const $1094_74 = site('raftkvs.tla', 1094, 74, 'm.mindex');
-const $1094_84 = site('raftkvs.tla', 1094, 84, 'm.mindexTerm');
-const $1095_79 = site('raftkvs.tla', 1095, 79, 'm.mindex');
-const $1096_74 = site('raftkvs.tla', 1096, 74, 'm.mindex');
-const $1096_93 = site('raftkvs.tla', 1096, 93, 'm.mindexTerm');
-const $1098_105 = site('raftkvs.tla', 1098, 105, 'm.mopened');
-const $1100_95 = site('raftkvs.tla', 1100, 95, 'm.mindex');
-const $1101_53 = site('raftkvs.tla', 1101, 53, 'newLog.entries');
-const $1101_53b = site('raftkvs.tla', 1101, 53, 'newLog.entries # <<>>');
-const $1102_100 = site('raftkvs.tla', 1102, 100, 'newLog.entries');
-const $1105_81 = site('raftkvs.tla', 1105, 81, 'm.mindex');
-const $1106_81 = site('raftkvs.tla', 1106, 81, 'm.mindexTerm');
-const $1107_92 = site('raftkvs.tla', 1107, 92, 'm.mindex');
-const $1108_92 = site('raftkvs.tla', 1108, 92, 'm.mindexTerm');
-const $1109_81 = site('raftkvs.tla', 1109, 81, 'm.mmembers');
-const $1111_103 = site('raftkvs.tla', 1111, 103, 'm.mmembers');
-const $1115_68 = site('raftkvs.tla', 1115, 68, 'DOMAIN data');
-const $1116_71 = site('raftkvs.tla', 1116, 71, 'm.mindex');
-const $1117_53 = site('raftkvs.tla', 1117, 53, 'idx <= m.mindex + 1');
-const $1117_60 = site('raftkvs.tla', 1117, 60, 'm.mindex');
-const $1117_60b = site('raftkvs.tla', 1117, 60, 'm.mindex + 1');
-const $1120_59 = site('raftkvs.tla', 1120, 59, 'm.msource');
-const $1121_96 = site('raftkvs.tla', 1121, 96, 'm.mindex');
-const $1121_106 = site('raftkvs.tla', 1121, 106, 'm.mindex');
-const $1122_77 = site('raftkvs.tla', 1122, 77, 'm.msource');
-const $1130_28 = site('raftkvs.tla', 1130, 28, 'm.mtype');
-const $1130_28b = site('raftkvs.tla', 1130, 28, 'm.mtype = InstallSnapshotResponse');
-const $1131_32 = site('raftkvs.tla', 1131, 32, 'm.mterm');
-const $1132_31 = site('raftkvs.tla', 1132, 31, 'm.msource');
-const $1133_32 = site('raftkvs.tla', 1133, 32, 'm.mterm');
-const $1133_32b = site('raftkvs.tla', 1133, 32, 'm.mterm = currentTerm[srvId]');
-const $1134_32 = site('raftkvs.tla', 1134, 32, 'state[srvId] = Leader');
-const $1135_32 = site('raftkvs.tla', 1135, 32, 'j \\in DOMAIN under');
-const $1135_38 = site('raftkvs.tla', 1135, 38, 'DOMAIN under');
-const $1136_32 = site('raftkvs.tla', 1136, 32, 'under[j]');
-const $1136_32b = site('raftkvs.tla', 1136, 32, 'under[j].snapshot');
-const $1136_32c = site('raftkvs.tla', 1136, 32, 'under[j].snapshot.index');
-const $1136_32d = site('raftkvs.tla', 1136, 32, 'under[j].snapshot.index = m.mindex');
-const $1136_58 = site('raftkvs.tla', 1136, 58, 'm.mindex');
-const $1137_33 = site('raftkvs.tla', 1137, 33, 'm.mpart');
-const $1137_33b = site('raftkvs.tla', 1137, 33, 'm.mpart >= under[j].part');
-const $1137_44 = site('raftkvs.tla', 1137, 44, 'under[j]');
-const $1137_44b = site('raftkvs.tla', 1137, 44, 'under[j].part');
-const $1138_53 = site('raftkvs.tla', 1138, 53, '[under EXCEPT ![j].hasArrived = TRUE]');
-const $1139_40 = site('raftkvs.tla', 1139, 40, 'm.mpart');
-const $1139_40b = site('raftkvs.tla', 1139, 40, 'm.mpart = under[j].part - 1');
-const $1139_50 = site('raftkvs.tla', 1139, 50, 'under[j]');
-const $1139_50b = site('raftkvs.tla', 1139, 50, 'under[j].part');
-const $1139_50c = site('raftkvs.tla', 1139, 50, 'under[j].part - 1');
-const $1141_53 = site('raftkvs.tla', 1141, 53, '[under EXCEPT ![j].part = m.mpart, ![j].to = under[j].from, ![j].hasA...');
-const $1141_79 = site('raftkvs.tla', 1141, 79, 'm.mpart');
-const $1141_98 = site('raftkvs.tla', 1141, 98, 'under[j]');
-const $1141_98b = site('raftkvs.tla', 1141, 98, 'under[j].from');
-const $1144_53 = site('raftkvs.tla', 1144, 53, '[k \\in DOMAIN under \\ {j} |-> under[k]]');
-const $1144_60 = site('raftkvs.tla', 1144, 60, 'DOMAIN under');
-const $1144_60b = site('raftkvs.tla', 1144, 60, 'DOMAIN under \\ {j}');
-const $1144_83 = site('raftkvs.tla', 1144, 83, 'under[k]');
-const $1150_28 = site('raftkvs.tla', 1150, 28, 'm.mtype');
-const $1150_28b = site('raftkvs.tla', 1150, 28, 'm.mtype = JoinRequest');
-const $1151_37 = site('raftkvs.tla', 1151, 37, 'LastIndex(log[srvId]) = 0');
-const $1151_68 = site('raftkvs.tla', 1151, 68, 'm.msource');
-const $1152_29 = site('raftkvs.tla', 1152, 29, 'state[srvId] = Leader');
-const $1152_54 = site('raftkvs.tla', 1152, 54, 'j \\in DOMAIN matchIndex[srvId]');
-const $1152_60 = site('raftkvs.tla', 1152, 60, 'DOMAIN matchIndex[srvId]');
-const $1153_36 = site('raftkvs.tla', 1153, 36, 'j \\in DOMAIN joining[srvId]');
-const $1153_42 = site('raftkvs.tla', 1153, 42, 'DOMAIN joining[srvId]');
-const $1153_69 = site('raftkvs.tla', 1153, 69, 'joining[srvId][j]');
-const $1153_69b = site('raftkvs.tla', 1153, 69, 'joining[srvId][j] # m.mincarnation');
-const $1153_89 = site('raftkvs.tla', 1153, 89, 'm.mincarnation');
-const $1155_51 = site('raftkvs.tla', 1155, 51, '(j :> m.mincarnation) @@ joining[srvId]');
-const $1155_57 = site('raftkvs.tla', 1155, 57, 'm.mincarnation');
-const $1156_54 = site('raftkvs.tla', 1156, 54, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $1157_53 = site('raftkvs.tla', 1157, 53, '[nextIndex[srvId] EXCEPT ![j] = 1]');
-const $1161_73 = site('raftkvs.tla', 1161, 73, 'm.mincarnation');
-const $1164_28 = site('raftkvs.tla', 1164, 28, 'm.mtype');
-const $1164_28b = site('raftkvs.tla', 1164, 28, 'm.mtype = JoinResponse');
-const $1165_25 = site('raftkvs.tla', 1165, 25, 'blank[srvId]');
-const $1165_41 = site('raftkvs.tla', 1165, 41, 'm.mincarnation');
-const $1165_41b = site('raftkvs.tla', 1165, 41, 'm.mincarnation = incarnation[srvId]');
-const $1166_36 = site('raftkvs.tla', 1166, 36, 'm.mterm');
-const $1167_39 = site('raftkvs.tla', 1167, 39, 'preVotes[srvId] \\cup {m.msource}');
-const $1167_61 = site('raftkvs.tla', 1167, 61, 'm.msource');
-const $1168_34 = site('raftkvs.tla', 1168, 34, 'm.misEmpty');
-const $1171_40 = site('raftkvs.tla', 1171, 40, 'members[srvId].voters');
-const $1171_40b = site('raftkvs.tla', 1171, 40, 'members[srvId].voters \\subseteq empty \\cup {srvId}');
-const $1171_72 = site('raftkvs.tla', 1171, 72, 'empty \\cup {srvId}');
-const $1187_23 = site('raftkvs.tla', 1187, 23, 'waiting # {}');
-const $1189_27 = site('raftkvs.tla', 1189, 27, 'hint # Nil');
-const $1190_25 = site('raftkvs.tla', 1190, 25, 'hint # srvId');
-const $1190_48 = site('raftkvs.tla', 1190, 48, 'fd[hint]');
-const $1191_37 = site('raftkvs.tla', 1191, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1192_36 = site('raftkvs.tla', 1192, 36, 'waiting \\ {request}');
-const $1193_29 = site('raftkvs.tla', 1193, 29, 'request.msource');
-const $1193_64 = site('raftkvs.tla', 1193, 64, 'request.mcmd');
-const $1194_77 = site('raftkvs.tla', 1194, 77, 'request.msource');
-const $1201_23 = site('raftkvs.tla', 1201, 23, 'reads # <<>>');
-const $1201_39 = site('raftkvs.tla', 1201, 39, 'asked = <<>>');
-const $1203_27 = site('raftkvs.tla', 1203, 27, 'arrived = 0');
-const $1203_42 = site('raftkvs.tla', 1203, 42, 'Len(reads)');
-const $1203_42b = site('raftkvs.tla', 1203, 42, 'Len(reads) >= MaxAppendEntries');
-const $1207_26 = site('raftkvs.tla', 1207, 26, 'round + 1');
-const $1208_30 = site('raftkvs.tla', 1208, 30, '{srvId}');
-const $1212_24 = site('raftkvs.tla', 1212, 24, 'next <= Len(matchIndex[srvId])');
-const $1212_32 = site('raftkvs.tla', 1212, 32, 'Len(matchIndex[srvId])');
-const $1214_25 = site('raftkvs.tla', 1214, 25, 'next # srvId');
-const $1214_41 = site('raftkvs.tla', 1214, 41, 'next \\in members[srvId].voters');
-const $1214_50 = site('raftkvs.tla', 1214, 50, 'members[srvId].voters');
-const $1217_29 = site('raftkvs.tla', 1217, 29, 'next + 1');
-const $1221_23 = site('raftkvs.tla', 1221, 23, 'asked # <<>>');
-const $1224_24 = site('raftkvs.tla', 1224, 24, 'asked # <<>>');
-const $1226_37 = site('raftkvs.tla', 1226, 37, 'Head(asked)');
-const $1227_29 = site('raftkvs.tla', 1227, 29, 'request.msource');
-const $1227_62 = site('raftkvs.tla', 1227, 62, 'request.mcmd');
-const $1228_69 = site('raftkvs.tla', 1228, 69, 'request.msource');
-const $1230_30 = site('raftkvs.tla', 1230, 30, 'Tail(asked)');
-const $1236_23 = site('raftkvs.tla', 1236, 23, 'idx > 1');
-const $1237_62 = site('raftkvs.tla', 1237, 62, 'idx - 1');
-const $1237_71 = site('raftkvs.tla', 1237, 71, 'from + MaxApply');
-const $1238_25 = site('raftkvs.tla', 1238, 25, 'from < to');
-const $1239_62 = site('raftkvs.tla', 1239, 62, 'from + 1');
-const $1240_42 = site('raftkvs.tla', 1240, 42, 'applied[1]');
-const $1241_48 = site('raftkvs.tla', 1241, 48, 'applied[2]');
-const $1245_25 = site('raftkvs.tla', 1245, 25, 'to = idx - 1');
-const $1245_30 = site('raftkvs.tla', 1245, 30, 'idx - 1');
-const $1272_19 = site('raftkvs.tla', 1272, 19, 'state[srvId] # Leader');
-const $1275_23 = site('raftkvs.tla', 1275, 23, 'leaderTimeout');
-const $1277_23 = site('raftkvs.tla', 1277, 23, 'netLen[srvId] = 0');
-const $1281_25 = site('raftkvs.tla', 1281, 25, 'blank[srvId]');
-const $1284_63 = site('raftkvs.tla', 1284, 63, 'preVotes[srvId] \\cup {srvId}');
-const $1285_33 = site('raftkvs.tla', 1285, 33, 'config.voters');
-const $1285_33b = site('raftkvs.tla', 1285, 33, 'config.voters = {srvId}');
-const $1285_49 = site('raftkvs.tla', 1285, 49, '{srvId}');
-const $1285_61 = site('raftkvs.tla', 1285, 61, 'alone');
-const $1292_32 = site('raftkvs.tla', 1292, 32, 'config.index');
-const $1292_32b = site('raftkvs.tla', 1292, 32, 'config.index > 0');
-const $1292_52 = site('raftkvs.tla', 1292, 52, 'config.voters');
-const $1292_52b = site('raftkvs.tla', 1292, 52, 'config.voters # {srvId}');
-const $1292_68 = site('raftkvs.tla', 1292, 68, '{srvId}');
-const $1294_44 = site('raftkvs.tla', 1294, 44, '{srvId}');
-const $1302_23 = site('raftkvs.tla', 1302, 23, 'preVotes[srvId] # {}');
-const $1302_48 = site('raftkvs.tla', 1302, 48, 'blank[srvId]');
-const $1303_69 = site('raftkvs.tla', 1303, 69, 'leader[srvId] = Nil');
-const $1303_92 = site('raftkvs.tla', 1303, 92, 'term = currentTerm[srvId] + 1');
-const $1303_99 = site('raftkvs.tla', 1303, 99, 'currentTerm[srvId] + 1');
-const $1308_21 = site('raftkvs.tla', 1308, 21, 'currentTerm[srvId] + 1');
-const $1309_23 = site('raftkvs.tla', 1309, 23, 'asks = "nothing"');
-const $1309_45 = site('raftkvs.tla', 1309, 45, 'Len(matchIndex[srvId])');
-const $1309_45b = site('raftkvs.tla', 1309, 45, 'Len(matchIndex[srvId]) + 1');
-const $1310_17 = site('raftkvs.tla', 1310, 17, 'asks = "votes"');
-const $1317_42 = site('raftkvs.tla', 1317, 42, '{srvId}');
-const $1318_40 = site('raftkvs.tla', 1318, 40, '{srvId}');
-const $1319_47 = site('raftkvs.tla', 1319, 47, '{srvId}');
-const $1324_20 = site('raftkvs.tla', 1324, 20, 'idx <= Len(matchIndex[srvId])');
-const $1324_27 = site('raftkvs.tla', 1324, 27, 'Len(matchIndex[srvId])');
-const $1326_21 = site('raftkvs.tla', 1326, 21, 'idx # srvId');
-const $1326_36 = site('raftkvs.tla', 1326, 36, 'idx \\in members[srvId].voters');
-const $1326_44 = site('raftkvs.tla', 1326, 44, 'members[srvId].voters');
-const $1327_25 = site('raftkvs.tla', 1327, 25, 'asks = "votes"');
-const $1328_29 = site('raftkvs.tla', 1328, 29, 'state[srvId] = Candidate');
-const $1328_57 = site('raftkvs.tla', 1328, 57, 'currentTerm[srvId] = term');
-const $1331_32 = site('raftkvs.tla', 1331, 32, 'asks = "preVotes"');
-const $1337_24 = site('raftkvs.tla', 1337, 24, 'idx + 1');
-const $1362_19 = site('raftkvs.tla', 1362, 19, 'state[srvId] = Leader');
-const $1364_18 = site('raftkvs.tla', 1364, 18, 'heartbeat');
-const $1368_27 = site('raftkvs.tla', 1368, 27, 'arrived = 0');
-const $1368_42 = site('raftkvs.tla', 1368, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1368_42b = site('raftkvs.tla', 1368, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1374_20 = site('raftkvs.tla', 1374, 20, 'idx <= Len(matchIndex[srvId])');
-const $1374_27 = site('raftkvs.tla', 1374, 27, 'Len(matchIndex[srvId])');
-const $1376_24 = site('raftkvs.tla', 1376, 24, 'idx # srvId');
-const $1377_24 = site('raftkvs.tla', 1377, 24, 'state[srvId] = Leader');
-const $1378_24 = site('raftkvs.tla', 1378, 24, 'idx \\in members[srvId].voters');
-const $1378_32 = site('raftkvs.tla', 1378, 32, 'members[srvId].voters');
-const $1378_57 = site('raftkvs.tla', 1378, 57, 'idx \\in DOMAIN joining[srvId]');
-const $1378_65 = site('raftkvs.tla', 1378, 65, 'DOMAIN joining[srvId]');
-const $1382_32 = site('raftkvs.tla', 1382, 32, 'next[idx]');
-const $1382_32b = site('raftkvs.tla', 1382, 32, 'next[idx] - 1');
-const $1384_29 = site('raftkvs.tla', 1384, 29, 'prev < xlog.index');
-const $1384_36 = site('raftkvs.tla', 1384, 36, 'xlog.index');
-const $1388_37 = site('raftkvs.tla', 1388, 37, 'idx \\in DOMAIN under');
-const $1388_45 = site('raftkvs.tla', 1388, 45, 'DOMAIN under');
-const $1388_62 = site('raftkvs.tla', 1388, 62, 'under[idx]');
-const $1388_62b = site('raftkvs.tla', 1388, 62, 'under[idx].hasArrived');
-const $1389_41 = site('raftkvs.tla', 1389, 41, 'heartbeat');
-const $1391_96 = site('raftkvs.tla', 1391, 96, 'under[idx]');
-const $1391_96b = site('raftkvs.tla', 1391, 96, 'under[idx].snapshot');
-const $1392_76 = site('raftkvs.tla', 1392, 76, 'under[idx]');
-const $1392_76b = site('raftkvs.tla', 1392, 76, 'under[idx].part');
-const $1396_50 = site('raftkvs.tla', 1396, 50, 'idx \\in DOMAIN under');
-const $1396_58 = site('raftkvs.tla', 1396, 58, 'DOMAIN under');
-const $1396_76 = site('raftkvs.tla', 1396, 76, 'under[idx]');
-const $1398_64 = site('raftkvs.tla', 1398, 64, 'was.snapshot');
-const $1398_64b = site('raftkvs.tla', 1398, 64, 'was.snapshot.sm');
-const $1398_81 = site('raftkvs.tla', 1398, 81, 'was.to');
-const $1400_61 = site('raftkvs.tla', 1400, 61, '(idx :> Transfer(was.snapshot, was.part + 1, was.to, content, FALSE))...');
-const $1400_78 = site('raftkvs.tla', 1400, 78, 'was.snapshot');
-const $1400_92 = site('raftkvs.tla', 1400, 92, 'was.part');
-const $1400_92b = site('raftkvs.tla', 1400, 92, 'was.part + 1');
-const $1400_106 = site('raftkvs.tla', 1400, 106, 'was.to');
-const $1402_96 = site('raftkvs.tla', 1402, 96, 'was.snapshot');
-const $1403_76 = site('raftkvs.tla', 1403, 76, 'was.part');
-const $1403_76b = site('raftkvs.tla', 1403, 76, 'was.part + 1');
-const $1412_48 = site('raftkvs.tla', 1412, 48, 'matchIndex[srvId][idx]');
-const $1412_48b = site('raftkvs.tla', 1412, 48, 'matchIndex[srvId][idx] = prev');
-const $1413_37 = site('raftkvs.tla', 1413, 37, 'entries # <<>>');
-const $1414_57 = site('raftkvs.tla', 1414, 57, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1414_79 = site('raftkvs.tla', 1414, 79, 'prev + Len(entries)');
-const $1414_79b = site('raftkvs.tla', 1414, 79, 'prev + Len(entries) + 1');
-const $1414_86 = site('raftkvs.tla', 1414, 86, 'Len(entries)');
-const $1416_37 = site('raftkvs.tla', 1416, 37, 'heartbeat');
-const $1416_50 = site('raftkvs.tla', 1416, 50, 'entries # <<>>');
-const $1424_24 = site('raftkvs.tla', 1424, 24, 'idx + 1');
-const $1428_17 = site('raftkvs.tla', 1428, 17, 'state[srvId] = Leader');
-const $1430_25 = site('raftkvs.tla', 1430, 25, 'matched[srvId]');
-const $1430_25b = site('raftkvs.tla', 1430, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1432_71 = site('raftkvs.tla', 1432, 71, 'matched[srvId]');
-const $1432_71b = site('raftkvs.tla', 1432, 71, 'matched[srvId] + 1');
-const $1433_46 = site('raftkvs.tla', 1433, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1459_19 = site('raftkvs.tla', 1459, 19, 'state[srvId] = Leader');
-const $1460_89 = site('raftkvs.tla', 1460, 89, 'members[srvId].voters');
-const $1462_32 = site('raftkvs.tla', 1462, 32, '[k \\in voters |-> matched[k] > committed]');
-const $1462_50 = site('raftkvs.tla', 1462, 50, 'matched[k]');
-const $1462_50b = site('raftkvs.tla', 1462, 50, 'matched[k] > committed');
-const $1463_82 = site('raftkvs.tla', 1463, 82, '[k \\in voters |-> matched[k]]');
-const $1463_100 = site('raftkvs.tla', 1463, 100, 'matched[k]');
-const $1464_27 = site('raftkvs.tla', 1464, 27, 'agreed > committed');
-const $1466_27 = site('raftkvs.tla', 1466, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1474_20 = site('raftkvs.tla', 1474, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1480_50 = site('raftkvs.tla', 1480, 50, 'from + MaxApply');
-const $1481_29 = site('raftkvs.tla', 1481, 29, 'TermAt(xlog, far) < ownTerm');
-const $1481_71 = site('raftkvs.tla', 1481, 71, 'from + 1');
-const $1482_46 = site('raftkvs.tla', 1482, 46, 'from + 1');
-const $1485_34 = site('raftkvs.tla', 1485, 34, 'applied[1]');
-const $1486_40 = site('raftkvs.tla', 1486, 40, 'applied[2]');
-const $1488_25 = site('raftkvs.tla', 1488, 25, 'entry.term');
-const $1488_25b = site('raftkvs.tla', 1488, 25, 'entry.term = ownTerm');
-const $1489_63 = site('raftkvs.tla', 1489, 63, 'applied[1]');
-const $1489_75 = site('raftkvs.tla', 1489, 75, 'applied[2]');
-const $1490_33 = site('raftkvs.tla', 1490, 33, 'answer # <<>>');
-const $1490_54 = site('raftkvs.tla', 1490, 54, 'entry.client');
-const $1490_71 = site('raftkvs.tla', 1490, 71, 'answer[1]');
-const $1497_20 = site('raftkvs.tla', 1497, 20, 'state[srvId] = Leader');
-const $1498_20 = site('raftkvs.tla', 1498, 20, 'srvId \\notin members[srvId].voters');
-const $1498_33 = site('raftkvs.tla', 1498, 33, 'members[srvId].voters');
-const $1499_20 = site('raftkvs.tla', 1499, 20, 'members[srvId].index');
-const $1499_20b = site('raftkvs.tla', 1499, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1501_36 = site('raftkvs.tla', 1501, 36, 'currentTerm[srvId] + 1');
-const $1525_21 = site('raftkvs.tla', 1525, 21, 'signal');
-const $1525_31 = site('raftkvs.tla', 1525, 31, 'state[srvId] = Candidate');
-const $1526_41 = site('raftkvs.tla', 1526, 41, '[j \\in DOMAIN matchIndex[srvId] |-> LastIndex(xlog) + 1]');
-const $1526_48 = site('raftkvs.tla', 1526, 48, 'DOMAIN matchIndex[srvId]');
-const $1526_77 = site('raftkvs.tla', 1526, 77, 'LastIndex(xlog) + 1');
-const $1527_42 = site('raftkvs.tla', 1527, 42, '[j \\in DOMAIN matchIndex[srvId] |-> IF j = srvId THEN LastIndex(xlog)...');
-const $1527_49 = site('raftkvs.tla', 1527, 49, 'DOMAIN matchIndex[srvId]');
-const $1528_50 = site('raftkvs.tla', 1528, 50, 'j = srvId');
-const $1533_25 = site('raftkvs.tla', 1533, 25, 'members[srvId].index');
-const $1533_25b = site('raftkvs.tla', 1533, 25, 'members[srvId].index > 0');
-const $1556_19 = site('raftkvs.tla', 1556, 19, 'state[srvId] = Leader');
-const $1560_27 = site('raftkvs.tla', 1560, 27, 'config.index');
-const $1560_27b = site('raftkvs.tla', 1560, 27, 'config.index = 0');
-const $1560_47 = site('raftkvs.tla', 1560, 47, 'allAreNew[srvId]');
-const $1565_31 = site('raftkvs.tla', 1565, 31, 'request.mcmd');
-const $1566_50 = site('raftkvs.tla', 1566, 50, 'cmd.server');
-const $1566_62 = site('raftkvs.tla', 1566, 62, 'cmd.value');
-const $1570_44 = site('raftkvs.tla', 1570, 44, 'request.msource');
-const $1570_61 = site('raftkvs.tla', 1570, 61, 'cmd @@ [members |-> new]');
-const $1571_29 = site('raftkvs.tla', 1571, 29, 'cmd.server');
-const $1571_29b = site('raftkvs.tla', 1571, 29, 'cmd.server \\notin DOMAIN matched');
-const $1571_47 = site('raftkvs.tla', 1571, 47, 'DOMAIN matched');
-const $1572_50 = site('raftkvs.tla', 1572, 50, '(cmd.server :> 0) @@ matched');
-const $1572_51 = site('raftkvs.tla', 1572, 51, 'cmd.server');
-const $1573_49 = site('raftkvs.tla', 1573, 49, '(cmd.server :> 1) @@ nextIndex[srvId]');
-const $1573_50 = site('raftkvs.tla', 1573, 50, 'cmd.server');
-const $1577_33 = site('raftkvs.tla', 1577, 33, 'DOMAIN joining[srvId]');
-const $1577_62 = site('raftkvs.tla', 1577, 62, 'joining[srvId][j]');
-const $1578_29 = site('raftkvs.tla', 1578, 29, 'j \\in config.voters');
-const $1578_35 = site('raftkvs.tla', 1578, 35, 'config.voters');
-const $1578_52 = site('raftkvs.tla', 1578, 52, 'config.incarnations');
-const $1578_52b = site('raftkvs.tla', 1578, 52, 'config.incarnations[j]');
-const $1578_52c = site('raftkvs.tla', 1578, 52, 'config.incarnations[j] = its');
-const $1580_47 = site('raftkvs.tla', 1580, 47, '[k \\in DOMAIN joining[srvId] \\ {j} |-> joining[srvId][k]]');
-const $1580_54 = site('raftkvs.tla', 1580, 54, 'DOMAIN joining[srvId]');
-const $1580_54b = site('raftkvs.tla', 1580, 54, 'DOMAIN joining[srvId] \\ {j}');
-const $1580_86 = site('raftkvs.tla', 1580, 86, 'joining[srvId][k]');
-const $1581_36 = site('raftkvs.tla', 1581, 36, 'j \\in config.voters');
-const $1581_42 = site('raftkvs.tla', 1581, 42, 'config.voters');
-const $1586_54 = site('raftkvs.tla', 1586, 54, '{k \\in new.voters : matched[k] >= commitIndex[srvId]}');
-const $1586_61 = site('raftkvs.tla', 1586, 61, 'new.voters');
-const $1586_74 = site('raftkvs.tla', 1586, 74, 'matched[k]');
-const $1586_74b = site('raftkvs.tla', 1586, 74, 'matched[k] >= commitIndex[srvId]');
-const $1591_35 = site('raftkvs.tla', 1591, 35, 'config.servers');
-const $1591_35b = site('raftkvs.tla', 1591, 35, 'config.servers[j]');
-const $1591_35c = site('raftkvs.tla', 1591, 35, 'config.servers[j] # Removed');
-const $1593_35 = site('raftkvs.tla', 1593, 35, 'matchIndex[srvId][j]');
-const $1593_35b = site('raftkvs.tla', 1593, 35, 'matchIndex[srvId][j] >= commitIndex[srvId]');
-const $1616_23 = site('raftkvs.tla', 1616, 23, 'config.index');
-const $1616_23b = site('raftkvs.tla', 1616, 23, 'config.index > 0');
-const $1620_34 = site('raftkvs.tla', 1620, 34, 'state[srvId] = Leader');
-const $1620_61 = site('raftkvs.tla', 1620, 61, 'matchIndex[srvId][srvId]');
-const $1627_27 = site('raftkvs.tla', 1627, 27, 'start > xlog.index');
-const $1627_35 = site('raftkvs.tla', 1627, 35, 'xlog.index');
-const $1627_49 = site('raftkvs.tla', 1627, 49, 'config.index');
-const $1627_49b = site('raftkvs.tla', 1627, 49, 'config.index <= committed');
-const $1633_62 = site('raftkvs.tla', 1633, 62, 'start - xlog.index');
-const $1633_70 = site('raftkvs.tla', 1633, 70, 'xlog.index');
-const $1634_25 = site('raftkvs.tla', 1634, 25, 'state[srvId] = Leader');
-const $1634_50 = site('raftkvs.tla', 1634, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1634_50b = site('raftkvs.tla', 1634, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1634_62 = site('raftkvs.tla', 1634, 62, 'DOMAIN now.sessions');
-const $1634_69 = site('raftkvs.tla', 1634, 69, 'now.sessions');
-const $1637_94 = site('raftkvs.tla', 1637, 94, 'before.sm');
-const $1666_23 = site('raftkvs.tla', 1666, 23, 'reqIdx + 1');
-const $1667_17 = site('raftkvs.tla', 1667, 17, 'req.session');
-const $1667_17b = site('raftkvs.tla', 1667, 17, 'req.session > session');
-const $1667_53 = site('raftkvs.tla', 1667, 53, 'req.session');
-const $1670_17 = site('raftkvs.tla', 1670, 17, 'leader = Nil');
-const $1671_29 = site('raftkvs.tla', 1671, 29, 'ServerSet');
-const $1673_37 = site('raftkvs.tla', 1673, 37, 'fd[i]');
-const $1673_57 = site('raftkvs.tla', 1673, 57, 'timeout');
-const $1678_52 = site('raftkvs.tla', 1678, 52, 'session = Nil');
-const $1684_21 = site('raftkvs.tla', 1684, 21, 'resp.mresponse');
-const $1684_21b = site('raftkvs.tla', 1684, 21, 'resp.mresponse.session');
-const $1684_21c = site('raftkvs.tla', 1684, 21, 'resp.mresponse.session # session');
-const $1684_57 = site('raftkvs.tla', 1684, 57, 'resp.mresponse');
-const $1684_57b = site('raftkvs.tla', 1684, 57, 'resp.mresponse.idx');
-const $1684_57c = site('raftkvs.tla', 1684, 57, 'resp.mresponse.idx # reqIdx');
-const $1689_31 = site('raftkvs.tla', 1689, 31, 'resp.mleaderHint');
-const $1690_25 = site('raftkvs.tla', 1690, 25, 'resp.msuccess');
-const $1690_42 = site('raftkvs.tla', 1690, 42, 'session = Nil');
-const $1691_36 = site('raftkvs.tla', 1691, 36, 'resp.mresponse');
-const $1691_36b = site('raftkvs.tla', 1691, 36, 'resp.mresponse.opened');
-const $1692_35 = site('raftkvs.tla', 1692, 35, 'reqIdx + 1');
-const $1695_33 = site('raftkvs.tla', 1695, 33, 'resp.msuccess');
-const $1695_50 = site('raftkvs.tla', 1695, 50, 'leader = Nil');
-const $1695_66 = site('raftkvs.tla', 1695, 66, 'req.session');
-const $1695_66b = site('raftkvs.tla', 1695, 66, 'req.session # Nil');
-const $1697_36 = site('raftkvs.tla', 1697, 36, 'resp.mresponse');
-const $1697_36b = site('raftkvs.tla', 1697, 36, 'resp.mresponse.opened');
-const $1697_36c = site('raftkvs.tla', 1697, 36, 'resp.mresponse.opened + 1');
-const $1700_32 = site('raftkvs.tla', 1700, 32, 'resp.msuccess');
-const $1700_49 = site('raftkvs.tla', 1700, 49, 'leader = Nil');
-const $1702_30 = site('raftkvs.tla', 1702, 30, 'resp.msuccess');
-const $1711_23 = site('raftkvs.tla', 1711, 23, 'fd[leader]');
-const $1712_23 = site('raftkvs.tla', 1712, 23, 'netLen[self] = 0');
-const $1716_23 = site('raftkvs.tla', 1716, 23, 'timeout');
-const $2132_40 = site('raftkvs.tla', 2132, 40, '6 * NumServers');
-const $2132_40b = site('raftkvs.tla', 2132, 40, '6 * NumServers + 1');
-const $2134_33 = site('raftkvs.tla', 2134, 33, '"old" \\o ToString(number)');
-const $2135_8 = site('raftkvs.tla', 2135, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2136_13 = site('raftkvs.tla', 2136, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2136_45 = site('raftkvs.tla', 2136, 45, 'i = 1');
-const $2137_50 = site('raftkvs.tla', 2137, 50, 'i = 2');
-const $2142_5 = site('raftkvs.tla', 2142, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2143_9 = site('raftkvs.tla', 2143, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, MembersCommand(Init...');
-const $2144_13 = site('raftkvs.tla', 2144, 13, 'SubSeq(<<OwnEntry(1, MembersCommand(InitialMembers)), [term |-> 2, cl...');
-const $2145_46 = site('raftkvs.tla', 2145, 46, '6 * NumServers');
-const $2145_46b = site('raftkvs.tla', 2145, 46, '6 * NumServers + 1');
-const $2147_26 = site('raftkvs.tla', 2147, 26, 'i = 1');
-const $2147_47 = site('raftkvs.tla', 2147, 47, 'i = 2');
+const $71_32 = site('raftkvs.tla', 71, 32, '1..NumServers');
+const $72_32 = site('raftkvs.tla', 72, 32, '(1 * NumServers + 1)..(2 * NumServers)');
+const $72_33 = site('raftkvs.tla', 72, 33, '1 * NumServers');
+const $72_33b = site('raftkvs.tla', 72, 33, '1 * NumServers + 1');
+const $72_55 = site('raftkvs.tla', 72, 55, '2 * NumServers');
+const $73_32 = site('raftkvs.tla', 73, 32, '(2 * NumServers + 1)..(3 * NumServers)');
+const $73_33 = site('raftkvs.tla', 73, 33, '2 * NumServers');
+const $73_33b = site('raftkvs.tla', 73, 33, '2 * NumServers + 1');
+const $73_55 = site('raftkvs.tla', 73, 55, '3 * NumServers');
+const $74_32 = site('raftkvs.tla', 74, 32, '(3 * NumServers + 1)..(4 * NumServers)');
+const $74_33 = site('raftkvs.tla', 74, 33, '3 * NumServers');
+const $74_33b = site('raftkvs.tla', 74, 33, '3 * NumServers + 1');
+const $74_55 = site('raftkvs.tla', 74, 55, '4 * NumServers');
+const $75_32 = site('raftkvs.tla', 75, 32, '(4 * NumServers + 1)..(5 * NumServers)');
+const $75_33 = site('raftkvs.tla', 75, 33, '4 * NumServers');
+const $75_33b = site('raftkvs.tla', 75, 33, '4 * NumServers + 1');
+const $75_55 = site('raftkvs.tla', 75, 55, '5 * NumServers');
+const $76_35 = site('raftkvs.tla', 76, 35, 'ExploreFail');
+const $76_52 = site('raftkvs.tla', 76, 52, '(5 * NumServers + 1)..(6 * NumServers)');
+const $76_53 = site('raftkvs.tla', 76, 53, '5 * NumServers');
+const $76_53b = site('raftkvs.tla', 76, 53, '5 * NumServers + 1');
+const $76_75 = site('raftkvs.tla', 76, 75, '6 * NumServers');
+const $77_32 = site('raftkvs.tla', 77, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
+const $77_33 = site('raftkvs.tla', 77, 33, '6 * NumServers');
+const $77_33b = site('raftkvs.tla', 77, 33, '6 * NumServers + 1');
+const $77_55 = site('raftkvs.tla', 77, 55, '6 * NumServers');
+const $77_55b = site('raftkvs.tla', 77, 55, '6 * NumServers + NumClients');
+const $78_32 = site('raftkvs.tla', 78, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
+const $78_33 = site('raftkvs.tla', 78, 33, '6 * NumServers');
+const $78_33b = site('raftkvs.tla', 78, 33, '6 * NumServers + NumClients');
+const $78_33c = site('raftkvs.tla', 78, 33, '6 * NumServers + NumClients + 1');
+const $78_68 = site('raftkvs.tla', 78, 68, '6 * NumServers');
+const $78_68b = site('raftkvs.tla', 78, 68, '6 * NumServers + NumClients');
+const $78_68c = site('raftkvs.tla', 78, 68, '6 * NumServers + NumClients + NumGuests');
+const $79_32 = site('raftkvs.tla', 79, 32, '(-NumServers)..(-1)');
+const $79_33 = site('raftkvs.tla', 79, 33, '-NumServers');
+const $80_32 = site('raftkvs.tla', 80, 32, '(-2 * NumServers)..(-NumServers - 1)');
+const $80_33 = site('raftkvs.tla', 80, 33, '-2 * NumServers');
+const $80_34 = site('raftkvs.tla', 80, 34, '2 * NumServers');
+const $80_52 = site('raftkvs.tla', 80, 52, '-NumServers');
+const $80_52b = site('raftkvs.tla', 80, 52, '-NumServers - 1');
+const $81_32 = site('raftkvs.tla', 81, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
+const $81_33 = site('raftkvs.tla', 81, 33, '-3 * NumServers');
+const $81_34 = site('raftkvs.tla', 81, 34, '3 * NumServers');
+const $81_52 = site('raftkvs.tla', 81, 52, '-2 * NumServers');
+const $81_52b = site('raftkvs.tla', 81, 52, '-2 * NumServers - 1');
+const $81_53 = site('raftkvs.tla', 81, 53, '2 * NumServers');
+const $87_13 = site('raftkvs.tla', 87, 13, 'Founders \\cup AddedServers');
+const $90_16 = site('raftkvs.tla', 90, 16, '6 * NumServers');
+const $93_12 = site('raftkvs.tla', 93, 12, 'ServerSet \\cup ClientSet');
+const $93_12b = site('raftkvs.tla', 93, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
+const $140_11 = site('raftkvs.tla', 140, 11, '{Key1, Key2}');
+const $147_21 = site('raftkvs.tla', 147, 21, 'a < b');
+const $148_21 = site('raftkvs.tla', 148, 21, 'a > b');
+const $152_8 = site('raftkvs.tla', 152, 8, 's = {}');
+const $153_20 = site('raftkvs.tla', 153, 20, 'CHOOSE e \\in s : TRUE');
+const $153_52 = site('raftkvs.tla', 153, 52, 's \\ {e2}');
+const $157_8 = site('raftkvs.tla', 157, 8, 's = {}');
+const $158_20 = site('raftkvs.tla', 158, 20, 'CHOOSE e \\in s : TRUE');
+const $158_52 = site('raftkvs.tla', 158, 52, 's \\ {e2}');
+const $161_20 = site('raftkvs.tla', 161, 20, 'CHOOSE e \\in s : TRUE');
+const $161_52 = site('raftkvs.tla', 161, 52, 's \\ {e}');
+const $162_20 = site('raftkvs.tla', 162, 20, 'CHOOSE e \\in s : TRUE');
+const $162_52 = site('raftkvs.tla', 162, 52, 's \\ {e}');
+const $164_20 = site('raftkvs.tla', 164, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $164_27 = site('raftkvs.tla', 164, 27, 'DOMAIN f');
+const $164_27b = site('raftkvs.tla', 164, 27, 'DOMAIN f \\ {key}');
+const $164_48 = site('raftkvs.tla', 164, 48, 'f[k]');
+const $167_25 = site('raftkvs.tla', 167, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
+const $167_32 = site('raftkvs.tla', 167, 32, '1..Greater(n, Len(s))');
+const $167_46 = site('raftkvs.tla', 167, 46, 'Len(s)');
+const $167_61 = site('raftkvs.tla', 167, 61, 'k <= Len(s)');
+const $167_66 = site('raftkvs.tla', 167, 66, 'Len(s)');
+const $167_78 = site('raftkvs.tla', 167, 78, 's[k]');
+const $170_16 = site('raftkvs.tla', 170, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
+const $170_16b = site('raftkvs.tla', 170, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
+const $170_16c = site('raftkvs.tla', 170, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
+const $170_28 = site('raftkvs.tla', 170, 28, '{k \\in DOMAIN s : s[k]}');
+const $170_35 = site('raftkvs.tla', 170, 35, 'DOMAIN s');
+const $170_46 = site('raftkvs.tla', 170, 46, 's[k]');
+const $170_59 = site('raftkvs.tla', 170, 59, 'Cardinality(DOMAIN s)');
+const $170_71 = site('raftkvs.tla', 170, 71, 'DOMAIN s');
+const $180_20 = site('raftkvs.tla', 180, 20, 'xlog.index');
+const $180_20b = site('raftkvs.tla', 180, 20, 'xlog.index + Len(xlog.entries)');
+const $180_33 = site('raftkvs.tla', 180, 33, 'Len(xlog.entries)');
+const $180_37 = site('raftkvs.tla', 180, 37, 'xlog.entries');
+const $182_25 = site('raftkvs.tla', 182, 25, 'xlog.entries');
+const $182_25b = site('raftkvs.tla', 182, 25, 'xlog.entries[index - xlog.index]');
+const $182_38 = site('raftkvs.tla', 182, 38, 'index - xlog.index');
+const $182_46 = site('raftkvs.tla', 182, 46, 'xlog.index');
+const $184_27 = site('raftkvs.tla', 184, 27, 'index = xlog.index');
+const $184_35 = site('raftkvs.tla', 184, 35, 'xlog.index');
+const $184_51 = site('raftkvs.tla', 184, 51, 'xlog.term');
+const $184_66 = site('raftkvs.tla', 184, 66, 'xlog.entries');
+const $184_66b = site('raftkvs.tla', 184, 66, 'xlog.entries[index - xlog.index]');
+const $184_66c = site('raftkvs.tla', 184, 66, 'xlog.entries[index - xlog.index].term');
+const $184_79 = site('raftkvs.tla', 184, 79, 'index - xlog.index');
+const $184_87 = site('raftkvs.tla', 184, 87, 'xlog.index');
+const $189_35 = site('raftkvs.tla', 189, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
+const $189_42 = site('raftkvs.tla', 189, 42, 'xlog.entries');
+const $189_56 = site('raftkvs.tla', 189, 56, 'first - xlog.index');
+const $189_64 = site('raftkvs.tla', 189, 64, 'xlog.index');
+const $189_76 = site('raftkvs.tla', 189, 76, 'last - xlog.index');
+const $189_83 = site('raftkvs.tla', 189, 83, 'xlog.index');
+const $193_5 = site('raftkvs.tla', 193, 5, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
+const $193_30 = site('raftkvs.tla', 193, 30, 'SubSeq(@, 1, last - xlog.index)');
+const $193_30b = site('raftkvs.tla', 193, 30, 'SubSeq(@, 1, last - xlog.index) \\o entries');
+const $193_43 = site('raftkvs.tla', 193, 43, 'last - xlog.index');
+const $193_50 = site('raftkvs.tla', 193, 50, 'xlog.index');
+const $196_24 = site('raftkvs.tla', 196, 24, '[xlog EXCEPT !.entries = Append(@, entry)]');
+const $196_49 = site('raftkvs.tla', 196, 49, 'Append(@, entry)');
+const $203_83 = site('raftkvs.tla', 203, 83, 'index + 1');
+const $207_35 = site('raftkvs.tla', 207, 35, 'prev + 1');
+const $207_69 = site('raftkvs.tla', 207, 69, 'prev + MaxAppendEntries');
+const $209_11 = site('raftkvs.tla', 209, 11, 'fit = Len(next)');
+const $209_17 = site('raftkvs.tla', 209, 17, 'Len(next)');
+const $209_42 = site('raftkvs.tla', 209, 42, 'SubSeq(next, 1, fit)');
+const $214_5 = site('raftkvs.tla', 214, 5, 'index <= LastIndex(xlog)');
+const $214_34 = site('raftkvs.tla', 214, 34, 'index < xlog.index');
+const $214_42 = site('raftkvs.tla', 214, 42, 'xlog.index');
+const $214_56 = site('raftkvs.tla', 214, 56, 'TermAt(xlog, index) = term');
+const $218_8 = site('raftkvs.tla', 218, 8, 'request.mlastLogTerm');
+const $218_8b = site('raftkvs.tla', 218, 8, 'request.mlastLogTerm > LastTerm(xlog)');
+const $219_8 = site('raftkvs.tla', 219, 8, 'request.mlastLogTerm');
+const $219_8b = site('raftkvs.tla', 219, 8, 'request.mlastLogTerm = LastTerm(xlog)');
+const $219_49 = site('raftkvs.tla', 219, 49, 'request.mlastLogIndex');
+const $219_49b = site('raftkvs.tla', 219, 49, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $225_8 = site('raftkvs.tla', 225, 8, 'known = Len(entries)');
+const $225_16 = site('raftkvs.tla', 225, 16, 'Len(entries)');
+const $225_34 = site('raftkvs.tla', 225, 34, 'prev + known');
+const $226_13 = site('raftkvs.tla', 226, 13, 'prev + known');
+const $226_13b = site('raftkvs.tla', 226, 13, 'prev + known = LastIndex(xlog)');
+const $226_49 = site('raftkvs.tla', 226, 49, 'prev + known');
+const $227_13 = site('raftkvs.tla', 227, 13, 'prev + known');
+const $227_13b = site('raftkvs.tla', 227, 13, 'prev + known >= xlog.index');
+const $227_29 = site('raftkvs.tla', 227, 29, 'xlog.index');
+const $227_43 = site('raftkvs.tla', 227, 43, 'EntryAt(xlog, prev + known + 1).term');
+const $227_43b = site('raftkvs.tla', 227, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
+const $227_57 = site('raftkvs.tla', 227, 57, 'prev + known');
+const $227_57b = site('raftkvs.tla', 227, 57, 'prev + known + 1');
+const $227_82 = site('raftkvs.tla', 227, 82, 'entries[known + 1]');
+const $227_82b = site('raftkvs.tla', 227, 82, 'entries[known + 1].term');
+const $227_90 = site('raftkvs.tla', 227, 90, 'known + 1');
+const $228_10 = site('raftkvs.tla', 228, 10, 'prev + known');
+const $229_42 = site('raftkvs.tla', 229, 42, 'known + 1');
+const $234_8 = site('raftkvs.tla', 234, 8, 'index <= low');
+const $235_13 = site('raftkvs.tla', 235, 13, 'TermAt(xlog, index) # term');
+const $236_32 = site('raftkvs.tla', 236, 32, 'index - 1');
+const $242_8 = site('raftkvs.tla', 242, 8, 'prev > LastIndex(xlog)');
+const $251_8 = site('raftkvs.tla', 251, 8, 'index = 0');
+const $252_22 = site('raftkvs.tla', 252, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
+const $252_29 = site('raftkvs.tla', 252, 29, 'DOMAIN matchIndex');
+const $252_51 = site('raftkvs.tla', 252, 51, 'matchIndex[k]');
+const $252_51b = site('raftkvs.tla', 252, 51, 'matchIndex[k] >= index');
+const $253_22 = site('raftkvs.tla', 253, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $253_23 = site('raftkvs.tla', 253, 23, 'matchIndex[k]');
+const $253_45 = site('raftkvs.tla', 253, 45, 'DOMAIN matchIndex');
+const $254_63 = site('raftkvs.tla', 254, 63, '{0} \\cup {e \\in ends : e < index}');
+const $254_72 = site('raftkvs.tla', 254, 72, '{e \\in ends : e < index}');
+const $254_86 = site('raftkvs.tla', 254, 86, 'e < index');
+const $281_23 = site('raftkvs.tla', 281, 23, '[i \\in Founders |-> Unknown]');
+const $282_23 = site('raftkvs.tla', 282, 23, '[i \\in Founders |-> NoIncarnation]');
+const $286_26 = site('raftkvs.tla', 286, 26, 'entry.cmd');
+const $286_26b = site('raftkvs.tla', 286, 26, 'entry.cmd.type');
+const $286_26c = site('raftkvs.tla', 286, 26, 'entry.cmd.type = Members');
+const $286_54 = site('raftkvs.tla', 286, 54, 'entry.cmd');
+const $286_54b = site('raftkvs.tla', 286, 54, 'entry.cmd.type');
+const $286_54c = site('raftkvs.tla', 286, 54, 'entry.cmd.type = ChangeServer');
+const $288_24 = site('raftkvs.tla', 288, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
+const $288_33 = site('raftkvs.tla', 288, 33, '1..Len(entries)');
+const $288_36 = site('raftkvs.tla', 288, 36, 'Len(entries)');
+const $288_66 = site('raftkvs.tla', 288, 66, 'entries[k]');
+const $293_18 = site('raftkvs.tla', 293, 18, 'SelectSeq(xlog.entries, IsMembersEntry)');
+const $293_28 = site('raftkvs.tla', 293, 28, 'xlog.entries');
+const $294_11 = site('raftkvs.tla', 294, 11, 'found = <<>>');
+const $294_40 = site('raftkvs.tla', 294, 40, 'found[Len(found)]');
+const $294_40b = site('raftkvs.tla', 294, 40, 'found[Len(found)].cmd');
+const $294_40c = site('raftkvs.tla', 294, 40, 'found[Len(found)].cmd.members');
+const $294_46 = site('raftkvs.tla', 294, 46, 'Len(found)');
+const $296_31 = site('raftkvs.tla', 296, 31, 'server \\in DOMAIN members.servers');
+const $296_42 = site('raftkvs.tla', 296, 42, 'DOMAIN members.servers');
+const $296_49 = site('raftkvs.tla', 296, 49, 'members.servers');
+const $296_68 = site('raftkvs.tla', 296, 68, 'members.servers');
+const $296_68b = site('raftkvs.tla', 296, 68, 'members.servers[server]');
+const $296_68c = site('raftkvs.tla', 296, 68, 'members.servers[server] # Removed');
+const $297_31 = site('raftkvs.tla', 297, 31, 'server \\in DOMAIN members.servers');
+const $297_42 = site('raftkvs.tla', 297, 42, 'DOMAIN members.servers');
+const $297_49 = site('raftkvs.tla', 297, 49, 'members.servers');
+const $297_68 = site('raftkvs.tla', 297, 68, 'members.servers');
+const $297_68b = site('raftkvs.tla', 297, 68, 'members.servers[server]');
+const $297_68c = site('raftkvs.tla', 297, 68, 'members.servers[server] = Removed');
+const $300_26 = site('raftkvs.tla', 300, 26, 'Cardinality({k \\in members.voters : k \\in s})');
+const $300_26b = site('raftkvs.tla', 300, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
+const $300_26c = site('raftkvs.tla', 300, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
+const $300_38 = site('raftkvs.tla', 300, 38, '{k \\in members.voters : k \\in s}');
+const $300_45 = site('raftkvs.tla', 300, 45, 'members.voters');
+const $300_62 = site('raftkvs.tla', 300, 62, 'k \\in s');
+const $300_78 = site('raftkvs.tla', 300, 78, 'Cardinality(members.voters)');
+const $300_90 = site('raftkvs.tla', 300, 90, 'members.voters');
+const $303_23 = site('raftkvs.tla', 303, 23, 'members.voters');
+const $303_23b = site('raftkvs.tla', 303, 23, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
+const $303_43 = site('raftkvs.tla', 303, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $307_24 = site('raftkvs.tla', 307, 24, 'granted \\ learners');
+const $307_47 = site('raftkvs.tla', 307, 47, 'Everybody(members) \\subseteq granted');
+const $311_5 = site('raftkvs.tla', 311, 5, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
+const $311_26 = site('raftkvs.tla', 311, 26, 'k \\in DOMAIN joining');
+const $311_32 = site('raftkvs.tla', 311, 32, 'DOMAIN joining');
+const $311_56 = site('raftkvs.tla', 311, 56, '{matched[j] : j \\in voters}');
+const $311_57 = site('raftkvs.tla', 311, 57, 'matched[j]');
+const $311_90 = site('raftkvs.tla', 311, 90, 'matched[k]');
+const $315_8 = site('raftkvs.tla', 315, 8, 'address = Removed');
+const $316_10 = site('raftkvs.tla', 316, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $316_66 = site('raftkvs.tla', 316, 66, '@ \\ {server}');
+const $316_92 = site('raftkvs.tla', 316, 92, '{server}');
+const $317_10 = site('raftkvs.tla', 317, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
+const $317_43 = site('raftkvs.tla', 317, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
+const $322_8 = site('raftkvs.tla', 322, 8, 'server \\notin 1..MaxServerId');
+const $322_22 = site('raftkvs.tla', 322, 22, '1..MaxServerId');
+const $323_13 = site('raftkvs.tla', 323, 13, 'address # Removed');
+const $329_28 = site('raftkvs.tla', 329, 28, 'server \\in versions.new');
+const $329_39 = site('raftkvs.tla', 329, 39, 'versions.new');
+const $329_55 = site('raftkvs.tla', 329, 55, 'server \\notin Founders');
+const $345_8 = site('raftkvs.tla', 345, 8, 'client \\in DOMAIN sessions');
+const $345_19 = site('raftkvs.tla', 345, 19, 'DOMAIN sessions');
+const $346_22 = site('raftkvs.tla', 346, 22, 'sessions[client]');
+const $347_16 = site('raftkvs.tla', 347, 16, 'cmd.session');
+const $347_16b = site('raftkvs.tla', 347, 16, 'cmd.session = last.session');
+const $347_30 = site('raftkvs.tla', 347, 30, 'last.session');
+const $347_46 = site('raftkvs.tla', 347, 46, 'cmd.idx');
+const $347_46b = site('raftkvs.tla', 347, 46, 'cmd.idx > last.idx');
+const $347_56 = site('raftkvs.tla', 347, 56, 'last.idx');
+const $348_16 = site('raftkvs.tla', 348, 16, 'cmd.session');
+const $348_16b = site('raftkvs.tla', 348, 16, 'cmd.session > last.session');
+const $348_30 = site('raftkvs.tla', 348, 30, 'last.session');
+const $348_46 = site('raftkvs.tla', 348, 46, 'cmd.session');
+const $348_46b = site('raftkvs.tla', 348, 46, 'cmd.session >= 0');
+const $349_10 = site('raftkvs.tla', 349, 10, 'cmd.session');
+const $349_10b = site('raftkvs.tla', 349, 10, 'cmd.session >= 0');
+const $353_20 = site('raftkvs.tla', 353, 20, 'client \\in DOMAIN xsm.sessions');
+const $353_31 = site('raftkvs.tla', 353, 31, 'DOMAIN xsm.sessions');
+const $353_38 = site('raftkvs.tla', 353, 38, 'xsm.sessions');
+const $354_23 = site('raftkvs.tla', 354, 23, 'cmd.value');
+const $354_23b = site('raftkvs.tla', 354, 23, 'cmd.value = "guest"');
+const $354_48 = site('raftkvs.tla', 354, 48, '-(xsm.opened + 1)');
+const $354_50 = site('raftkvs.tla', 354, 50, 'xsm.opened');
+const $354_50b = site('raftkvs.tla', 354, 50, 'xsm.opened + 1');
+const $355_41 = site('raftkvs.tla', 355, 41, 'xsm.sessions');
+const $355_41b = site('raftkvs.tla', 355, 41, 'xsm.sessions[client]');
+const $355_41c = site('raftkvs.tla', 355, 41, 'xsm.sessions[client].session');
+const $355_41d = site('raftkvs.tla', 355, 41, 'xsm.sessions[client].session + 1');
+const $356_75 = site('raftkvs.tla', 356, 75, 'cmd.idx');
+const $357_22 = site('raftkvs.tla', 357, 22, 'xsm.sessions');
+const $357_22b = site('raftkvs.tla', 357, 22, 'xsm.sessions[client]');
+const $357_22c = site('raftkvs.tla', 357, 22, 'xsm.sessions[client].nonce');
+const $357_22d = site('raftkvs.tla', 357, 22, 'xsm.sessions[client].nonce = cmd.idx');
+const $357_51 = site('raftkvs.tla', 357, 51, 'cmd.idx');
+const $358_13 = site('raftkvs.tla', 358, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
+const $358_38 = site('raftkvs.tla', 358, 38, '(client :> session) @@ @');
+const $358_75 = site('raftkvs.tla', 358, 75, '@ + 1');
+const $361_17 = site('raftkvs.tla', 361, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $361_24 = site('raftkvs.tla', 361, 24, 'DOMAIN xsm.sessions');
+const $361_31 = site('raftkvs.tla', 361, 31, 'xsm.sessions');
+const $361_46 = site('raftkvs.tla', 361, 46, 'c \\in DOMAIN unused');
+const $361_52 = site('raftkvs.tla', 361, 52, 'DOMAIN unused');
+const $361_69 = site('raftkvs.tla', 361, 69, 'xsm.sessions');
+const $361_69b = site('raftkvs.tla', 361, 69, 'xsm.sessions[c]');
+const $361_69c = site('raftkvs.tla', 361, 69, 'xsm.sessions[c].idx');
+const $361_69d = site('raftkvs.tla', 361, 69, 'xsm.sessions[c].idx # unused[c]');
+const $361_91 = site('raftkvs.tla', 361, 91, 'unused[c]');
+const $362_8 = site('raftkvs.tla', 362, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
+const $362_33 = site('raftkvs.tla', 362, 33, '[c \\in kept |-> xsm.sessions[c]]');
+const $362_49 = site('raftkvs.tla', 362, 49, 'xsm.sessions');
+const $362_49b = site('raftkvs.tla', 362, 49, 'xsm.sessions[c]');
+const $366_19 = site('raftkvs.tla', 366, 19, 'xentry.client');
+const $367_22 = site('raftkvs.tla', 367, 22, 'client \\in DOMAIN xsm.sessions');
+const $367_33 = site('raftkvs.tla', 367, 33, 'DOMAIN xsm.sessions');
+const $367_40 = site('raftkvs.tla', 367, 40, 'xsm.sessions');
+const $367_58 = site('raftkvs.tla', 367, 58, 'xsm.sessions');
+const $367_58b = site('raftkvs.tla', 367, 58, 'xsm.sessions[client]');
+const $367_58c = site('raftkvs.tla', 367, 58, 'xsm.sessions[client].nonce');
+const $369_22 = site('raftkvs.tla', 369, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
+const $369_46 = site('raftkvs.tla', 369, 46, 'xentry.cmd');
+const $369_46b = site('raftkvs.tla', 369, 46, 'xentry.cmd.session');
+const $369_74 = site('raftkvs.tla', 369, 74, 'xentry.cmd');
+const $369_74b = site('raftkvs.tla', 369, 74, 'xentry.cmd.idx');
+const $370_66 = site('raftkvs.tla', 370, 66, 'xsm.sessions');
+const $371_22 = site('raftkvs.tla', 371, 22, 'xsm.opened');
+const $373_28 = site('raftkvs.tla', 373, 28, 'cmd.expected');
+const $373_28b = site('raftkvs.tla', 373, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $373_47 = site('raftkvs.tla', 373, 47, 'cmd.key');
+const $373_47b = site('raftkvs.tla', 373, 47, 'cmd.key \\in DOMAIN data');
+const $373_59 = site('raftkvs.tla', 373, 59, 'DOMAIN data');
+const $373_78 = site('raftkvs.tla', 373, 78, 'data[cmd.key]');
+const $373_83 = site('raftkvs.tla', 373, 83, 'cmd.key');
+const $377_16 = site('raftkvs.tla', 377, 16, 'xentry.cmd');
+const $378_11 = site('raftkvs.tla', 378, 11, 'xentry.client');
+const $378_11b = site('raftkvs.tla', 378, 11, 'xentry.client = Nil');
+const $379_18 = site('raftkvs.tla', 379, 18, 'cmd.type');
+const $379_18b = site('raftkvs.tla', 379, 18, 'cmd.type = EndSessions');
+const $379_62 = site('raftkvs.tla', 379, 62, 'cmd.unused');
+const $380_16 = site('raftkvs.tla', 380, 16, 'cmd.type');
+const $380_16b = site('raftkvs.tla', 380, 16, 'cmd.type = OpenSession');
+const $381_32 = site('raftkvs.tla', 381, 32, 'xentry.client');
+const $382_35 = site('raftkvs.tla', 382, 35, 'xentry.client');
+const $382_50 = site('raftkvs.tla', 382, 50, 'xsm.sessions');
+const $384_16 = site('raftkvs.tla', 384, 16, 'cmd.type');
+const $384_16b = site('raftkvs.tla', 384, 16, 'cmd.type = Put');
+const $384_35 = site('raftkvs.tla', 384, 35, 'cmd.type');
+const $384_35b = site('raftkvs.tla', 384, 35, 'cmd.type = CompareAndSet');
+const $384_81 = site('raftkvs.tla', 384, 81, 'xsm.data');
+const $385_41 = site('raftkvs.tla', 385, 41, '(cmd.key :> cmd.value) @@ xsm.data');
+const $385_42 = site('raftkvs.tla', 385, 42, 'cmd.key');
+const $385_53 = site('raftkvs.tla', 385, 53, 'cmd.value');
+const $385_67 = site('raftkvs.tla', 385, 67, 'xsm.data');
+const $385_84 = site('raftkvs.tla', 385, 84, 'xsmDomain \\cup {cmd.key}');
+const $385_100 = site('raftkvs.tla', 385, 100, 'cmd.key');
+const $386_16 = site('raftkvs.tla', 386, 16, 'cmd.type');
+const $386_16b = site('raftkvs.tla', 386, 16, 'cmd.type = Delete');
+const $386_37 = site('raftkvs.tla', 386, 37, 'cmd.key');
+const $386_37b = site('raftkvs.tla', 386, 37, 'cmd.key \\in xsmDomain');
+const $387_52 = site('raftkvs.tla', 387, 52, 'xsm.data');
+const $387_62 = site('raftkvs.tla', 387, 62, 'cmd.key');
+const $387_79 = site('raftkvs.tla', 387, 79, 'xsmDomain \\ {cmd.key}');
+const $387_92 = site('raftkvs.tla', 387, 92, 'cmd.key');
+const $388_41 = site('raftkvs.tla', 388, 41, 'xsm.data');
+const $388_51 = site('raftkvs.tla', 388, 51, 'cmd.type');
+const $388_51b = site('raftkvs.tla', 388, 51, 'cmd.type = ChangeServer');
+const $388_78 = site('raftkvs.tla', 388, 78, 'cmd.refusal');
+const $388_78b = site('raftkvs.tla', 388, 78, 'cmd.refusal = NoValue');
+const $392_8 = site('raftkvs.tla', 392, 8, 'start > end');
+const $394_28 = site('raftkvs.tla', 394, 28, 'start + 1');
+const $394_44 = site('raftkvs.tla', 394, 44, 'applied[1]');
+const $394_56 = site('raftkvs.tla', 394, 56, 'applied[2]');
+const $397_36 = site('raftkvs.tla', 397, 36, 'key \\in xsmDomain');
+const $397_59 = site('raftkvs.tla', 397, 59, 'xsm.data');
+const $397_59b = site('raftkvs.tla', 397, 59, 'xsm.data[key]');
+const $415_19 = site('raftkvs.tla', 415, 19, '[i \\in ServerSet |-> EmptyLog]');
+const $424_28 = site('raftkvs.tla', 424, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
+const $424_70 = site('raftkvs.tla', 424, 70, 'req.session');
+const $424_70b = site('raftkvs.tla', 424, 70, 'req.session = Nil');
+const $428_19 = site('raftkvs.tla', 428, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $428_26 = site('raftkvs.tla', 428, 26, 'DOMAIN before.sessions');
+const $428_26b = site('raftkvs.tla', 428, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
+const $428_33 = site('raftkvs.tla', 428, 33, 'before.sessions');
+const $428_54 = site('raftkvs.tla', 428, 54, 'DOMAIN now.sessions');
+const $428_61 = site('raftkvs.tla', 428, 61, 'now.sessions');
+const $429_23 = site('raftkvs.tla', 429, 23, 'now.sessions');
+const $429_23b = site('raftkvs.tla', 429, 23, 'now.sessions[c]');
+const $429_23c = site('raftkvs.tla', 429, 23, 'now.sessions[c].session');
+const $429_23d = site('raftkvs.tla', 429, 23, 'now.sessions[c].session < 0');
+const $429_54 = site('raftkvs.tla', 429, 54, 'now.sessions');
+const $429_54b = site('raftkvs.tla', 429, 54, 'now.sessions[c]');
+const $429_54c = site('raftkvs.tla', 429, 54, 'now.sessions[c] = before.sessions[c]');
+const $429_72 = site('raftkvs.tla', 429, 72, 'before.sessions');
+const $429_72b = site('raftkvs.tla', 429, 72, 'before.sessions[c]');
+const $430_8 = site('raftkvs.tla', 430, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
+const $430_44 = site('raftkvs.tla', 430, 44, '[c \\in unused |-> now.sessions[c].idx]');
+const $430_62 = site('raftkvs.tla', 430, 62, 'now.sessions');
+const $430_62b = site('raftkvs.tla', 430, 62, 'now.sessions[c]');
+const $430_62c = site('raftkvs.tla', 430, 62, 'now.sessions[c].idx');
+const $439_8 = site('raftkvs.tla', 439, 8, 'cluster = Unknown');
+const $439_29 = site('raftkvs.tla', 439, 29, 'learner = Unknown');
+const $440_10 = site('raftkvs.tla', 440, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
+const $442_26 = site('raftkvs.tla', 442, 26, '"mlearner" \\in DOMAIN message');
+const $442_41 = site('raftkvs.tla', 442, 41, 'DOMAIN message');
+const $442_61 = site('raftkvs.tla', 442, 61, 'message.mlearner');
+const $445_5 = site('raftkvs.tla', 445, 5, '"mcluster" \\in DOMAIN message');
+const $445_20 = site('raftkvs.tla', 445, 20, 'DOMAIN message');
+const $445_38 = site('raftkvs.tla', 445, 38, 'message.mcluster');
+const $445_38b = site('raftkvs.tla', 445, 38, 'message.mcluster # cluster');
+const $445_68 = site('raftkvs.tla', 445, 68, 'Unknown \\notin {message.mcluster, cluster}');
+const $445_83 = site('raftkvs.tla', 445, 83, '{message.mcluster, cluster}');
+const $445_84 = site('raftkvs.tla', 445, 84, 'message.mcluster');
+const $484_17 = site('raftkvs.tla', 484, 17, 'snapshot.index');
+const $484_48 = site('raftkvs.tla', 484, 48, 'snapshot.term');
+const $484_76 = site('raftkvs.tla', 484, 76, 'snapshot.members');
+const $485_18 = site('raftkvs.tla', 485, 18, 'snapshot.sm');
+const $485_18b = site('raftkvs.tla', 485, 18, 'snapshot.sm.opened');
+const $490_68 = site('raftkvs.tla', 490, 68, 'request.mindex');
+const $491_33 = site('raftkvs.tla', 491, 33, 'request.mpart');
+const $491_60 = site('raftkvs.tla', 491, 60, 'request.mdest');
+const $491_85 = site('raftkvs.tla', 491, 85, 'request.msource');
+const $512_63 = site('raftkvs.tla', 512, 63, 'req.type');
+const $512_81 = site('raftkvs.tla', 512, 81, 'req.key');
+const $512_100 = site('raftkvs.tla', 512, 100, 'req.value');
+const $513_24 = site('raftkvs.tla', 513, 24, 'req.type');
+const $513_24b = site('raftkvs.tla', 513, 24, 'req.type = Put');
+const $514_24 = site('raftkvs.tla', 514, 24, 'req.type');
+const $514_24b = site('raftkvs.tla', 514, 24, 'req.type = Get');
+const $516_22 = site('raftkvs.tla', 516, 22, 'req.type');
+const $516_22b = site('raftkvs.tla', 516, 22, 'req.type \\in {Put, Get}');
+const $516_35 = site('raftkvs.tla', 516, 35, '{Put, Get}');
+const $516_63 = site('raftkvs.tla', 516, 63, 'common @@ Without(req, "nonce")');
+const $520_10 = site('raftkvs.tla', 520, 10, 'type = Put');
+const $520_45 = site('raftkvs.tla', 520, 45, 'type = Get');
+const $524_28 = site('raftkvs.tla', 524, 28, 'cmd.type');
+const $526_33 = site('raftkvs.tla', 526, 33, 'cmd.session');
+const $526_54 = site('raftkvs.tla', 526, 54, 'cmd.idx');
+const $527_29 = site('raftkvs.tla', 527, 29, 'cmd.key');
+const $533_19 = site('raftkvs.tla', 533, 19, 'response.mresponse');
+const $534_51 = site('raftkvs.tla', 534, 51, 'result.session');
+const $534_75 = site('raftkvs.tla', 534, 75, 'result.idx');
+const $535_29 = site('raftkvs.tla', 535, 29, 'req.type');
+const $535_47 = site('raftkvs.tla', 535, 47, 'req.key');
+const $535_63 = site('raftkvs.tla', 535, 63, 'result.ok');
+const $536_33 = site('raftkvs.tla', 536, 33, 'req.type');
+const $536_33b = site('raftkvs.tla', 536, 33, 'req.type = Put');
+const $536_53 = site('raftkvs.tla', 536, 53, 'req.value');
+const $536_68 = site('raftkvs.tla', 536, 68, 'result.value');
+const $537_12 = site('raftkvs.tla', 537, 12, 'response.msuccess');
+const $537_35 = site('raftkvs.tla', 537, 35, 'common @@ [ended |-> TRUE]');
+const $538_16 = site('raftkvs.tla', 538, 16, 'req.type');
+const $538_16b = site('raftkvs.tla', 538, 16, 'req.type = List');
+const $538_37 = site('raftkvs.tla', 538, 37, 'common @@ [found |-> result.found]');
+const $538_58 = site('raftkvs.tla', 538, 58, 'result.found');
+const $543_50 = site('raftkvs.tla', 543, 50, 'cmd.type');
+const $543_50b = site('raftkvs.tla', 543, 50, 'cmd.type = List');
+const $543_92 = site('raftkvs.tla', 543, 92, 'cmd.key');
+const $544_36 = site('raftkvs.tla', 544, 36, 'cmd.key');
+const $544_36b = site('raftkvs.tla', 544, 36, 'cmd.key \\in xsmDomain');
+const $545_11 = site('raftkvs.tla', 545, 11, 'cmd.type');
+const $545_11b = site('raftkvs.tla', 545, 11, 'cmd.type = List');
+const $546_13 = site('raftkvs.tla', 546, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $546_44 = site('raftkvs.tla', 546, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $546_73 = site('raftkvs.tla', 546, 73, 'xsm.data');
+const $551_8 = site('raftkvs.tla', 551, 8, 'DOMAIN members.servers');
+const $551_8b = site('raftkvs.tla', 551, 8, 'DOMAIN members.servers = Founders');
+const $551_15 = site('raftkvs.tla', 551, 15, 'members.servers');
+const $551_61 = site('raftkvs.tla', 551, 61, 'response @@ [mservers |-> members.servers]');
+const $551_87 = site('raftkvs.tla', 551, 87, 'members.servers');
+const $554_69 = site('raftkvs.tla', 554, 69, 'members.voters');
+const $554_89 = site('raftkvs.tla', 554, 89, '{known}');
+const $554_89b = site('raftkvs.tla', 554, 89, '{known} \\ {Nil}');
+const $558_36 = site('raftkvs.tla', 558, 36, 'request.mcmd');
+const $558_79 = site('raftkvs.tla', 558, 79, 'request.mdest');
+const $558_94 = site('raftkvs.tla', 558, 94, 'request.msource');
+const $559_11 = site('raftkvs.tla', 559, 11, 'hint \\in Founders');
+const $563_5 = site('raftkvs.tla', 563, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
+const $563_90 = site('raftkvs.tla', 563, 90, '@ @@ [opened |-> session]');
+const $567_19 = site('raftkvs.tla', 567, 19, 'entry.cmd');
+const $568_19 = site('raftkvs.tla', 568, 19, 'entry.client');
+const $570_11 = site('raftkvs.tla', 570, 11, 'client = Nil');
+const $571_16 = site('raftkvs.tla', 571, 16, 'cmd.type');
+const $571_16b = site('raftkvs.tla', 571, 16, 'cmd.type = Get');
+const $571_34 = site('raftkvs.tla', 571, 34, 'cmd.type');
+const $571_34b = site('raftkvs.tla', 571, 34, 'cmd.type = List');
+const $572_16 = site('raftkvs.tla', 572, 16, 'client \\notin DOMAIN xsm.sessions');
+const $572_30 = site('raftkvs.tla', 572, 30, 'DOMAIN xsm.sessions');
+const $572_37 = site('raftkvs.tla', 572, 37, 'xsm.sessions');
+const $573_26 = site('raftkvs.tla', 573, 26, 'xsm.sessions');
+const $573_26b = site('raftkvs.tla', 573, 26, 'xsm.sessions[client]');
+const $575_29 = site('raftkvs.tla', 575, 29, 'cmd.type');
+const $575_29b = site('raftkvs.tla', 575, 29, 'cmd.type = ChangeServer');
+const $575_58 = site('raftkvs.tla', 575, 58, 'cmd.refusal');
+const $576_34 = site('raftkvs.tla', 576, 34, 'last.nonce');
+const $576_34b = site('raftkvs.tla', 576, 34, 'last.nonce = Nil');
+const $576_54 = site('raftkvs.tla', 576, 54, 'cmd.session');
+const $576_54b = site('raftkvs.tla', 576, 54, 'cmd.session > xsm.opened');
+const $576_68 = site('raftkvs.tla', 576, 68, 'xsm.opened');
+const $576_84 = site('raftkvs.tla', 576, 84, 'cmd.value');
+const $577_19 = site('raftkvs.tla', 577, 19, 'cmd.type');
+const $577_19b = site('raftkvs.tla', 577, 19, 'cmd.type = OpenSession');
+const $577_69 = site('raftkvs.tla', 577, 69, 'last.session');
+const $578_24 = site('raftkvs.tla', 578, 24, 'last.session');
+const $578_24b = site('raftkvs.tla', 578, 24, 'last.session # cmd.session');
+const $578_39 = site('raftkvs.tla', 578, 39, 'cmd.session');
+const $578_60 = site('raftkvs.tla', 578, 60, 'xsm.opened');
+const $578_60b = site('raftkvs.tla', 578, 60, 'xsm.opened > 0');
+const $579_24 = site('raftkvs.tla', 579, 24, 'last.idx');
+const $579_24b = site('raftkvs.tla', 579, 24, 'last.idx = cmd.idx');
+const $579_35 = site('raftkvs.tla', 579, 35, 'cmd.idx');
+const $579_83 = site('raftkvs.tla', 579, 83, 'last.ok');
+const $598_26 = site('raftkvs.tla', 598, 26, 'Len(entries)');
+const $602_8 = site('raftkvs.tla', 602, 8, 'after = <<>>');
+const $603_20 = site('raftkvs.tla', 603, 20, 'xsm.data');
+const $604_39 = site('raftkvs.tla', 604, 39, 'xsm.sessions');
+const $608_17 = site('raftkvs.tla', 608, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
+const $608_54 = site('raftkvs.tla', 608, 54, 'k \\in xsmDomain');
+const $608_74 = site('raftkvs.tla', 608, 74, 'k = Key1');
+const $608_86 = site('raftkvs.tla', 608, 86, 'cmd.from');
+const $608_86b = site('raftkvs.tla', 608, 86, 'cmd.from # Key2');
+const $609_8 = site('raftkvs.tla', 609, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $609_15 = site('raftkvs.tla', 609, 15, '1..Lesser(cmd.limit, Len(keys))');
+const $609_25 = site('raftkvs.tla', 609, 25, 'cmd.limit');
+const $609_36 = site('raftkvs.tla', 609, 36, 'Len(keys)');
+const $609_53 = site('raftkvs.tla', 609, 53, 'keys[k]');
+const $609_62 = site('raftkvs.tla', 609, 62, 'data[keys[k]]');
+const $609_67 = site('raftkvs.tla', 609, 67, 'keys[k]');
+const $616_34 = site('raftkvs.tla', 616, 34, 'type \\in {Put, CompareAndSet}');
+const $616_43 = site('raftkvs.tla', 616, 43, '{Put, CompareAndSet}');
+const $616_69 = site('raftkvs.tla', 616, 69, 'Value1 \\o ToString(n)');
+const $617_13 = site('raftkvs.tla', 617, 13, 'type = CompareAndSet');
+const $617_37 = site('raftkvs.tla', 617, 37, 'request @@ [expected |-> <<>>]');
+const $618_13 = site('raftkvs.tla', 618, 13, 'type = List');
+const $618_28 = site('raftkvs.tla', 618, 28, '[request EXCEPT !.key = NoValue]');
+const $618_28b = site('raftkvs.tla', 618, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
+const $619_13 = site('raftkvs.tla', 619, 13, 'type = ChangeServer');
+const $619_39 = site('raftkvs.tla', 619, 39, 'n = 1');
+const $619_48 = site('raftkvs.tla', 619, 48, 'NumServers \\notin Founders');
+const $620_41 = site('raftkvs.tla', 620, 41, '[value |-> "address", server |-> NumServers] @@ request');
+const $621_41 = site('raftkvs.tla', 621, 41, '[value |-> Removed, server |-> 1] @@ request');
+const $628_13 = site('raftkvs.tla', 628, 13, 'Debug');
+const $633_13 = site('raftkvs.tla', 633, 13, 'ExploreFail');
+const $633_34 = site('raftkvs.tla', 633, 34, 'netEnabled[i]');
+const $638_13 = site('raftkvs.tla', 638, 13, 'ExploreFail');
+const $639_57 = site('raftkvs.tla', 639, 57, 'fd[dest]');
+const $648_37 = site('raftkvs.tla', 648, 37, 'plain.mdest');
+const $649_18 = site('raftkvs.tla', 649, 18, 'isLearner[srvId]');
+const $655_32 = site('raftkvs.tla', 655, 32, 'to \\in known.old');
+const $655_39 = site('raftkvs.tla', 655, 39, 'known.old');
+const $655_52 = site('raftkvs.tla', 655, 52, 'members[srvId].index');
+const $655_52b = site('raftkvs.tla', 655, 52, 'members[srvId].index = 0');
+const $655_80 = site('raftkvs.tla', 655, 80, 'plain.mtype');
+const $655_80b = site('raftkvs.tla', 655, 80, 'plain.mtype = AppendEntriesResponse');
+const $671_28 = site('raftkvs.tla', 671, 28, 'currentTerm[srvId] + 1');
+const $676_13 = site('raftkvs.tla', 676, 13, 'term > currentTerm[srvId]');
+const $677_17 = site('raftkvs.tla', 677, 17, 'state[srvId] = Leader');
+const $681_52 = site('raftkvs.tla', 681, 52, 'matchIndex[srvId][srvId]');
+const $682_25 = site('raftkvs.tla', 682, 25, 'written < LastIndex(xlog)');
+const $684_71 = site('raftkvs.tla', 684, 71, 'written + 1');
+const $688_28 = site('raftkvs.tla', 688, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $688_28b = site('raftkvs.tla', 688, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $688_41 = site('raftkvs.tla', 688, 41, '{reads[k] : k \\in 1..Len(reads)}');
+const $688_42 = site('raftkvs.tla', 688, 42, 'reads[k]');
+const $688_59 = site('raftkvs.tla', 688, 59, '1..Len(reads)');
+const $688_62 = site('raftkvs.tla', 688, 62, 'Len(reads)');
+const $689_41 = site('raftkvs.tla', 689, 41, '{asked[k] : k \\in 1..Len(asked)}');
+const $689_42 = site('raftkvs.tla', 689, 42, 'asked[k]');
+const $689_59 = site('raftkvs.tla', 689, 59, '1..Len(asked)');
+const $689_62 = site('raftkvs.tla', 689, 62, 'Len(asked)');
+const $704_16 = site('raftkvs.tla', 704, 16, 'state[srvId] # Leader');
+const $705_13 = site('raftkvs.tla', 705, 13, 'state[srvId] = Candidate');
+const $706_13 = site('raftkvs.tla', 706, 13, 'leader[srvId] # source');
+const $714_15 = site('raftkvs.tla', 714, 15, 'config.index');
+const $714_15b = site('raftkvs.tla', 714, 15, 'config.index > 0');
+const $714_35 = site('raftkvs.tla', 714, 35, 'config.index');
+const $714_35b = site('raftkvs.tla', 714, 35, 'config.index <= commitIndex[srvId]');
+const $715_15 = site('raftkvs.tla', 715, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $720_44 = site('raftkvs.tla', 720, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $720_69 = site('raftkvs.tla', 720, 69, 'LastIndex(xlog) + 1');
+const $723_49 = site('raftkvs.tla', 723, 49, 'command @@ [members |-> indexed]');
+const $724_60 = site('raftkvs.tla', 724, 60, 'Len(indexed.servers)');
+const $724_64 = site('raftkvs.tla', 724, 64, 'indexed.servers');
+const $725_58 = site('raftkvs.tla', 725, 58, 'Len(indexed.servers)');
+const $725_62 = site('raftkvs.tla', 725, 62, 'indexed.servers');
+const $733_13 = site('raftkvs.tla', 733, 13, 'state[srvId] # Leader');
+const $735_17 = site('raftkvs.tla', 735, 17, 'Cardinality(waiting)');
+const $735_17b = site('raftkvs.tla', 735, 17, 'Cardinality(waiting) <= MaxSessions');
+const $735_67 = site('raftkvs.tla', 735, 67, 'waiting \\cup {m}');
+const $736_20 = site('raftkvs.tla', 736, 20, 'm.mtype');
+const $736_20b = site('raftkvs.tla', 736, 20, 'm.mtype = ClientCommandRequest');
+const $736_54 = site('raftkvs.tla', 736, 54, 'members[srvId].index');
+const $736_54b = site('raftkvs.tla', 736, 54, 'members[srvId].index = 0');
+const $740_21 = site('raftkvs.tla', 740, 21, 'm.mcmd');
+const $740_21b = site('raftkvs.tla', 740, 21, 'm.mcmd.type');
+const $740_21c = site('raftkvs.tla', 740, 21, 'm.mcmd.type = OpenSession');
+const $740_50 = site('raftkvs.tla', 740, 50, 'm.mcmd');
+const $740_50b = site('raftkvs.tla', 740, 50, 'm.mcmd.value');
+const $740_50c = site('raftkvs.tla', 740, 50, 'm.mcmd.value # "guest"');
+const $740_76 = site('raftkvs.tla', 740, 76, 'known.new');
+const $740_76b = site('raftkvs.tla', 740, 76, 'known.new # Founders');
+const $741_25 = site('raftkvs.tla', 741, 25, 'm.msource');
+const $741_54 = site('raftkvs.tla', 741, 54, 'm.mcmd');
+const $741_74 = site('raftkvs.tla', 741, 74, 'm.msource');
+const $744_20 = site('raftkvs.tla', 744, 20, 'm.mcmd');
+const $744_20b = site('raftkvs.tla', 744, 20, 'm.mcmd.type');
+const $744_20c = site('raftkvs.tla', 744, 20, 'm.mcmd.type = ChangeServer');
+const $748_21 = site('raftkvs.tla', 748, 21, 'm.mcmd');
+const $748_21b = site('raftkvs.tla', 748, 21, 'm.mcmd.type');
+const $748_21c = site('raftkvs.tla', 748, 21, 'm.mcmd.type \\in {Get, List}');
+const $748_37 = site('raftkvs.tla', 748, 37, '{Get, List}');
+const $748_52 = site('raftkvs.tla', 748, 52, 'TermAt(xlog, committed) = currentTerm[srvId]');
+const $751_30 = site('raftkvs.tla', 751, 30, 'Append(reads, m)');
+const $755_74 = site('raftkvs.tla', 755, 74, 'm.msource');
+const $755_93 = site('raftkvs.tla', 755, 93, 'm.mcmd');
+const $757_39 = site('raftkvs.tla', 757, 39, 'Cardinality(members[srvId].voters)');
+const $757_39b = site('raftkvs.tla', 757, 39, 'Cardinality(members[srvId].voters) = 1');
+const $757_51 = site('raftkvs.tla', 757, 51, 'members[srvId].voters');
+const $760_29 = site('raftkvs.tla', 760, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $760_38 = site('raftkvs.tla', 760, 38, '1..Len(matched)');
+const $760_41 = site('raftkvs.tla', 760, 41, 'Len(matched)');
+const $760_56 = site('raftkvs.tla', 760, 56, 'matched[j]');
+const $760_56b = site('raftkvs.tla', 760, 56, 'matched[j] = LastIndex(xlog)');
+const $760_89 = site('raftkvs.tla', 760, 89, 'j # srvId');
+const $771_41 = site('raftkvs.tla', 771, 41, 'm.mprevLogIndex');
+const $771_68 = site('raftkvs.tla', 771, 68, 'm.mentries');
+const $772_36 = site('raftkvs.tla', 772, 36, 'm.mprevLogTerm');
+const $776_28 = site('raftkvs.tla', 776, 28, 'prev + Len(entries)');
+const $776_35 = site('raftkvs.tla', 776, 35, 'Len(entries)');
+const $778_40 = site('raftkvs.tla', 778, 40, 'm.mcommitIndex');
+const $780_25 = site('raftkvs.tla', 780, 25, 'agreed < last');
+const $782_35 = site('raftkvs.tla', 782, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $782_51 = site('raftkvs.tla', 782, 51, 'agreed - prev');
+const $782_51b = site('raftkvs.tla', 782, 51, 'agreed - prev + 1');
+const $782_70 = site('raftkvs.tla', 782, 70, 'Len(entries)');
+const $785_33 = site('raftkvs.tla', 785, 33, 'agreed < LastIndex(xlog)');
+const $786_73 = site('raftkvs.tla', 786, 73, 'LastIndex(xlog) - agreed');
+const $790_33 = site('raftkvs.tla', 790, 33, 'members[srvId].index');
+const $790_33b = site('raftkvs.tla', 790, 33, 'members[srvId].index > agreed');
+const $791_71 = site('raftkvs.tla', 791, 71, 'snapshot[srvId].members');
+const $795_25 = site('raftkvs.tla', 795, 25, 'committed >= idx');
+const $795_45 = site('raftkvs.tla', 795, 45, 'committed > commitIndex[srvId]');
+const $795_86 = site('raftkvs.tla', 795, 86, 'committed + 1');
+const $796_25 = site('raftkvs.tla', 796, 25, 'isLearner[srvId]');
+const $799_32 = site('raftkvs.tla', 799, 32, 'versions.old');
+const $799_32b = site('raftkvs.tla', 799, 32, 'versions.old # {}');
+const $799_53 = site('raftkvs.tla', 799, 53, 'members[srvId].index');
+const $799_53b = site('raftkvs.tla', 799, 53, 'members[srvId].index = 0');
+const $800_32 = site('raftkvs.tla', 800, 32, 'last >= m.mcommitIndex');
+const $800_40 = site('raftkvs.tla', 800, 40, 'm.mcommitIndex');
+const $801_32 = site('raftkvs.tla', 801, 32, 'last = 0');
+const $801_44 = site('raftkvs.tla', 801, 44, 'LastTerm(log[srvId]) = m.mterm');
+const $801_67 = site('raftkvs.tla', 801, 67, 'm.mterm');
+const $805_52 = site('raftkvs.tla', 805, 52, 'm.mterm');
+const $805_86 = site('raftkvs.tla', 805, 86, 'm.msource');
+const $808_48 = site('raftkvs.tla', 808, 48, 'm.mterm');
+const $809_61 = site('raftkvs.tla', 809, 61, 'm.msource');
+const $818_17 = site('raftkvs.tla', 818, 17, 'name # Unknown');
+const $819_21 = site('raftkvs.tla', 819, 21, 'j \\in DOMAIN learners');
+const $819_27 = site('raftkvs.tla', 819, 27, 'DOMAIN learners');
+const $819_46 = site('raftkvs.tla', 819, 46, 'learners[j]');
+const $819_46b = site('raftkvs.tla', 819, 46, 'learners[j].name');
+const $819_46c = site('raftkvs.tla', 819, 46, 'learners[j].name # name');
+const $820_39 = site('raftkvs.tla', 820, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $821_42 = site('raftkvs.tla', 821, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $823_24 = site('raftkvs.tla', 823, 24, 'j \\in DOMAIN learners');
+const $823_30 = site('raftkvs.tla', 823, 30, 'DOMAIN learners');
+const $823_49 = site('raftkvs.tla', 823, 49, 'm.msuccess');
+const $823_63 = site('raftkvs.tla', 823, 63, 'm.mmatchIndex');
+const $823_63b = site('raftkvs.tla', 823, 63, 'm.mmatchIndex > learners[j].since');
+const $823_79 = site('raftkvs.tla', 823, 79, 'learners[j]');
+const $823_79b = site('raftkvs.tla', 823, 79, 'learners[j].since');
+const $830_21 = site('raftkvs.tla', 830, 21, 'm.msource');
+const $831_19 = site('raftkvs.tla', 831, 19, 'm.msource');
+const $832_17 = site('raftkvs.tla', 832, 17, 'm.msuccess');
+const $834_25 = site('raftkvs.tla', 834, 25, 'j \\in DOMAIN under');
+const $834_31 = site('raftkvs.tla', 834, 31, 'DOMAIN under');
+const $834_47 = site('raftkvs.tla', 834, 47, 'm.mmatchIndex');
+const $834_47b = site('raftkvs.tla', 834, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
+const $834_71 = site('raftkvs.tla', 834, 71, 'under[j]');
+const $834_71b = site('raftkvs.tla', 834, 71, 'under[j].snapshot');
+const $834_71c = site('raftkvs.tla', 834, 71, 'under[j].snapshot.index');
+const $834_96 = site('raftkvs.tla', 834, 96, 'xlog.index');
+const $839_21 = site('raftkvs.tla', 839, 21, 'm.mmatchIndex');
+const $839_21b = site('raftkvs.tla', 839, 21, 'm.mmatchIndex > matched[j]');
+const $839_37 = site('raftkvs.tla', 839, 37, 'matched[j]');
+const $840_42 = site('raftkvs.tla', 840, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $840_65 = site('raftkvs.tla', 840, 65, 'm.mmatchIndex');
+const $841_25 = site('raftkvs.tla', 841, 25, 'm.mmatchIndex');
+const $841_25b = site('raftkvs.tla', 841, 25, 'm.mmatchIndex >= nexts[j] - 1');
+const $841_42 = site('raftkvs.tla', 841, 42, 'nexts[j]');
+const $841_42b = site('raftkvs.tla', 841, 42, 'nexts[j] - 1');
+const $843_29 = site('raftkvs.tla', 843, 29, 'm.mmatchIndex');
+const $843_29b = site('raftkvs.tla', 843, 29, 'm.mmatchIndex >= nexts[j]');
+const $843_46 = site('raftkvs.tla', 843, 46, 'nexts[j]');
+const $844_49 = site('raftkvs.tla', 844, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
+const $844_70 = site('raftkvs.tla', 844, 70, 'm.mmatchIndex');
+const $844_70b = site('raftkvs.tla', 844, 70, 'm.mmatchIndex + 1');
+const $846_29 = site('raftkvs.tla', 846, 29, 'LastIndex(xlog) > m.mmatchIndex');
+const $846_47 = site('raftkvs.tla', 846, 47, 'm.mmatchIndex');
+const $848_28 = site('raftkvs.tla', 848, 28, 'asked # <<>>');
+const $848_44 = site('raftkvs.tla', 848, 44, 'j \\notin confirmed');
+const $850_42 = site('raftkvs.tla', 850, 42, 'm.mterm');
+const $852_24 = site('raftkvs.tla', 852, 24, 'm.mprevLogIndex');
+const $852_24b = site('raftkvs.tla', 852, 24, 'm.mprevLogIndex > 0');
+const $856_32 = site('raftkvs.tla', 856, 32, 'm.mprevLogIndex');
+const $856_32b = site('raftkvs.tla', 856, 32, 'm.mprevLogIndex > matched[j]');
+const $856_50 = site('raftkvs.tla', 856, 50, 'matched[j]');
+const $856_66 = site('raftkvs.tla', 856, 66, 'matched[j]');
+const $857_36 = site('raftkvs.tla', 857, 36, 'm.mmatchIndex');
+const $858_34 = site('raftkvs.tla', 858, 34, 'prev < xlog.index');
+const $858_41 = site('raftkvs.tla', 858, 41, 'xlog.index');
+const $860_25 = site('raftkvs.tla', 860, 25, 'known < matched[j]');
+const $860_33 = site('raftkvs.tla', 860, 33, 'matched[j]');
+const $860_68 = site('raftkvs.tla', 860, 68, '[matched EXCEPT ![j] = known]');
+const $861_41 = site('raftkvs.tla', 861, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
+const $861_62 = site('raftkvs.tla', 861, 62, 'prev + Len(entries)');
+const $861_62b = site('raftkvs.tla', 861, 62, 'prev + Len(entries) + 1');
+const $861_69 = site('raftkvs.tla', 861, 69, 'Len(entries)');
+const $862_25 = site('raftkvs.tla', 862, 25, 'prev >= xlog.index');
+const $862_33 = site('raftkvs.tla', 862, 33, 'xlog.index');
+const $863_50 = site('raftkvs.tla', 863, 50, 'm.mterm');
+const $864_32 = site('raftkvs.tla', 864, 32, 'j \\notin DOMAIN transfers[srvId]');
+const $864_41 = site('raftkvs.tla', 864, 41, 'DOMAIN transfers[srvId]');
+const $865_52 = site('raftkvs.tla', 865, 52, 'm.mterm');
+const $874_13 = site('raftkvs.tla', 874, 13, 'm.msource');
+const $874_13b = site('raftkvs.tla', 874, 13, 'm.msource \\notin DOMAIN origins[srvId]');
+const $874_30 = site('raftkvs.tla', 874, 30, 'DOMAIN origins[srvId]');
+const $874_55 = site('raftkvs.tla', 874, 55, 'origin = "data"');
+const $875_31 = site('raftkvs.tla', 875, 31, '(m.msource :> origin) @@ origins[srvId]');
+const $875_32 = site('raftkvs.tla', 875, 32, 'm.msource');
+const $882_24 = site('raftkvs.tla', 882, 24, 'm.mterm');
+const $882_24b = site('raftkvs.tla', 882, 24, 'm.mterm = currentTerm[srvId]');
+const $883_24 = site('raftkvs.tla', 883, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $883_44 = site('raftkvs.tla', 883, 44, '{Nil, m.msource}');
+const $883_50 = site('raftkvs.tla', 883, 50, 'm.msource');
+const $887_36 = site('raftkvs.tla', 887, 36, 'm.msource');
+const $890_63 = site('raftkvs.tla', 890, 63, 'm.msource');
+const $892_13 = site('raftkvs.tla', 892, 13, 'isLearner[srvId]');
+const $894_17 = site('raftkvs.tla', 894, 17, 'm.msource');
+const $894_17b = site('raftkvs.tla', 894, 17, 'm.msource \\in versions.old');
+const $894_31 = site('raftkvs.tla', 894, 31, 'versions.old');
+const $894_61 = site('raftkvs.tla', 894, 61, 'm.mlastLogIndex');
+const $894_61b = site('raftkvs.tla', 894, 61, 'm.mlastLogIndex = 0');
+const $899_13 = site('raftkvs.tla', 899, 13, 'LearnerOf(m) # Unknown');
+const $899_62 = site('raftkvs.tla', 899, 62, 'learnerVotes[srvId] \\cup {m.msource}');
+const $899_88 = site('raftkvs.tla', 899, 88, 'm.msource');
+const $903_13 = site('raftkvs.tla', 903, 13, 'm.mterm');
+const $903_13b = site('raftkvs.tla', 903, 13, 'm.mterm = currentTerm[srvId]');
+const $903_45 = site('raftkvs.tla', 903, 45, 'state[srvId] = Candidate');
+const $904_38 = site('raftkvs.tla', 904, 38, 'votesResponded[srvId] \\cup {m.msource}');
+const $904_66 = site('raftkvs.tla', 904, 66, 'm.msource');
+const $905_17 = site('raftkvs.tla', 905, 17, 'm.mvoteGranted');
+const $907_33 = site('raftkvs.tla', 907, 33, 'votesGranted[srvId] \\cup {m.msource}');
+const $907_59 = site('raftkvs.tla', 907, 59, 'm.msource');
+const $920_22 = site('raftkvs.tla', 920, 22, 'state[srvId] # Leader');
+const $920_48 = site('raftkvs.tla', 920, 48, 'leader[srvId] = Nil');
+const $920_71 = site('raftkvs.tla', 920, 71, 'leaseTimeout');
+const $921_31 = site('raftkvs.tla', 921, 31, 'm.mterm');
+const $921_31b = site('raftkvs.tla', 921, 31, 'm.mterm > currentTerm[srvId]');
+const $923_58 = site('raftkvs.tla', 923, 58, 'm.mterm');
+const $923_81 = site('raftkvs.tla', 923, 81, 'm.msource');
+const $928_13 = site('raftkvs.tla', 928, 13, 'm.mvoteGranted');
+const $928_31 = site('raftkvs.tla', 928, 31, 'm.masked');
+const $928_31b = site('raftkvs.tla', 928, 31, 'm.masked = currentTerm[srvId] + 1');
+const $928_42 = site('raftkvs.tla', 928, 42, 'currentTerm[srvId] + 1');
+const $928_68 = site('raftkvs.tla', 928, 68, 'preVotes[srvId] # {}');
+const $930_32 = site('raftkvs.tla', 930, 32, 'preVotes[srvId] \\cup {m.msource}');
+const $930_54 = site('raftkvs.tla', 930, 54, 'm.msource');
+const $937_22 = site('raftkvs.tla', 937, 22, 'incoming.index');
+const $937_22b = site('raftkvs.tla', 937, 22, 'incoming.index = m.mindex');
+const $937_39 = site('raftkvs.tla', 937, 39, 'm.mindex');
+const $937_51 = site('raftkvs.tla', 937, 51, 'incoming.term');
+const $937_51b = site('raftkvs.tla', 937, 51, 'incoming.term = m.mterm');
+const $937_67 = site('raftkvs.tla', 937, 67, 'm.mterm');
+const $938_34 = site('raftkvs.tla', 938, 34, 'm.mindex');
+const $938_44 = site('raftkvs.tla', 938, 44, 'm.mterm');
+const $939_40 = site('raftkvs.tla', 939, 40, 'm.mterm');
+const $939_55 = site('raftkvs.tla', 939, 55, 'm.mindex');
+const $939_65 = site('raftkvs.tla', 939, 65, 'm.mindex');
+const $939_82 = site('raftkvs.tla', 939, 82, 'm.msource');
+const $941_36 = site('raftkvs.tla', 941, 36, 'm.mindex');
+const $941_46 = site('raftkvs.tla', 941, 46, 'm.mindexTerm');
+const $943_24 = site('raftkvs.tla', 943, 24, 'm.mcontent');
+const $943_24b = site('raftkvs.tla', 943, 24, 'm.mcontent = <<>>');
+const $943_45 = site('raftkvs.tla', 943, 45, 'm.mpart');
+const $943_45b = site('raftkvs.tla', 943, 45, 'm.mpart # had.part + 1');
+const $943_55 = site('raftkvs.tla', 943, 55, 'had.part');
+const $943_55b = site('raftkvs.tla', 943, 55, 'had.part + 1');
+const $944_50 = site('raftkvs.tla', 944, 50, 'm.mterm');
+const $944_62 = site('raftkvs.tla', 944, 62, 'had.part');
+const $947_31 = site('raftkvs.tla', 947, 31, 'm.mcontent');
+const $947_31b = site('raftkvs.tla', 947, 31, 'm.mcontent[1]');
+const $948_37 = site('raftkvs.tla', 948, 37, 'had.data');
+const $948_37b = site('raftkvs.tla', 948, 37, 'had.data @@ content.data');
+const $948_49 = site('raftkvs.tla', 948, 49, 'content.data');
+const $948_76 = site('raftkvs.tla', 948, 76, 'had.sessions');
+const $948_76b = site('raftkvs.tla', 948, 76, 'had.sessions @@ content.sessions');
+const $948_92 = site('raftkvs.tla', 948, 92, 'content.sessions');
+const $949_39 = site('raftkvs.tla', 949, 39, 'm.mopened');
+const $950_40 = site('raftkvs.tla', 950, 40, 'm.mindex');
+const $950_59 = site('raftkvs.tla', 950, 59, 'm.mindexTerm');
+const $952_26 = site('raftkvs.tla', 952, 26, 'content.isLast');
+const $953_37 = site('raftkvs.tla', 953, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $953_58 = site('raftkvs.tla', 953, 58, 'm.mpart');
+const $953_76 = site('raftkvs.tla', 953, 76, 'new.data');
+const $953_99 = site('raftkvs.tla', 953, 99, 'new.sessions');
+const $954_58 = site('raftkvs.tla', 954, 58, 'm.mterm');
+const $954_70 = site('raftkvs.tla', 954, 70, 'm.mpart');
+const $956_71 = site('raftkvs.tla', 956, 71, 'm.mindex');
+const $957_39 = site('raftkvs.tla', 957, 39, 'start @@ [entries |-> <<>>]');
+const $958_44 = site('raftkvs.tla', 958, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
+const $958_83 = site('raftkvs.tla', 958, 83, 'm.mmembers');
+const $959_43 = site('raftkvs.tla', 959, 43, 'm.mmembers');
+const $961_44 = site('raftkvs.tla', 961, 44, 'DOMAIN new.data');
+const $961_51 = site('raftkvs.tla', 961, 51, 'new.data');
+const $962_47 = site('raftkvs.tla', 962, 47, 'm.mindex');
+const $975_17 = site('raftkvs.tla', 975, 17, 'm.msource');
+const $978_22 = site('raftkvs.tla', 978, 22, 'j \\in DOMAIN under');
+const $978_28 = site('raftkvs.tla', 978, 28, 'DOMAIN under');
+const $978_46 = site('raftkvs.tla', 978, 46, 'under[j]');
+const $980_17 = site('raftkvs.tla', 980, 17, 'nextIndex[srvId][j]');
+const $980_17b = site('raftkvs.tla', 980, 17, 'nextIndex[srvId][j] <= log[srvId].index');
+const $980_40 = site('raftkvs.tla', 980, 40, 'log[srvId].index');
+const $980_60 = site('raftkvs.tla', 980, 60, 'm.mindex');
+const $980_60b = site('raftkvs.tla', 980, 60, 'm.mindex = was.snapshot.index');
+const $980_71 = site('raftkvs.tla', 980, 71, 'was.snapshot');
+const $980_71b = site('raftkvs.tla', 980, 71, 'was.snapshot.index');
+const $980_93 = site('raftkvs.tla', 980, 93, 'm.masked');
+const $980_93b = site('raftkvs.tla', 980, 93, 'm.masked = was.part');
+const $980_104 = site('raftkvs.tla', 980, 104, 'was.part');
+const $983_34 = site('raftkvs.tla', 983, 34, 'm.mpart');
+const $983_34b = site('raftkvs.tla', 983, 34, 'm.mpart >= was.part');
+const $983_45 = site('raftkvs.tla', 983, 45, 'was.part');
+const $983_58 = site('raftkvs.tla', 983, 58, 'was.isLast');
+const $984_39 = site('raftkvs.tla', 984, 39, 'm.mpart');
+const $984_39b = site('raftkvs.tla', 984, 39, 'm.mpart = was.part - 1');
+const $984_49 = site('raftkvs.tla', 984, 49, 'was.part');
+const $984_49b = site('raftkvs.tla', 984, 49, 'was.part - 1');
+const $984_65 = site('raftkvs.tla', 984, 65, 'm.mpart');
+const $984_65b = site('raftkvs.tla', 984, 65, 'm.mpart > 0');
+const $985_36 = site('raftkvs.tla', 985, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
+const $985_57 = site('raftkvs.tla', 985, 57, 'm.mpart');
+const $985_73 = site('raftkvs.tla', 985, 73, 'was.from');
+const $987_44 = site('raftkvs.tla', 987, 44, 'arrived.snapshot');
+const $987_44b = site('raftkvs.tla', 987, 44, 'arrived.snapshot.sm');
+const $987_65 = site('raftkvs.tla', 987, 65, 'arrived.to');
+const $988_28 = site('raftkvs.tla', 988, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
+const $988_53 = site('raftkvs.tla', 988, 53, '@ + 1');
+const $988_69 = site('raftkvs.tla', 988, 69, 'arrived.to');
+const $989_51 = site('raftkvs.tla', 989, 51, 'content.last');
+const $989_76 = site('raftkvs.tla', 989, 76, 'content.isLast');
+const $991_41 = site('raftkvs.tla', 991, 41, '(j :> sent) @@ under');
+const $992_48 = site('raftkvs.tla', 992, 48, 'm.mterm');
+const $992_57 = site('raftkvs.tla', 992, 57, 'sent.snapshot');
+const $992_72 = site('raftkvs.tla', 992, 72, 'sent.part');
+const $999_13 = site('raftkvs.tla', 999, 13, 'isLearner[srvId]');
+const $999_33 = site('raftkvs.tla', 999, 33, 'm.mincarnation');
+const $999_33b = site('raftkvs.tla', 999, 33, 'm.mincarnation = incarnation[srvId]');
+const $1000_28 = site('raftkvs.tla', 1000, 28, 'm.misEmpty');
+const $1000_59 = site('raftkvs.tla', 1000, 59, 'LearnerOf(m) = Unknown');
+const $1209_21 = site('raftkvs.tla', 1209, 21, 'm.mtype');
+const $1209_21b = site('raftkvs.tla', 1209, 21, 'm.mtype \\in {ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
+const $1209_33 = site('raftkvs.tla', 1209, 33, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
+const $1212_25 = site('raftkvs.tla', 1212, 25, 'm.mtype');
+const $1212_25b = site('raftkvs.tla', 1212, 25, 'm.mtype # PreVoteRequest');
+const $1212_64 = site('raftkvs.tla', 1212, 64, 'm.mterm');
+const $1214_25 = site('raftkvs.tla', 1214, 25, 'm.mtype');
+const $1214_25b = site('raftkvs.tla', 1214, 25, 'm.mtype \\in {AppendEntriesResponse, ReadIndexResponse, InstallSnapsho...');
+const $1214_37 = site('raftkvs.tla', 1214, 37, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
+const $1215_32 = site('raftkvs.tla', 1215, 32, 'm.mterm');
+const $1215_32b = site('raftkvs.tla', 1215, 32, 'm.mterm = currentTerm[srvId]');
+const $1216_32 = site('raftkvs.tla', 1216, 32, 'state[srvId] = Leader');
+const $1217_32 = site('raftkvs.tla', 1217, 32, 'm.msource');
+const $1217_32b = site('raftkvs.tla', 1217, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1217_46 = site('raftkvs.tla', 1217, 46, 'DOMAIN matchIndex[srvId]');
+const $1218_33 = site('raftkvs.tla', 1218, 33, 'm.mtype');
+const $1218_33b = site('raftkvs.tla', 1218, 33, 'm.mtype = AppendEntriesResponse');
+const $1219_37 = site('raftkvs.tla', 1219, 37, 'm.mmatchIndex');
+const $1219_37b = site('raftkvs.tla', 1219, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1220_40 = site('raftkvs.tla', 1220, 40, 'm.mtype');
+const $1220_40b = site('raftkvs.tla', 1220, 40, 'm.mtype = InstallSnapshotResponse');
+const $1222_40 = site('raftkvs.tla', 1222, 40, 'm.mround');
+const $1222_40b = site('raftkvs.tla', 1222, 40, 'm.mround = 0');
+const $1223_49 = site('raftkvs.tla', 1223, 49, 'heard[srvId] \\cup {m.msource}');
+const $1223_68 = site('raftkvs.tla', 1223, 68, 'm.msource');
+const $1224_40 = site('raftkvs.tla', 1224, 40, 'm.mround');
+const $1224_40b = site('raftkvs.tla', 1224, 40, 'm.mround = round');
+const $1224_60 = site('raftkvs.tla', 1224, 60, 'LearnerOf(m) = Unknown');
+const $1225_46 = site('raftkvs.tla', 1225, 46, 'confirmed \\cup {m.msource}');
+const $1225_62 = site('raftkvs.tla', 1225, 62, 'm.msource');
+const $1228_32 = site('raftkvs.tla', 1228, 32, 'm.mtype');
+const $1228_32b = site('raftkvs.tla', 1228, 32, 'm.mtype \\in {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotR...');
+const $1228_44 = site('raftkvs.tla', 1228, 44, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
+const $1229_29 = site('raftkvs.tla', 1229, 29, 'm.mterm');
+const $1229_29b = site('raftkvs.tla', 1229, 29, 'm.mterm < currentTerm[srvId]');
+const $1231_100 = site('raftkvs.tla', 1231, 100, 'm.msource');
+const $1233_39 = site('raftkvs.tla', 1233, 39, 'm.msource');
+const $1234_33 = site('raftkvs.tla', 1234, 33, 'm.mtype');
+const $1234_33b = site('raftkvs.tla', 1234, 33, 'm.mtype = AppendEntriesRequest');
+const $1236_40 = site('raftkvs.tla', 1236, 40, 'm.mtype');
+const $1236_40b = site('raftkvs.tla', 1236, 40, 'm.mtype = ReadIndexRequest');
+const $1237_60 = site('raftkvs.tla', 1237, 60, 'm.mterm');
+const $1237_69 = site('raftkvs.tla', 1237, 69, 'm.mround');
+const $1237_86 = site('raftkvs.tla', 1237, 86, 'm.msource');
+const $1242_32 = site('raftkvs.tla', 1242, 32, 'm.mtype');
+const $1242_32b = site('raftkvs.tla', 1242, 32, 'm.mtype = RequestVoteRequest');
+const $1244_32 = site('raftkvs.tla', 1244, 32, 'm.mtype');
+const $1244_32b = site('raftkvs.tla', 1244, 32, 'm.mtype = RequestVoteResponse');
+const $1246_32 = site('raftkvs.tla', 1246, 32, 'm.mtype');
+const $1246_32b = site('raftkvs.tla', 1246, 32, 'm.mtype = PreVoteRequest');
+const $1248_32 = site('raftkvs.tla', 1248, 32, 'm.mtype');
+const $1248_32b = site('raftkvs.tla', 1248, 32, 'm.mtype = PreVoteResponse');
+const $1250_32 = site('raftkvs.tla', 1250, 32, 'm.mtype');
+const $1250_32b = site('raftkvs.tla', 1250, 32, 'm.mtype = JoinRequest');
+const $1251_81 = site('raftkvs.tla', 1251, 81, 'LastIndex(log[srvId]) = 0');
+const $1252_54 = site('raftkvs.tla', 1252, 54, 'm.msource');
+const $1257_25 = site('raftkvs.tla', 1257, 25, 'Len(reply)');
+const $1257_25b = site('raftkvs.tla', 1257, 25, 'Len(reply) > 0');
+const $1258_30 = site('raftkvs.tla', 1258, 30, 'reply[1]');
+const $1268_23 = site('raftkvs.tla', 1268, 23, 'waiting # {}');
+const $1269_57 = site('raftkvs.tla', 1269, 57, 'Hints(srvId, leader[srvId], config)');
+const $1270_25 = site('raftkvs.tla', 1270, 25, 'hint # srvId');
+const $1270_48 = site('raftkvs.tla', 1270, 48, 'fd[hint]');
+const $1271_37 = site('raftkvs.tla', 1271, 37, 'CHOOSE r \\in waiting : TRUE');
+const $1272_36 = site('raftkvs.tla', 1272, 36, 'waiting \\ {request}');
+const $1273_29 = site('raftkvs.tla', 1273, 29, 'request.msource');
+const $1280_23 = site('raftkvs.tla', 1280, 23, 'reads # <<>>');
+const $1280_39 = site('raftkvs.tla', 1280, 39, 'asked = <<>>');
+const $1282_27 = site('raftkvs.tla', 1282, 27, 'arrived = 0');
+const $1282_42 = site('raftkvs.tla', 1282, 42, 'Len(reads)');
+const $1282_42b = site('raftkvs.tla', 1282, 42, 'Len(reads) >= MaxAppendEntries');
+const $1286_26 = site('raftkvs.tla', 1286, 26, 'round + 1');
+const $1287_30 = site('raftkvs.tla', 1287, 30, '{srvId}');
+const $1291_24 = site('raftkvs.tla', 1291, 24, 'next <= Len(matchIndex[srvId])');
+const $1291_32 = site('raftkvs.tla', 1291, 32, 'Len(matchIndex[srvId])');
+const $1293_25 = site('raftkvs.tla', 1293, 25, 'next # srvId');
+const $1293_41 = site('raftkvs.tla', 1293, 41, 'next \\in members[srvId].voters');
+const $1293_50 = site('raftkvs.tla', 1293, 50, 'members[srvId].voters');
+const $1297_29 = site('raftkvs.tla', 1297, 29, 'next + 1');
+const $1301_23 = site('raftkvs.tla', 1301, 23, 'asked # <<>>');
+const $1304_24 = site('raftkvs.tla', 1304, 24, 'asked # <<>>');
+const $1306_37 = site('raftkvs.tla', 1306, 37, 'Head(asked)');
+const $1307_29 = site('raftkvs.tla', 1307, 29, 'request.msource');
+const $1307_62 = site('raftkvs.tla', 1307, 62, 'request.mcmd');
+const $1308_69 = site('raftkvs.tla', 1308, 69, 'request.msource');
+const $1310_30 = site('raftkvs.tla', 1310, 30, 'Tail(asked)');
+const $1316_23 = site('raftkvs.tla', 1316, 23, 'idx > 1');
+const $1317_62 = site('raftkvs.tla', 1317, 62, 'idx - 1');
+const $1317_71 = site('raftkvs.tla', 1317, 71, 'from + MaxApply');
+const $1318_25 = site('raftkvs.tla', 1318, 25, 'from < to');
+const $1319_62 = site('raftkvs.tla', 1319, 62, 'from + 1');
+const $1320_42 = site('raftkvs.tla', 1320, 42, 'applied[1]');
+const $1321_48 = site('raftkvs.tla', 1321, 48, 'applied[2]');
+const $1325_25 = site('raftkvs.tla', 1325, 25, 'to = idx - 1');
+const $1325_30 = site('raftkvs.tla', 1325, 30, 'idx - 1');
+const $1355_17 = site('raftkvs.tla', 1355, 17, 'state[srvId] = Leader');
+const $1358_23 = site('raftkvs.tla', 1358, 23, 'SendPulses');
+const $1358_37 = site('raftkvs.tla', 1358, 37, 'quorumTimeout');
+const $1359_23 = site('raftkvs.tla', 1359, 23, 'netLen[srvId] = 0');
+const $1360_48 = site('raftkvs.tla', 1360, 48, 'heard[srvId] \\cup {srvId}');
+const $1369_29 = site('raftkvs.tla', 1369, 29, 'srvId \\notin config.voters');
+const $1369_42 = site('raftkvs.tla', 1369, 42, 'config.voters');
+const $1370_35 = site('raftkvs.tla', 1370, 35, 'srvId \\in config.leaving');
+const $1370_45 = site('raftkvs.tla', 1370, 45, 'config.leaving');
+const $1370_63 = site('raftkvs.tla', 1370, 63, 'commitIndex[srvId] < config.index');
+const $1370_84 = site('raftkvs.tla', 1370, 84, 'config.index');
+const $1372_29 = site('raftkvs.tla', 1372, 29, 'learns');
+const $1372_45 = site('raftkvs.tla', 1372, 45, 'LastIndex(log[srvId]) > 0');
+const $1373_31 = site('raftkvs.tla', 1373, 31, 'leaderTimeout');
+const $1375_31 = site('raftkvs.tla', 1375, 31, 'netLen[srvId] = 0');
+const $1376_38 = site('raftkvs.tla', 1376, 38, 'config.index');
+const $1376_38b = site('raftkvs.tla', 1376, 38, 'config.index > 0');
+const $1376_58 = site('raftkvs.tla', 1376, 58, 'learns');
+const $1376_68 = site('raftkvs.tla', 1376, 68, 'versions.new');
+const $1376_68b = site('raftkvs.tla', 1376, 68, 'versions.new = Founders');
+const $1378_31 = site('raftkvs.tla', 1378, 31, 'preVotes[srvId] # {}');
+const $1378_55 = site('raftkvs.tla', 1378, 55, 'leader[srvId] = Nil');
+const $1378_78 = site('raftkvs.tla', 1378, 78, 'term = currentTerm[srvId] + 1');
+const $1378_85 = site('raftkvs.tla', 1378, 85, 'currentTerm[srvId] + 1');
+const $1383_29 = site('raftkvs.tla', 1383, 29, 'currentTerm[srvId] + 1');
+const $1387_47 = site('raftkvs.tla', 1387, 47, 'learns');
+const $1387_59 = site('raftkvs.tla', 1387, 59, '{srvId}');
+const $1388_25 = site('raftkvs.tla', 1388, 25, 'isPreVote');
+const $1390_44 = site('raftkvs.tla', 1390, 44, '{srvId}');
+const $1397_50 = site('raftkvs.tla', 1397, 50, '{srvId}');
+const $1398_48 = site('raftkvs.tla', 1398, 48, '{srvId}');
+const $1399_50 = site('raftkvs.tla', 1399, 50, '{srvId}');
+const $1406_20 = site('raftkvs.tla', 1406, 20, 'idx <= Max(Everybody(members[srvId]))');
+const $1408_21 = site('raftkvs.tla', 1408, 21, 'idx # srvId');
+const $1408_36 = site('raftkvs.tla', 1408, 36, 'idx \\in Everybody(members[srvId])');
+const $1409_25 = site('raftkvs.tla', 1409, 25, 'isPreVote');
+const $1411_32 = site('raftkvs.tla', 1411, 32, 'state[srvId] = Candidate');
+const $1411_60 = site('raftkvs.tla', 1411, 60, 'currentTerm[srvId] = term');
+const $1415_24 = site('raftkvs.tla', 1415, 24, 'idx + 1');
+const $1440_19 = site('raftkvs.tla', 1440, 19, 'state[srvId] = Leader');
+const $1442_18 = site('raftkvs.tla', 1442, 18, 'heartbeat');
+const $1446_27 = site('raftkvs.tla', 1446, 27, 'arrived = 0');
+const $1446_42 = site('raftkvs.tla', 1446, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1446_42b = site('raftkvs.tla', 1446, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1452_20 = site('raftkvs.tla', 1452, 20, 'idx <= Len(matchIndex[srvId])');
+const $1452_27 = site('raftkvs.tla', 1452, 27, 'Len(matchIndex[srvId])');
+const $1454_21 = site('raftkvs.tla', 1454, 21, 'idx # srvId');
+const $1454_36 = site('raftkvs.tla', 1454, 36, 'state[srvId] = Leader');
+const $1460_33 = site('raftkvs.tla', 1460, 33, 'matchIndex[srvId][idx]');
+const $1462_32 = site('raftkvs.tla', 1462, 32, 'next[idx]');
+const $1462_32b = site('raftkvs.tla', 1462, 32, 'next[idx] - 1');
+const $1465_55 = site('raftkvs.tla', 1465, 55, 'idx \\in config.leaving');
+const $1465_63 = site('raftkvs.tla', 1465, 63, 'config.leaving');
+const $1465_81 = site('raftkvs.tla', 1465, 81, 'match < config.index');
+const $1465_89 = site('raftkvs.tla', 1465, 89, 'config.index');
+const $1466_33 = site('raftkvs.tla', 1466, 33, 'heartbeat');
+const $1466_46 = site('raftkvs.tla', 1466, 46, 'SendPulses');
+const $1469_33 = site('raftkvs.tla', 1469, 33, 'prev >= xlog.index');
+const $1469_41 = site('raftkvs.tla', 1469, 41, 'xlog.index');
+const $1474_52 = site('raftkvs.tla', 1474, 52, 'match = prev');
+const $1475_41 = site('raftkvs.tla', 1475, 41, 'entries # <<>>');
+const $1476_61 = site('raftkvs.tla', 1476, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1476_83 = site('raftkvs.tla', 1476, 83, 'prev + Len(entries)');
+const $1476_83b = site('raftkvs.tla', 1476, 83, 'prev + Len(entries) + 1');
+const $1476_90 = site('raftkvs.tla', 1476, 90, 'Len(entries)');
+const $1478_41 = site('raftkvs.tla', 1478, 41, 'heartbeat');
+const $1478_54 = site('raftkvs.tla', 1478, 54, 'entries # <<>>');
+const $1484_40 = site('raftkvs.tla', 1484, 40, 'heartbeat');
+const $1488_47 = site('raftkvs.tla', 1488, 47, 'idx \\in DOMAIN under');
+const $1488_55 = site('raftkvs.tla', 1488, 55, 'DOMAIN under');
+const $1488_73 = site('raftkvs.tla', 1488, 73, 'under[idx]');
+const $1491_71 = site('raftkvs.tla', 1491, 71, 'sent.snapshot');
+const $1491_86 = site('raftkvs.tla', 1491, 86, 'sent.part');
+const $1498_24 = site('raftkvs.tla', 1498, 24, 'idx + 1');
+const $1502_17 = site('raftkvs.tla', 1502, 17, 'state[srvId] = Leader');
+const $1504_25 = site('raftkvs.tla', 1504, 25, 'matched[srvId]');
+const $1504_25b = site('raftkvs.tla', 1504, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1506_71 = site('raftkvs.tla', 1506, 71, 'matched[srvId]');
+const $1506_71b = site('raftkvs.tla', 1506, 71, 'matched[srvId] + 1');
+const $1507_46 = site('raftkvs.tla', 1507, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1533_19 = site('raftkvs.tla', 1533, 19, 'state[srvId] = Leader');
+const $1536_35 = site('raftkvs.tla', 1536, 35, 'members[srvId].voters');
+const $1539_32 = site('raftkvs.tla', 1539, 32, '[k \\in DOMAIN matched |-> matched[k] > committed]');
+const $1539_39 = site('raftkvs.tla', 1539, 39, 'DOMAIN matched');
+const $1539_58 = site('raftkvs.tla', 1539, 58, 'matched[k]');
+const $1539_58b = site('raftkvs.tla', 1539, 58, 'matched[k] > committed');
+const $1541_27 = site('raftkvs.tla', 1541, 27, 'agreed > committed');
+const $1543_27 = site('raftkvs.tla', 1543, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1551_20 = site('raftkvs.tla', 1551, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1557_50 = site('raftkvs.tla', 1557, 50, 'from + MaxApply');
+const $1558_29 = site('raftkvs.tla', 1558, 29, 'TermAt(xlog, far) < ownTerm');
+const $1558_71 = site('raftkvs.tla', 1558, 71, 'from + 1');
+const $1559_46 = site('raftkvs.tla', 1559, 46, 'from + 1');
+const $1562_34 = site('raftkvs.tla', 1562, 34, 'applied[1]');
+const $1563_40 = site('raftkvs.tla', 1563, 40, 'applied[2]');
+const $1565_25 = site('raftkvs.tla', 1565, 25, 'entry.term');
+const $1565_25b = site('raftkvs.tla', 1565, 25, 'entry.term = ownTerm');
+const $1566_63 = site('raftkvs.tla', 1566, 63, 'applied[1]');
+const $1566_75 = site('raftkvs.tla', 1566, 75, 'applied[2]');
+const $1567_33 = site('raftkvs.tla', 1567, 33, 'Len(answer)');
+const $1567_33b = site('raftkvs.tla', 1567, 33, 'Len(answer) > 0');
+const $1568_37 = site('raftkvs.tla', 1568, 37, 'entry.cmd');
+const $1568_37b = site('raftkvs.tla', 1568, 37, 'entry.cmd.type');
+const $1568_37c = site('raftkvs.tla', 1568, 37, 'entry.cmd.type = OpenSession');
+const $1568_69 = site('raftkvs.tla', 1568, 69, 'entry.cmd');
+const $1568_69b = site('raftkvs.tla', 1568, 69, 'entry.cmd.type');
+const $1568_69c = site('raftkvs.tla', 1568, 69, 'entry.cmd.type = ChangeServer');
+const $1569_41 = site('raftkvs.tla', 1569, 41, 'entry.client');
+const $1569_70 = site('raftkvs.tla', 1569, 70, 'answer[1]');
+const $1571_41 = site('raftkvs.tla', 1571, 41, 'entry.client');
+const $1571_58 = site('raftkvs.tla', 1571, 58, 'answer[1]');
+const $1580_20 = site('raftkvs.tla', 1580, 20, 'state[srvId] = Leader');
+const $1581_20 = site('raftkvs.tla', 1581, 20, 'srvId \\notin members[srvId].voters');
+const $1581_33 = site('raftkvs.tla', 1581, 33, 'members[srvId].voters');
+const $1582_20 = site('raftkvs.tla', 1582, 20, 'members[srvId].index');
+const $1582_20b = site('raftkvs.tla', 1582, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1608_24 = site('raftkvs.tla', 1608, 24, 'signal');
+const $1609_24 = site('raftkvs.tla', 1609, 24, 'state[srvId] = Candidate');
+const $1611_41 = site('raftkvs.tla', 1611, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1611_48 = site('raftkvs.tla', 1611, 48, 'DOMAIN config.servers');
+const $1611_55 = site('raftkvs.tla', 1611, 55, 'config.servers');
+const $1611_74 = site('raftkvs.tla', 1611, 74, 'LastIndex(xlog) + 1');
+const $1612_42 = site('raftkvs.tla', 1612, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1612_49 = site('raftkvs.tla', 1612, 49, 'DOMAIN config.servers');
+const $1612_56 = site('raftkvs.tla', 1612, 56, 'config.servers');
+const $1612_78 = site('raftkvs.tla', 1612, 78, 'j = srvId');
+const $1619_41 = site('raftkvs.tla', 1619, 41, 'config.voters');
+const $1621_25 = site('raftkvs.tla', 1621, 25, 'config.index');
+const $1621_25b = site('raftkvs.tla', 1621, 25, 'config.index > 0');
+const $1645_28 = site('raftkvs.tla', 1645, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1646_21 = site('raftkvs.tla', 1646, 21, 'state[srvId] # Leader');
+const $1648_27 = site('raftkvs.tla', 1648, 27, 'changesCh[srvId].msource');
+const $1648_27b = site('raftkvs.tla', 1648, 27, 'changesCh[srvId].msource # Nil');
+const $1649_28 = site('raftkvs.tla', 1649, 28, 'config.index');
+const $1649_28b = site('raftkvs.tla', 1649, 28, 'config.index = 0');
+const $1653_31 = site('raftkvs.tla', 1653, 31, 'known.old');
+const $1653_31b = site('raftkvs.tla', 1653, 31, 'known.old = {}');
+const $1654_29 = site('raftkvs.tla', 1654, 29, 'known.new');
+const $1654_29b = site('raftkvs.tla', 1654, 29, 'known.new # Founders');
+const $1654_59 = site('raftkvs.tla', 1654, 59, 'LastIndex(log[srvId]) = 0');
+const $1656_35 = site('raftkvs.tla', 1656, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1659_65 = site('raftkvs.tla', 1659, 65, 'request.mcmd');
+const $1662_43 = site('raftkvs.tla', 1662, 43, '(reachable[srvId] \\cup heard[srvId] \\cup {srvId}) \\ DOMAIN joining[sr...');
+const $1662_44 = site('raftkvs.tla', 1662, 44, 'reachable[srvId] \\cup heard[srvId]');
+const $1662_44b = site('raftkvs.tla', 1662, 44, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1662_95 = site('raftkvs.tla', 1662, 95, 'DOMAIN joining[srvId]');
+const $1663_59 = site('raftkvs.tla', 1663, 59, 'cmd.server');
+const $1663_71 = site('raftkvs.tla', 1663, 71, 'cmd.value');
+const $1664_41 = site('raftkvs.tla', 1664, 41, 'refusal = NoValue');
+const $1664_80 = site('raftkvs.tla', 1664, 80, 'request.msource');
+const $1664_97 = site('raftkvs.tla', 1664, 97, 'sm[srvId].sessions');
+const $1666_80 = site('raftkvs.tla', 1666, 80, 'cmd.server');
+const $1666_92 = site('raftkvs.tla', 1666, 92, 'cmd.value');
+const $1667_47 = site('raftkvs.tla', 1667, 47, 'request.msource');
+const $1667_64 = site('raftkvs.tla', 1667, 64, 'cmd @@ [refusal |-> refusal]');
+const $1672_37 = site('raftkvs.tla', 1672, 37, 'DOMAIN joining[srvId]');
+const $1672_67 = site('raftkvs.tla', 1672, 67, 'joining[srvId][j]');
+const $1672_67b = site('raftkvs.tla', 1672, 67, 'joining[srvId][j].name');
+const $1673_58 = site('raftkvs.tla', 1673, 58, 'config.incarnations');
+const $1673_58b = site('raftkvs.tla', 1673, 58, 'config.incarnations[j]');
+const $1673_58c = site('raftkvs.tla', 1673, 58, 'config.incarnations[j].name');
+const $1673_58d = site('raftkvs.tla', 1673, 58, 'config.incarnations[j].name # name');
+const $1675_72 = site('raftkvs.tla', 1675, 72, 'LastIndex(log[srvId]) + 1');
+const $1676_47 = site('raftkvs.tla', 1676, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1681_37 = site('raftkvs.tla', 1681, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1681_44 = site('raftkvs.tla', 1681, 44, 'DOMAIN config.servers');
+const $1681_44b = site('raftkvs.tla', 1681, 44, 'DOMAIN config.servers \\ config.voters');
+const $1681_51 = site('raftkvs.tla', 1681, 51, 'config.servers');
+const $1681_68 = site('raftkvs.tla', 1681, 68, 'config.voters');
+const $1683_35 = site('raftkvs.tla', 1683, 35, 'j \\in DOMAIN joining[srvId]');
+const $1683_41 = site('raftkvs.tla', 1683, 41, 'DOMAIN joining[srvId]');
+const $1683_66 = site('raftkvs.tla', 1683, 66, 'joining[srvId][j]');
+const $1683_66b = site('raftkvs.tla', 1683, 66, 'joining[srvId][j].name');
+const $1683_66c = site('raftkvs.tla', 1683, 66, 'joining[srvId][j].name = config.incarnations[j].name');
+const $1683_91 = site('raftkvs.tla', 1683, 91, 'config.incarnations');
+const $1683_91b = site('raftkvs.tla', 1683, 91, 'config.incarnations[j]');
+const $1683_91c = site('raftkvs.tla', 1683, 91, 'config.incarnations[j].name');
+const $1684_35 = site('raftkvs.tla', 1684, 35, 'matchIndex[srvId][j]');
+const $1684_35b = site('raftkvs.tla', 1684, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1684_67 = site('raftkvs.tla', 1684, 67, 'config.index');
+const $1684_81 = site('raftkvs.tla', 1684, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1685_43 = site('raftkvs.tla', 1685, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1685_69 = site('raftkvs.tla', 1685, 69, '@ \\cup {j}');
+const $1709_27 = site('raftkvs.tla', 1709, 27, 'cluster[srvId] = Unknown');
+const $1709_55 = site('raftkvs.tla', 1709, 55, 'config.cluster');
+const $1709_55b = site('raftkvs.tla', 1709, 55, 'config.cluster # Unknown');
+const $1710_27 = site('raftkvs.tla', 1710, 27, 'commitIndex[srvId] >= config.index');
+const $1710_49 = site('raftkvs.tla', 1710, 49, 'config.index');
+const $1711_39 = site('raftkvs.tla', 1711, 39, 'config.cluster');
+const $1714_27 = site('raftkvs.tla', 1714, 27, 'isLearner[srvId]');
+const $1714_47 = site('raftkvs.tla', 1714, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1714_57 = site('raftkvs.tla', 1714, 57, 'DOMAIN config.incarnations');
+const $1714_64 = site('raftkvs.tla', 1714, 64, 'config.incarnations');
+const $1715_27 = site('raftkvs.tla', 1715, 27, 'config.incarnations');
+const $1715_27b = site('raftkvs.tla', 1715, 27, 'config.incarnations[srvId]');
+const $1715_27c = site('raftkvs.tla', 1715, 27, 'config.incarnations[srvId].name');
+const $1715_27d = site('raftkvs.tla', 1715, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1716_27 = site('raftkvs.tla', 1716, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1716_49 = site('raftkvs.tla', 1716, 49, 'config.incarnations');
+const $1716_49b = site('raftkvs.tla', 1716, 49, 'config.incarnations[srvId]');
+const $1716_49c = site('raftkvs.tla', 1716, 49, 'config.incarnations[srvId].index');
+const $1720_27 = site('raftkvs.tla', 1720, 27, 'isLearner[srvId]');
+const $1720_47 = site('raftkvs.tla', 1720, 47, 'isVouchedFor[srvId]');
+const $1725_27 = site('raftkvs.tla', 1725, 27, 'isLearner[srvId]');
+const $1725_47 = site('raftkvs.tla', 1725, 47, 'srvId \\in Founders');
+const $1726_27 = site('raftkvs.tla', 1726, 27, 'LastIndex(log[srvId]) = 0');
+const $1727_35 = site('raftkvs.tla', 1727, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1728_31 = site('raftkvs.tla', 1728, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1728_40 = site('raftkvs.tla', 1728, 40, 'DOMAIN known');
+const $1728_55 = site('raftkvs.tla', 1728, 55, 'known[j]');
+const $1728_55b = site('raftkvs.tla', 1728, 55, 'known[j] # "data"');
+const $1729_29 = site('raftkvs.tla', 1729, 29, 'Contacts \\subseteq DOMAIN known');
+const $1729_48 = site('raftkvs.tla', 1729, 48, 'DOMAIN known');
+const $1734_57 = site('raftkvs.tla', 1734, 57, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1734_64 = site('raftkvs.tla', 1734, 64, 'DOMAIN known');
+const $1734_79 = site('raftkvs.tla', 1734, 79, 'known[j]');
+const $1734_79b = site('raftkvs.tla', 1734, 79, 'known[j] = "new"');
+const $1735_39 = site('raftkvs.tla', 1735, 39, 'foundingTimeout');
+const $1739_45 = site('raftkvs.tla', 1739, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
+const $1739_57 = site('raftkvs.tla', 1739, 57, 'DOMAIN known');
+const $1739_57b = site('raftkvs.tla', 1739, 57, 'DOMAIN known \\cup greeted');
+const $1742_48 = site('raftkvs.tla', 1742, 48, 'greeted \\cup {j}');
+const $1746_39 = site('raftkvs.tla', 1746, 39, 'greeted # {}');
+const $1746_55 = site('raftkvs.tla', 1746, 55, 'joinTimeout');
+const $1768_23 = site('raftkvs.tla', 1768, 23, 'config.index');
+const $1768_23b = site('raftkvs.tla', 1768, 23, 'config.index > 0');
+const $1772_34 = site('raftkvs.tla', 1772, 34, 'state[srvId] = Leader');
+const $1772_61 = site('raftkvs.tla', 1772, 61, 'matchIndex[srvId][srvId]');
+const $1779_27 = site('raftkvs.tla', 1779, 27, 'start > xlog.index');
+const $1779_35 = site('raftkvs.tla', 1779, 35, 'xlog.index');
+const $1779_49 = site('raftkvs.tla', 1779, 49, 'written >= committed');
+const $1779_73 = site('raftkvs.tla', 1779, 73, 'config.index');
+const $1779_73b = site('raftkvs.tla', 1779, 73, 'config.index <= committed');
+const $1785_62 = site('raftkvs.tla', 1785, 62, 'start - xlog.index');
+const $1785_70 = site('raftkvs.tla', 1785, 70, 'xlog.index');
+const $1786_25 = site('raftkvs.tla', 1786, 25, 'state[srvId] = Leader');
+const $1786_50 = site('raftkvs.tla', 1786, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1786_50b = site('raftkvs.tla', 1786, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1786_62 = site('raftkvs.tla', 1786, 62, 'DOMAIN now.sessions');
+const $1786_69 = site('raftkvs.tla', 1786, 69, 'now.sessions');
+const $1789_94 = site('raftkvs.tla', 1789, 94, 'before.sm');
+const $1819_23 = site('raftkvs.tla', 1819, 23, 'reqIdx + 1');
+const $1822_17 = site('raftkvs.tla', 1822, 17, 'leader = Nil');
+const $1823_29 = site('raftkvs.tla', 1823, 29, 'servers');
+const $1825_37 = site('raftkvs.tla', 1825, 37, 'fd[i]');
+const $1825_57 = site('raftkvs.tla', 1825, 57, 'timeout');
+const $1829_17 = site('raftkvs.tla', 1829, 17, 'session = Nil');
+const $1830_21 = site('raftkvs.tla', 1830, 21, 'leader \\in versions.old');
+const $1830_32 = site('raftkvs.tla', 1830, 32, 'versions.old');
+const $1830_59 = site('raftkvs.tla', 1830, 59, 'req.session');
+const $1832_17 = site('raftkvs.tla', 1832, 17, 'session # Nil');
+const $1832_34 = site('raftkvs.tla', 1832, 34, 'req.type');
+const $1832_34b = site('raftkvs.tla', 1832, 34, 'req.type \\in {Put, Get}');
+const $1832_47 = site('raftkvs.tla', 1832, 47, '{Put, Get}');
+const $1837_25 = site('raftkvs.tla', 1837, 25, 'session = Nil');
+const $1837_88 = site('raftkvs.tla', 1837, 88, 'req.nonce');
+const $1842_23 = site('raftkvs.tla', 1842, 23, 'timeout');
+const $1851_48 = site('raftkvs.tla', 1851, 48, 'message.mresponse');
+const $1853_25 = site('raftkvs.tla', 1853, 25, 'result.session');
+const $1853_25b = site('raftkvs.tla', 1853, 25, 'result.session # session');
+const $1853_53 = site('raftkvs.tla', 1853, 53, 'result.idx');
+const $1853_53b = site('raftkvs.tla', 1853, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $1853_70 = site('raftkvs.tla', 1853, 70, 'session = Nil');
+const $1853_89 = site('raftkvs.tla', 1853, 89, 'req.nonce');
+const $1857_35 = site('raftkvs.tla', 1857, 35, 'message.mleaderHint');
+const $1858_29 = site('raftkvs.tla', 1858, 29, '"mservers" \\in DOMAIN message');
+const $1858_44 = site('raftkvs.tla', 1858, 44, 'DOMAIN message');
+const $1859_40 = site('raftkvs.tla', 1859, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
+const $1859_53 = site('raftkvs.tla', 1859, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
+const $1859_60 = site('raftkvs.tla', 1859, 60, 'DOMAIN message.mservers');
+const $1859_67 = site('raftkvs.tla', 1859, 67, 'message.mservers');
+const $1859_86 = site('raftkvs.tla', 1859, 86, 'message.mservers');
+const $1859_86b = site('raftkvs.tla', 1859, 86, 'message.mservers[j]');
+const $1859_86c = site('raftkvs.tla', 1859, 86, 'message.mservers[j] # Removed');
+const $1861_30 = site('raftkvs.tla', 1861, 30, 'message.msuccess');
+const $1861_50 = site('raftkvs.tla', 1861, 50, 'leader # Nil');
+const $1863_36 = site('raftkvs.tla', 1863, 36, 'session = Nil');
+const $1864_43 = site('raftkvs.tla', 1864, 43, 'result.opened');
+const $1864_43b = site('raftkvs.tla', 1864, 43, 'result.opened = Nil');
+const $1864_68 = site('raftkvs.tla', 1864, 68, 'req.session');
+const $1864_85 = site('raftkvs.tla', 1864, 85, 'result.opened');
+const $1868_34 = site('raftkvs.tla', 1868, 34, 'message.msuccess');
+const $1874_23 = site('raftkvs.tla', 1874, 23, 'fd[leader]');
+const $1875_23 = site('raftkvs.tla', 1875, 23, 'netLen[self] = 0');
+const $1879_23 = site('raftkvs.tla', 1879, 23, 'timeout');
+const $2343_40 = site('raftkvs.tla', 2343, 40, '6 * NumServers');
+const $2343_40b = site('raftkvs.tla', 2343, 40, '6 * NumServers + 1');
+const $2345_33 = site('raftkvs.tla', 2345, 33, '"old" \\o ToString(number)');
+const $2346_8 = site('raftkvs.tla', 2346, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2347_13 = site('raftkvs.tla', 2347, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2347_45 = site('raftkvs.tla', 2347, 45, 'i = 1');
+const $2348_50 = site('raftkvs.tla', 2348, 50, 'i = 2');
+const $2353_5 = site('raftkvs.tla', 2353, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2354_9 = site('raftkvs.tla', 2354, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2355_13 = site('raftkvs.tla', 2355, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2355_34 = site('raftkvs.tla', 2355, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2355_67 = site('raftkvs.tla', 2355, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2356_46 = site('raftkvs.tla', 2356, 46, '6 * NumServers');
+const $2356_46b = site('raftkvs.tla', 2356, 46, '6 * NumServers + 1');
+const $2358_26 = site('raftkvs.tla', 2358, 26, 'i = 1');
+const $2358_47 = site('raftkvs.tla', 2358, 47, 'i = 2');
 //# sourceMappingURL=raftkvs.ts.map

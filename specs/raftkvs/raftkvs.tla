@@ -6,7 +6,7 @@
 (* Understandable Consensus Algorithm (extended version); "thesis" to      *)
 (* Ongaro, Consensus: Bridging Theory and Practice.                        *)
 (*                                                                         *)
-(* A server is seven archetypes that share its variables:                  *)
+(* A server is eight archetypes that share its variables:                  *)
 (*   AServer                    handles messages, applies on followers     *)
 (*   AServerRequestVote         starts elections                           *)
 (*   AServerBecomeLeader        turns a candidate with a quorum to leader  *)
@@ -14,6 +14,7 @@
 (*   AServerAdvanceCommitIndex  commits, applies and answers on the leader *)
 (*   AServerReconfigure         changes who belongs to the cluster         *)
 (*   AServerTakeSnapshot        replaces old entries of the log            *)
+(*   AServerJoin                decides when a new data directory counts   *)
 (* AServerCrasher stops a server. AClient passes requests of its user to   *)
 (* the cluster, one at a time.                                             *)
 (***************************************************************************)
@@ -25,6 +26,8 @@ CONSTANTS
     MaxAppendEntries,    \* log entries in one AppendEntries message, at most
     MaxApply,            \* log entries applied in one step, at most
     MaxSessions,         \* sessions that are kept; those not used for long make room for others
+    AddedServers,        \* servers beyond NumServers that the configuration file lists
+    SendPulses,          \* TRUE: a small urgent message goes with every heartbeat
     Debug,               \* TRUE: print elections
 
     \* What the resources of the implementation understand.
@@ -34,11 +37,12 @@ CONSTANTS
     LogDrop,
     LogReset,
 
-    \* What depends on sizes in bytes or on the order of keys, which TLA+ does not know. Models use the
-    \* definitions below that are called Model...
+    \* Operators that depend on bytes or on the order of keys, or that must be fast on large data. Models use
+    \* the definitions below whose names begin with Model.
     Fitting(_),          \* the number of entries, from the first, that fit into one message
     SnapshotPart(_, _),  \* the part of a state machine behind a key that fits into one message
-    KeysIn(_, _, _, _),  \* the first keys of a set with a prefix, not before a key, at most so many
+    Listing(_, _, _),    \* the pairs that a List command finds in the data, given its keys
+    WithoutKey(_, _),    \* a function without one argument
 
     \* Bounds of models; the archetypes do not depend on them.
     ExploreFail,         \* TRUE: servers may crash
@@ -74,6 +78,16 @@ ClientSet                   == (6 * NumServers + 1)..(6 * NumServers + NumClient
 GuestSet                    == (6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + NumGuests)
 ServerReconfigureSet        == (-NumServers)..(-1)
 ServerTakeSnapshotSet       == (-2 * NumServers)..(-NumServers - 1)
+ServerJoinSet               == (-3 * NumServers)..(-2 * NumServers - 1)
+
+\* The servers that found the cluster. Models may leave some to be added later.
+Founders == ServerSet
+
+\* The servers whose addresses a process knows when it starts.
+Contacts == Founders \cup AddedServers
+
+\* Larger ids belong to clients.
+MaxServerId == 6 * NumServers
 
 \* Who has a mailbox.
 NodeSet == ServerSet \cup ClientSet \cup GuestSet
@@ -97,7 +111,7 @@ ClientGetResponse       == "cgp"
 ReadIndexRequest        == "riq"
 ReadIndexResponse       == "rip"
 
-\* Those that servers of the first version do not know. Nobody sends them before all servers do.
+\* Servers of the first version do not know these, and are never sent them.
 ClientCommandRequest    == "ccq"
 ClientCommandResponse   == "ccp"
 PreVoteRequest          == "pvq"
@@ -115,7 +129,7 @@ Put == "put"
 Delete        == "delete"
 CompareAndSet == "cas"      \* .expected: the value the key must have, <<value>>, or <<>> for none
 List          == "list"     \* the first .limit keys with the prefix .key, not before .from
-OpenSession   == "open"
+OpenSession   == "open"     \* .idx: a nonce, which tells the starts of a client apart
 ChangeServer  == "server"   \* .server: its id; .value: its address, or Removed
 Members       == "members"  \* an entry of the cluster's own, as are the next two: .members: who belongs to it
 NoOperation   == "noop"
@@ -146,6 +160,11 @@ MaxAcc(s, e1) ==
 \* Of a set that is not empty.
 Min(s) == LET e == CHOOSE e \in s : TRUE IN MinAcc(s \ {e}, e)
 Max(s) == LET e == CHOOSE e \in s : TRUE IN MaxAcc(s \ {e}, e)
+
+Without(f, key) == [k \in DOMAIN f \ {key} |-> f[k]]
+
+\* A sequence, made as long as n with a filler.
+Padded(s, n, filler) == [k \in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]
 
 \* A majority of the domain of s agrees: s[k] says whether k does.
 IsQuorum(s) == Cardinality({k \in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)
@@ -194,6 +213,11 @@ EntriesAfter(xlog, prev) ==
 Agrees(xlog, index, term) ==
     index <= LastIndex(xlog) /\ (index < xlog.index \/ TermAt(xlog, index) = term)
 
+\* Section 5.4.1: a voter's log must not be ahead of the candidate's.
+IsUpToDate(request, xlog) ==
+    \/ request.mlastLogTerm > LastTerm(xlog)
+    \/ request.mlastLogTerm = LastTerm(xlog) /\ request.mlastLogIndex >= LastIndex(xlog)
+
 \* The last index up to which a log that agrees up to prev has the given entries already, the
 \* first `known` of them looked at. An entry is identified by its index and term (section 5.3).
 RECURSIVE LastAgreed(_, _, _, _)
@@ -233,63 +257,86 @@ FindMaxAgreeIndex(logLocal, i, matchIndex) ==
     FindMaxAgreeIndexRec(logLocal, i, matchIndex, LastIndex(logLocal))
 
 (***************************************************************************)
-(* Who belongs to the cluster (thesis, chapter 4). servers has the address *)
-(* of each server; voters elect and commit. Every data directory has an    *)
-(* incarnation of its own, so that a server that lost its data is not      *)
-(* taken for the one that had them. index is that of the entry that says   *)
-(* so; as long as it is 0, some server may be of the first version.        *)
+(* Membership (thesis, chapter 4). A configuration has the address of each *)
+(* server, and the voters, which elect and commit. index is that of its    *)
+(* log entry. While it is 0, some server may be of the first version.      *)
+(*                                                                         *)
+(* Every data directory has a random name, its incarnation. A server whose *)
+(* directory is new, or is a copy, may have forgotten votes and entries.   *)
+(* It is a learner: it receives the log, and says in every message that it *)
+(* does not count. The leader writes the incarnation into the              *)
+(* configuration. The server counts again once it has applied that entry,  *)
+(* which the others committed without it.                                  *)
 (***************************************************************************)
 
 Removed == "removed"  \* instead of an address
-Unknown == ""         \* an address that is in the configuration, or an incarnation nobody has told
+Unknown == ""         \* an address that the configuration file has, or a name that is not known
+
+\* An incarnation, and the index of the entry that accepted it.
+NoIncarnation == [name |-> Unknown, index |-> 0]
 
 InitialMembers ==
     [index        |-> 0,
-     servers      |-> [i \in ServerSet |-> Unknown],
-     incarnations |-> [i \in ServerSet |-> Unknown],
-     voters       |-> ServerSet]
+     cluster      |-> Unknown,
+     servers      |-> [i \in Founders |-> Unknown],
+     incarnations |-> [i \in Founders |-> NoIncarnation],
+     voters       |-> Founders,
+     leaving      |-> {}]  \* the server that this configuration removed
 
-\* The last configuration in a log; `known` if there is none in it. A server uses it as soon as it
-\* has the entry, committed or not.
-RECURSIVE LastMembers(_, _, _)
-LastMembers(xlog, index, known) ==
-    IF index <= xlog.index THEN known
-    ELSE LET cmd == EntryAt(xlog, index).cmd
-         IN IF cmd.type \in {Members, ChangeServer} THEN [cmd.members EXCEPT !.index = index]
-            ELSE LastMembers(xlog, index - 1, known)
+IsMembersEntry(entry) == entry.cmd.type = Members \/ entry.cmd.type = ChangeServer
 
-\* Whether there is a configuration among entries. Those of the cluster itself have no client.
-HasMembers(entries) == \E k \in 1..Len(entries) : entries[k].cmd.type \in {Members, ChangeServer}
+HasMembers(entries) == \E k \in 1..Len(entries) : IsMembersEntry(entries[k])
 
-\* Whether a server may vote. One whose data directory is new may have forgotten what it promised.
-MayVote(server, members, incarnation, isBlank) ==
-    /\ ~isBlank
-    /\ server \in members.voters
-    /\ members.incarnations[server] \in {Unknown, incarnation}
+\* The last configuration in a log; `known` if there is none. A server uses it as soon as it has the entry,
+\* committed or not.
+LastMembers(xlog, known) ==
+    LET found == SelectSeq(xlog.entries, IsMembersEntry)
+    IN IF found = <<>> THEN known ELSE found[Len(found)].cmd.members
+
+IsMember(members, server)  == server \in DOMAIN members.servers /\ members.servers[server] # Removed
+IsRemoved(members, server) == server \in DOMAIN members.servers /\ members.servers[server] = Removed
 
 \* A majority of the voters is in a set.
-HasQuorum(members, s) == IsQuorum([k \in members.voters |-> k \in s])
+HasQuorum(members, s) == Cardinality({k \in members.voters : k \in s}) * 2 > Cardinality(members.voters)
 
-WithoutVoter(members, server) == [members EXCEPT !.voters = @ \ {server}]
+\* Every server that may hold data, as far as one with this configuration can tell.
+Everybody(members) == members.voters \cup {j \in Contacts : ~IsRemoved(members, j)}
 
-WithVoter(members, server, incarnation) ==
-    [members EXCEPT !.voters = @ \cup {server}, !.incarnations[server] = incarnation]
+\* Votes of learners count only in a unanimous election: its winner has the best log that is left anywhere.
+WinsElection(members, granted, learners) ==
+    HasQuorum(members, granted \ learners) \/ Everybody(members) \subseteq granted
 
-\* After an operator's change. A new server votes once it has the log.
+\* The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
+Counted(voters, matched, joining) ==
+    [k \in voters |-> IF k \in DOMAIN joining THEN Min({matched[j] : j \in voters}) ELSE matched[k]]
+
+\* The configuration after an operator's change. A new server votes once it has the log.
 WithServer(members, server, address) ==
     IF address = Removed
-    THEN [members EXCEPT !.servers[server] = Removed, !.voters = @ \ {server}]
-    ELSE [members EXCEPT !.servers      = (server :> address) @@ @,
-                         !.incarnations = (server :> Unknown) @@ @]
+    THEN [members EXCEPT !.servers[server] = Removed, !.voters = @ \ {server}, !.leaving = {server}]
+    ELSE [members EXCEPT !.servers      = [Padded(@, server, Removed) EXCEPT ![server] = address],
+                         !.incarnations = Padded(@, server, NoIncarnation)]
+
+\* Why an operator's change is refused; NoValue if it is not. `working` are the servers that run and count.
+Refusal(members, server, address, working) ==
+    IF server \notin 1..MaxServerId THEN "id"
+    ELSE IF address # Removed THEN (IF IsMember(members, server) THEN "member" ELSE NoValue)
+    ELSE IF ~IsMember(members, server) THEN "stranger"
+    ELSE IF ~HasQuorum(WithServer(members, server, address), working) THEN "quorum"
+    ELSE NoValue
+
+\* versions.old are the founders known to be of the first version, versions.new those known not to be.
+IsNew(versions, server) == server \in versions.new \/ server \notin Founders
 
 (***************************************************************************)
 (* The state machine: the data, and for each client its last request with  *)
-(* the answer (section 8: a request that is in the log twice, because the  *)
-(* client asked again, takes effect once). A client's requests are ordered *)
-(* by session, which grows with every start of the client, and by idx      *)
-(* within a session. Sessions below 0 are given by the cluster, which      *)
-(* counts those it has opened: they must be open, and are open until they  *)
-(* are ended. xsmDomain is the set of keys that have a value.              *)
+(* the result (section 8: a request that is in the log twice, because the  *)
+(* client asked again, takes effect once). xsmDomain is the set of keys    *)
+(* that have a value.                                                      *)
+(*                                                                         *)
+(* The cluster opens sessions. Those of a configured client count upwards  *)
+(* and never end; a client of the first version picks its own number.      *)
+(* Those of guests are negative, and end when room is needed.              *)
 (***************************************************************************)
 
 EmptyStateMachine == [data |-> <<>>, sessions |-> <<>>, opened |-> 0]
@@ -297,64 +344,48 @@ EmptyStateMachine == [data |-> <<>>, sessions |-> <<>>, opened |-> 0]
 IsNewRequest(cmd, client, sessions) ==
     IF client \in DOMAIN sessions
     THEN LET last == sessions[client]
-         IN \/ cmd.session > last.session
-            \/ cmd.session = last.session /\ cmd.idx > last.idx
+         IN \/ cmd.session = last.session /\ cmd.idx > last.idx
+            \/ cmd.session > last.session /\ cmd.session >= 0
     ELSE cmd.session >= 0
 
-\* What a new request of a client gives: [data, domain, value, ok].
-Outcome(cmd, data, xsmDomain) ==
-    LET found == cmd.key \in xsmDomain
-        value == IF found THEN data[cmd.key] ELSE NoValue
-        Unchanged(ok) == [data |-> data, domain |-> xsmDomain, value |-> value, ok |-> ok]
-        Changed(new)  == [data |-> (cmd.key :> new) @@ data, domain |-> xsmDomain \cup {cmd.key},
-                          value |-> new, ok |-> TRUE]
-    IN CASE cmd.type = Get -> Unchanged(found)
-         [] cmd.type = Delete ->
-                IF found
-                THEN [data   |-> [k \in DOMAIN data \ {cmd.key} |-> data[k]],
-                      domain |-> xsmDomain \ {cmd.key}, value |-> value, ok |-> TRUE]
-                ELSE Unchanged(FALSE)
-         [] cmd.type = CompareAndSet ->
-                IF cmd.expected = (IF found THEN <<value>> ELSE <<>>) THEN Changed(cmd.value) ELSE Unchanged(FALSE)
-         [] OTHER -> Unchanged(TRUE)
+\* The state machine after an OpenSession command, whose value says whether the client is a guest.
+WithSession(cmd, client, xsm) ==
+    LET isKnown == client \in DOMAIN xsm.sessions
+        number  == IF cmd.value = "guest" THEN -(xsm.opened + 1)
+                   ELSE IF isKnown THEN xsm.sessions[client].session + 1 ELSE 1
+        session == [session |-> number, idx |-> 0, ok |-> TRUE, nonce |-> cmd.idx]
+    IN IF isKnown /\ xsm.sessions[client].nonce = cmd.idx THEN xsm
+       ELSE [xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]
 
-\* Entries that are no request: the pair of the new state machine and the domain.
-ApplyOther(xentry, xsm, xsmDomain) ==
-    LET cmd == xentry.cmd
-    IN IF cmd.type = OpenSession /\ xentry.client \notin DOMAIN xsm.sessions
-       THEN << [data     |-> xsm.data,
-                sessions |-> (xentry.client :> [session |-> -(xsm.opened + 1), idx |-> cmd.idx,
-                                                value |-> NoValue, ok |-> TRUE]) @@ xsm.sessions,
-                opened   |-> xsm.opened + 1],
-               xsmDomain >>
-       ELSE IF cmd.type = EndSessions
-       THEN LET IsUnused(c) == /\ c \in DOMAIN cmd.unused
-                               /\ xsm.sessions[c].session < 0
-                               /\ xsm.sessions[c].idx = cmd.unused[c]
-                kept == {c \in DOMAIN xsm.sessions : ~IsUnused(c)}
-            IN << [xsm EXCEPT !.sessions = [c \in kept |-> xsm.sessions[c]]], xsmDomain >>
-       ELSE <<xsm, xsmDomain>>
+WithoutSessions(unused, xsm) ==
+    LET kept == {c \in DOMAIN xsm.sessions : c \in DOMAIN unused => xsm.sessions[c].idx # unused[c]}
+    IN [xsm EXCEPT !.sessions = [c \in kept |-> xsm.sessions[c]]]
+
+\* The state machine after a new request, with the given data and result.
+AfterRequest(xentry, xsm, data, ok) ==
+    LET client == xentry.client
+        nonce  == IF client \in DOMAIN xsm.sessions THEN xsm.sessions[client].nonce ELSE Nil
+    IN [data     |-> data,
+        sessions |-> (client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx,
+                                 ok |-> ok, nonce |-> nonce]) @@ xsm.sessions,
+        opened   |-> xsm.opened]
+
+IsAsExpected(cmd, data) == cmd.expected = (IF cmd.key \in DOMAIN data THEN <<data[cmd.key]>> ELSE <<>>)
 
 \* The pair of the new state machine and the new domain.
 ApplyLogEntry(xentry, xsm, xsmDomain) ==
     LET cmd == xentry.cmd
-        SessionsWith(value, ok) ==
-            (xentry.client :> [session |-> cmd.session, idx |-> cmd.idx, value |-> value, ok |-> ok])
-                @@ xsm.sessions
-    IN IF cmd.type \in {OpenSession, Members, NoOperation, EndSessions}
-       THEN ApplyOther(xentry, xsm, xsmDomain)
+    IN IF xentry.client = Nil
+       THEN <<IF cmd.type = EndSessions THEN WithoutSessions(cmd.unused, xsm) ELSE xsm, xsmDomain>>
+       ELSE IF cmd.type = OpenSession
+       THEN <<WithSession(cmd, xentry.client, xsm), xsmDomain>>
        ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)
        THEN <<xsm, xsmDomain>>
-       ELSE IF cmd.type = Put
-       THEN << [data     |-> (cmd.key :> cmd.value) @@ xsm.data,
-                sessions |-> SessionsWith(cmd.value, TRUE),
-                opened   |-> xsm.opened],
-               IF cmd.key \in xsmDomain THEN xsmDomain ELSE xsmDomain \cup {cmd.key} >>
-       ELSE LET new == Outcome(cmd, xsm.data, xsmDomain)
-            IN << [data     |-> new.data,
-                   sessions |-> SessionsWith(new.value, new.ok),
-                   opened   |-> xsm.opened],
-                  new.domain >>
+       ELSE IF cmd.type = Put \/ (cmd.type = CompareAndSet /\ IsAsExpected(cmd, xsm.data))
+       THEN <<AfterRequest(xentry, xsm, (cmd.key :> cmd.value) @@ xsm.data, TRUE), xsmDomain \cup {cmd.key}>>
+       ELSE IF cmd.type = Delete /\ cmd.key \in xsmDomain
+       THEN <<AfterRequest(xentry, xsm, WithoutKey(xsm.data, cmd.key), TRUE), xsmDomain \ {cmd.key}>>
+       ELSE <<AfterRequest(xentry, xsm, xsm.data, cmd.type = ChangeServer /\ cmd.refusal = NoValue), xsmDomain>>
 
 RECURSIVE ApplyLog(_, _, _, _, _)
 ApplyLog(xlog, start, end, xsm, xsmDomain) ==
@@ -364,11 +395,6 @@ ApplyLog(xlog, start, end, xsm, xsmDomain) ==
 
 \* The value of a key, as a read finds it.
 ValueOf(key, xsm, xsmDomain) == IF key \in xsmDomain THEN xsm.data[key] ELSE NoValue
-
-\* What a list request finds: pairs of a key and its value.
-Listing(cmd, xsm, xsmDomain) ==
-    LET keys == KeysIn(xsmDomain, cmd.key, cmd.from, cmd.limit)
-    IN [k \in 1..Len(keys) |-> <<keys[k], xsm.data[keys[k]]>>]
 
 (***************************************************************************)
 (* Snapshots: the state machine up to an index, whose entry was of the     *)
@@ -381,11 +407,8 @@ EmptySnapshot ==
     [index |-> 0, term |-> 0, start |-> [index |-> 0, term |-> 0],
      members |-> InitialMembers, sm |-> EmptyStateMachine]
 
-\* How a leader sends a snapshot to a follower: part number `part`, which begins behind `from` and ends at `to`, is
-\* under way, or has arrived.
-Transfer(snapshot, part, from, content, hasArrived) ==
-    [snapshot |-> snapshot, part |-> part, from |-> from, to |-> content.last, isLast |-> content.isLast,
-     hasArrived |-> hasArrived]
+\* A snapshot on its way to a follower. Part number `part`, which begins behind `from` and ends at `to`, was sent last.
+NewTransfer(snapshot) == [snapshot |-> snapshot, part |-> 0, from |-> <<>>, to |-> <<>>, isLast |-> FALSE]
 
 \* What servers start with. Models may have them start anew with what they wrote before, some with a new data directory.
 InitialTerm    == 0
@@ -397,9 +420,8 @@ EmptiedServers == {}
 Command(type) == [session |-> 0, idx |-> 0, type |-> type, key |-> NoValue, value |-> NoValue]
 
 NoOperationCommand == Command(NoOperation)
-OpenSessionCommand == Command(OpenSession)
 
-MembersCommand(members) == Command(Members) @@ [members |-> members]
+OpenSessionCommand(req) == [Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "guest" ELSE NoValue]
 
 \* Ends the sessions that the cluster opened and nobody used between two states.
 EndSessionsCommand(before, now) ==
@@ -411,6 +433,16 @@ EndSessionsCommand(before, now) ==
 NothingOf(index, term) == [index |-> index, term |-> term, part |-> 0, data |-> <<>>, sessions |-> <<>>]
 
 (* Messages. *)
+
+\* A message between servers names the sender's cluster once that is known, and its incarnation while it is a learner.
+Signed(message, cluster, learner) ==
+    IF cluster = Unknown /\ learner = Unknown THEN message
+    ELSE message @@ [mcluster |-> cluster, mlearner |-> learner]
+
+LearnerOf(message) == IF "mlearner" \in DOMAIN message THEN message.mlearner ELSE Unknown
+
+IsForeign(message, cluster) ==
+    "mcluster" \in DOMAIN message /\ message.mcluster # cluster /\ Unknown \notin {message.mcluster, cluster}
 
 RequestVote(term, xlog, source, dest) ==
     [mtype |-> RequestVoteRequest, mterm |-> term,
@@ -453,23 +485,21 @@ InstallSnapshot(term, snapshot, part, content, source, dest) ==
      mopened |-> snapshot.sm.opened, mpart |-> part, mcontent |-> content,
      msource |-> source, mdest |-> dest]
 
-\* part: the parts up to it have arrived.
-InstallSnapshotAnswer(term, index, part, source, dest) ==
-    [mtype |-> InstallSnapshotResponse, mterm |-> term, mindex |-> index, mpart |-> part,
-     msource |-> source, mdest |-> dest]
+\* The parts up to `part` have arrived. masked: the part that the request was about.
+InstallSnapshotAnswer(term, request, part) ==
+    [mtype |-> InstallSnapshotResponse, mterm |-> term, mindex |-> request.mindex,
+     mpart |-> part, masked |-> request.mpart, msource |-> request.mdest, mdest |-> request.msource]
 
-\* From a server whose data directory is new.
-Join(term, incarnation, source, dest) ==
-    [mtype |-> JoinRequest, mterm |-> term, mincarnation |-> incarnation,
-     msource |-> source, mdest |-> dest]
+\* A learner without a log asks whether the cluster is new.
+Join(source, dest) == [mtype |-> JoinRequest, mterm |-> 0, msource |-> source, mdest |-> dest]
 
-\* incarnation: that of the server which asked. isEmpty: the sender knows of nothing that was ever written.
+\* incarnation: that of the server which asked. isEmpty: the sender has no log either.
 JoinAnswer(term, incarnation, isEmpty, source, dest) ==
     [mtype |-> JoinResponse, mterm |-> term, mincarnation |-> incarnation, misEmpty |-> isEmpty,
      msource |-> source, mdest |-> dest]
 
-\* Asks whether the sender is still the leader. Round 0 is no question: it says that the leader is there, and does not
-\* wait behind entries.
+\* Asks whether the sender is still the leader. Round 0 is a pulse: it says only that the sender is alive, so it
+\* need wait neither behind entries nor for the disk.
 ReadIndex(term, round, source, dest) ==
     [mtype |-> ReadIndexRequest, mterm |-> term, mround |-> round,
      msource |-> source, mdest |-> dest]
@@ -483,7 +513,7 @@ ClientRequest(req, session, idx, source, dest) ==
     IN [mtype |-> CASE req.type = Put -> ClientPutRequest
                     [] req.type = Get -> ClientGetRequest
                     [] OTHER -> ClientCommandRequest,
-        mcmd  |-> IF req.type \in {Put, Get} THEN common ELSE common @@ req,
+        mcmd  |-> IF req.type \in {Put, Get} THEN common ELSE common @@ Without(req, "nonce"),
         msource |-> source, mdest |-> dest]
 
 ResponseTag(type) ==
@@ -502,42 +532,51 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
 Answer(client, req, response) ==
     LET result == response.mresponse
         common == [client |-> client, session |-> result.session, idx |-> result.idx,
-                   type |-> req.type, key |-> req.key, value |-> result.value, ok |-> result.ok]
+                   type |-> req.type, key |-> req.key, ok |-> result.ok,
+                   value |-> IF req.type = Put THEN req.value ELSE result.value]
     IN IF ~response.msuccess THEN common @@ [ended |-> TRUE]
        ELSE IF req.type = List THEN common @@ [found |-> result.found]
        ELSE common
 
 \* The answer to a request that reads.
 ReadResponse(cmd, xsm, xsmDomain, source, dest) ==
-    LET response == ClientResponse(cmd, TRUE, ValueOf(cmd.key, xsm, xsmDomain), cmd.key \in xsmDomain,
-                                   source, source, dest)
+    LET response == ClientResponse(cmd, TRUE, IF cmd.type = List THEN NoValue ELSE ValueOf(cmd.key, xsm, xsmDomain),
+                                   cmd.key \in xsmDomain, source, source, dest)
     IN IF cmd.type = List
-       THEN [response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm, xsmDomain)]]
+       THEN [response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]]
        ELSE response
 
-\* Says that the session of a request is not open, and which one is; Nil if there is none.
-SessionResponse(cmd, open, source, dest) ==
-    [ClientResponse(cmd, FALSE, NoValue, FALSE, Nil, source, dest) EXCEPT !.mresponse = @ @@ [opened |-> open]]
+\* Adds the addresses of the servers to a response, if there are some that the client's file may lack.
+WithServers(response, members) ==
+    IF DOMAIN members.servers = Founders THEN response ELSE response @@ [mservers |-> members.servers]
+
+\* The servers that a server may send clients to. One that was removed hears of no leader any more.
+Hints(server, known, members) == IF IsRemoved(members, server) THEN members.voters ELSE {known} \ {Nil}
+
+\* Sends a client to another server.
+Redirection(request, hint, members) ==
+    LET response == ClientResponse(request.mcmd, FALSE, NoValue, FALSE, hint, request.mdest, request.msource)
+    IN IF hint \in Founders THEN response ELSE WithServers(response, members)
+
+\* The answer to OpenSession. session is Nil if the cluster cannot open sessions yet.
+OpenedResponse(cmd, session, source, dest) ==
+    [ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEPT !.mresponse = @ @@ [opened |-> session]]
 
 \* The answer to a request whose entry has been applied, <<message>>; <<>> if nobody waits for it any more.
 AppliedResponse(entry, xsm, xsmDomain, source) ==
     LET cmd    == entry.cmd
         client == entry.client
-        Result(value, ok) == ClientResponse(cmd, TRUE, value, ok, source, source, client)
+        Ended  == <<ClientResponse(cmd, FALSE, NoValue, FALSE, Nil, source, client)>>
     IN IF client = Nil THEN <<>>
-       ELSE IF client \notin DOMAIN xsm.sessions
-       THEN <<SessionResponse(cmd, Nil, source, client)>>
-       ELSE LET last == xsm.sessions[client]
-            IN IF cmd.type = OpenSession
-               THEN IF last.idx = cmd.idx
-                    THEN << [Result(NoValue, TRUE) EXCEPT !.mresponse = @ @@ [opened |-> last.session]] >>
-                    ELSE <<>>
-               ELSE IF last.session = cmd.session /\ last.idx = cmd.idx
-               THEN IF cmd.type = List
-                    THEN <<ReadResponse(cmd, xsm, xsmDomain, source, client)>>
-                    ELSE <<Result(last.value, last.ok)>>
-               \* Otherwise the client has gone on to a later request, or counts its sessions wrongly.
-               ELSE IF cmd.session < last.session THEN <<SessionResponse(cmd, last.session, source, client)>>
+       ELSE IF cmd.type = Get \/ cmd.type = List THEN <<ReadResponse(cmd, xsm, xsmDomain, source, client)>>
+       ELSE IF client \notin DOMAIN xsm.sessions THEN Ended
+       ELSE LET last  == xsm.sessions[client]
+                \* Clients of the first version expect their value back.
+                value == IF cmd.type = ChangeServer THEN cmd.refusal
+                         ELSE IF last.nonce = Nil \/ cmd.session > xsm.opened THEN cmd.value ELSE NoValue
+            IN IF cmd.type = OpenSession THEN <<OpenedResponse(cmd, last.session, source, client)>>
+               ELSE IF last.session # cmd.session THEN (IF xsm.opened > 0 THEN Ended ELSE <<>>)
+               ELSE IF last.idx = cmd.idx THEN <<ClientResponse(cmd, TRUE, value, last.ok, source, source, client)>>
                ELSE <<>>
 
 (***************************************************************************)
@@ -552,7 +591,9 @@ CompactUpTo == 0
 
 \* For these and for sets of servers.
 Always       == TRUE
+FirstServer  == {1}
 SecondServer == {2}
+AllServers   == ServerSet
 
 ModelFitting(entries) == Len(entries)
 
@@ -563,15 +604,21 @@ ModelPart(xsm, after) ==
     ELSE [data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, isLast |-> TRUE]
 
 \* All keys begin with the only prefix there is, NoValue.
-ModelKeys(xsmDomain, prefix, from, limit) ==
-    LET keys == SelectSeq(<<Key1, Key2>>, LAMBDA k : k \in xsmDomain /\ (k = Key1 => from # Key2))
-    IN SubSeq(keys, 1, Lesser(limit, Len(keys)))
+ModelListing(cmd, data, xsmDomain) ==
+    LET keys == SelectSeq(<<Key1, Key2>>, LAMBDA k : k \in xsmDomain /\ (k = Key1 => cmd.from # Key2))
+    IN [k \in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]
 
-ModelRequest(type, key, value) ==
-    LET request == [session |-> 1, type |-> type, key |-> key,
-                    value |-> IF type \in {Put, CompareAndSet} THEN value ELSE NoValue]
+ModelWithoutKey(f, key) == Without(f, key)
+
+\* Request number n of the users. One that changes a server adds the last one, or removes the first.
+ModelRequest(type, key, n) ==
+    LET request == [session |-> 1, nonce |-> 1, type |-> type, key |-> key,
+                    value |-> IF type \in {Put, CompareAndSet} THEN Value1 \o ToString(n) ELSE NoValue]
     IN CASE type = CompareAndSet -> request @@ [expected |-> <<>>]
          [] type = List -> [request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]
+         [] type = ChangeServer -> IF n = 1 /\ NumServers \notin Founders
+                                   THEN [value |-> "address", server |-> NumServers] @@ request
+                                   ELSE [value |-> Removed, server |-> 1] @@ request
          [] OTHER -> request
 
 (*
@@ -586,14 +633,42 @@ ModelRequest(type, key, value) ==
         if (ExploreFail) { await netEnabled[i]; };
     }
 
-    \* To a server that is suspected to have crashed a message need not be sent: its mailbox may
-    \* be full for good. Raft bears the loss of any message.
+    \* Raft bears the loss of any message. Models of failures lose those to a suspected server.
     macro Send(net, fd, dest, message) {
-        if (fd[dest]) {
-            either { net[dest] := message; } or { skip; };
+        if (ExploreFail) {
+            either { net[dest] := message; } or { await fd[dest]; };
         } else {
             net[dest] := message;
         };
+    }
+
+    \* Sends a message to another server. A server of the first version cannot be told that the sender is a learner,
+    \* so a learner sends it no votes.
+    macro Tell(message) {
+        with (plain = message, to = plain.mdest) {
+            if (~isLearner[srvId]) {
+                Send(net, fd, to, Signed(plain, cluster[srvId], Unknown));
+            } else {
+                with (known = versions) {
+                    if (IsNew(known, to)) {
+                        Send(net, fd, to, Signed(plain, cluster[srvId], incarnation[srvId]));
+                    } else if (to \in known.old /\ members[srvId].index = 0 /\ plain.mtype = AppendEntriesResponse) {
+                        Send(net, fd, to, plain);
+                    };
+                };
+            };
+        };
+    }
+
+    \* The server counts from now on. It may have voted in this term and forgotten it.
+    macro EndLearning() {
+        isLearner[srvId] := FALSE;
+        votedFor[srvId] := srvId;
+    }
+
+    \* Makes AServer step down, as it does for any later term.
+    macro Resign() {
+        net[srvId] := Vote(currentTerm[srvId] + 1, FALSE, srvId, srvId);
     }
 
     \* Section 5.1: whoever learns of a later term follows into it.
@@ -614,11 +689,11 @@ ModelRequest(type, key, value) ==
                                    \cup {asked[k] : k \in 1..Len(asked)};
                 reads := <<>>;
                 asked := <<>>;
+                transfers[srvId] := <<>>;
                 debug(<<"stepping down", srvId, term>>);
             };
             currentTerm[srvId] := term;
-            \* A server whose data directory is new may have voted in this term, and not know it.
-            votedFor[srvId] := IF blank[srvId] THEN srvId ELSE Nil;
+            votedFor[srvId] := Nil;
             state[srvId] := Follower;
             leader[srvId] := Nil;
         };
@@ -630,30 +705,300 @@ ModelRequest(type, key, value) ==
         if (state[srvId] = Candidate) { state[srvId] := Follower; };
         if (leader[srvId] # source) { leader[srvId] := source; };
         leaderTimeout := LeaderTimeoutReset;
+        leaseTimeout := LeaderTimeoutReset;
     }
 
-    \* The configuration that counts now. A server that finds itself in it with the data directory it has counts again.
-    macro Belong(config) {
-        members[srvId] := config;
-        if (blank[srvId] /\ srvId \in config.voters /\ config.incarnations[srvId] = incarnation[srvId]) {
-            blank[srvId] := FALSE;
-        };
-    }
-
-    \* Thesis, section 4.1: the last change has to be committed, and something of the leader's term: otherwise an earlier
-    \* leader's change might still come to be.
+    \* Thesis, section 4.1: the last change has to be committed, and so has an entry of the leader's term. Otherwise an
+    \* earlier leader's change might still take effect.
     macro MayChange(config) {
         await config.index > 0 /\ config.index <= commitIndex[srvId];
         await TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId];
     }
 
-    \* A leader's entry that says who belongs to the cluster.
-    macro AppendMembers(config, client, cmd) {
-        with (xlog = log[srvId]) {
-            members[srvId] := [config EXCEPT !.index = LastIndex(xlog) + 1];
-            log[srvId] := LogAnd(xlog, [term |-> currentTerm[srvId], client |-> client, cmd |-> cmd]);
+    \* Appends a configuration to the leader's log.
+    macro AppendMembers(config, client, command) {
+        with (xlog = log[srvId], indexed = [config EXCEPT !.index = LastIndex(xlog) + 1]) {
+            members[srvId] := indexed;
+            log[srvId] := LogAnd(xlog, [term |-> currentTerm[srvId], client |-> client,
+                                        cmd |-> command @@ [members |-> indexed]]);
+            matchIndex[srvId] := Padded(matchIndex[srvId], Len(indexed.servers), 0);
+            nextIndex[srvId] := Padded(nextIndex[srvId], Len(indexed.servers), 1);
         };
         appendEntriesCh[srvId] := FALSE;
+    }
+
+    \* The macros that begin with On are AServer's handlers of the message m. They leave their answer in `reply`.
+
+    macro OnClientRequest() {
+        if (state[srvId] # Leader) {
+            \* Clients that find no room ask again.
+            if (Cardinality(waiting) <= MaxSessions) { waiting := waiting \cup {m}; };
+        } else if (m.mtype = ClientCommandRequest /\ members[srvId].index = 0) {
+            \* Some server may not understand the command. A configured client can do without OpenSession;
+            \* other commands are asked again.
+            with (known = versions) {
+                if (m.mcmd.type = OpenSession /\ m.mcmd.value # "guest" /\ known.new # Founders) {
+                    net[m.msource] := OpenedResponse(m.mcmd, Nil, srvId, m.msource);
+                };
+            };
+        } else if (m.mcmd.type = ChangeServer) {
+            changesCh[srvId] := m;
+        } else {
+            with (xlog = log[srvId], committed = commitIndex[srvId]) {
+                if (m.mcmd.type \in {Get, List} /\ TermAt(xlog, committed) = currentTerm[srvId]) {
+                    \* Section 8: a leader that has committed an entry of its term has applied all that
+                    \* was ever answered, if it still is the leader.
+                    reads := Append(reads, m);
+                } else {
+                    \* Nothing is written yet: the disk may work while the followers' do.
+                    with (
+                        entry = [term |-> currentTerm[srvId], client |-> m.msource, cmd |-> m.mcmd],
+                        matched = matchIndex[srvId],
+                        isOnlyVoter = Cardinality(members[srvId].voters) = 1
+                    ) {
+                        log[srvId] := LogAnd(xlog, entry);
+                        if (\E j \in 1..Len(matched) : matched[j] = LastIndex(xlog) /\ (j # srvId \/ isOnlyVoter)) {
+                            \* A follower had all there was: it is free to get the entry now.
+                            appendEntriesCh[srvId] := FALSE;
+                        };
+                    };
+                };
+            };
+        };
+    }
+
+    macro OnAppendEntriesRequest() {
+        with (xlog = log[srvId], prev = m.mprevLogIndex, entries = m.mentries) {
+            if (Agrees(xlog, prev, m.mprevLogTerm)) {
+                \* Section 5.3: remove what conflicts with the leader's log, and nothing else, since the
+                \* message may be an old one; append what is missing.
+                with (
+                    last = prev + Len(entries),
+                    agreed = LastAgreed(xlog, prev, entries, 0),
+                    committed = Lesser(m.mcommitIndex, last)
+                ) {
+                    if (agreed < last) {
+                        with (
+                            new = SubSeq(entries, agreed - prev + 1, Len(entries)),
+                            newLog = LogWith(xlog, agreed, new)
+                        ) {
+                            if (agreed < LastIndex(xlog)) {
+                                plog[srvId] := [cmd |-> LogPop, cnt |-> LastIndex(xlog) - agreed];
+                            };
+                            plog[srvId] := [cmd |-> LogConcat, entries |-> new];
+                            log[srvId] := newLog;
+                            if (members[srvId].index > agreed \/ HasMembers(new)) {
+                                members[srvId] := LastMembers(newLog, snapshot[srvId].members);
+                            };
+                        };
+                    };
+                    if (committed >= idx /\ committed > commitIndex[srvId]) { idx := committed + 1; };
+                    if (isLearner[srvId]) {
+                        \* A cluster with a server of the first version cannot commit that a learner is
+                        \* back. There it counts as soon as it has all that is committed.
+                        if (/\ versions.old # {} /\ members[srvId].index = 0
+                            /\ last >= m.mcommitIndex
+                            /\ last = 0 \/ LastTerm(log[srvId]) = m.mterm) {
+                            EndLearning();
+                        };
+                    };
+                    reply := <<AppendEntriesAnswer(m.mterm, TRUE, last, prev, srvId, m.msource)>>;
+                };
+            } else {
+                reply := <<AppendEntriesAnswer(m.mterm, FALSE, AgreementHint(xlog, prev, commitIndex[srvId]),
+                                               prev, srvId, m.msource)>>;
+            };
+        };
+    }
+
+    \* Keeps track of the followers that are learners: their incarnations, and the end of the log when the leader
+    \* heard of them. An answer about a later entry cannot be a late one of an earlier incarnation.
+    macro NoteLearner(j) {
+        with (name = LearnerOf(m), learners = joining[srvId]) {
+            if (name # Unknown) {
+                if (j \in DOMAIN learners => learners[j].name # name) {
+                    joining[srvId] := (j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners;
+                    matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![j] = 0];
+                };
+            } else if (j \in DOMAIN learners /\ m.msuccess /\ m.mmatchIndex > learners[j].since) {
+                joining[srvId] := Without(learners, j);
+            };
+        };
+    }
+
+    macro OnAppendEntriesResponse() {
+        NoteLearner(m.msource);
+        with (j = m.msource, xlog = log[srvId], nexts = nextIndex[srvId], matched = matchIndex[srvId]) {
+            if (m.msuccess) {
+                with (under = transfers[srvId]) {
+                    if (j \in DOMAIN under /\ m.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)) {
+                        transfers[srvId] := Without(under, j);
+                    };
+                };
+                \* Answers may arrive late: a success never lowers matchIndex.
+                if (m.mmatchIndex > matched[j]) {
+                    matchIndex[srvId] := [matched EXCEPT ![j] = m.mmatchIndex];
+                    if (m.mmatchIndex >= nexts[j] - 1) {
+                        \* All that was sent has arrived.
+                        if (m.mmatchIndex >= nexts[j]) {
+                            nextIndex[srvId] := [nexts EXCEPT ![j] = m.mmatchIndex + 1];
+                        };
+                        if (LastIndex(xlog) > m.mmatchIndex) { appendEntriesCh[srvId] := FALSE; };
+                    };
+                } else if (asked # <<>> /\ j \notin confirmed) {
+                    \* The answer to a heartbeat, and none to the question who leads: that may have been lost.
+                    reply := <<ReadIndex(m.mterm, round, srvId, j)>>;
+                };
+            } else if (m.mprevLogIndex > 0) {
+                \* The follower lacks the entry at mprevLogIndex, or has another there: back up as far as it
+                \* says. If it lacks an entry that it once had, nothing is known of its log any more.
+                with (
+                    known = IF m.mprevLogIndex > matched[j] THEN matched[j] ELSE 0,
+                    prev = Greater(m.mmatchIndex, known),
+                    entries = IF prev < xlog.index THEN <<>> ELSE EntriesAfter(xlog, prev)
+                ) {
+                    if (known < matched[j]) { matchIndex[srvId] := [matched EXCEPT ![j] = known]; };
+                    nextIndex[srvId] := [nexts EXCEPT ![j] = prev + Len(entries) + 1];
+                    if (prev >= xlog.index) {
+                        reply := <<AppendEntries(m.mterm, xlog, prev, entries, commitIndex[srvId], srvId, j)>>;
+                    } else if (j \notin DOMAIN transfers[srvId]) {
+                        reply := <<InstallSnapshot(m.mterm, snapshot[srvId], 0, <<>>, srvId, j)>>;
+                    };
+                };
+            };
+        };
+    }
+
+    \* Remembers the sender's directory: it has "data", or is "empty" but belongs to a cluster, or is "new".
+    macro NoteOrigin(origin) {
+        if (m.msource \notin DOMAIN origins[srvId] \/ origin = "data") {
+            origins[srvId] := (m.msource :> origin) @@ origins[srvId];
+            foundingTimeout := LeaderTimeoutReset;
+        };
+    }
+
+    macro OnRequestVoteRequest() {
+        with (
+            grant = /\ m.mterm = currentTerm[srvId]
+                    /\ votedFor[srvId] \in {Nil, m.msource}
+                    /\ IsUpToDate(m, log[srvId])
+        ) {
+            if (grant) {
+                votedFor[srvId] := m.msource;
+                leaderTimeout := LeaderTimeoutReset;
+            };
+            reply := <<Vote(currentTerm[srvId], grant, srvId, m.msource)>>;
+        };
+        if (isLearner[srvId]) {
+            \* A server of the first version answers no Join, but this says as much.
+            if (m.msource \in versions.old) { NoteOrigin(IF m.mlastLogIndex = 0 THEN "new" ELSE "data"); };
+        };
+    }
+
+    macro NoteLearnerVote() {
+        if (LearnerOf(m) # Unknown) { learnerVotes[srvId] := learnerVotes[srvId] \cup {m.msource}; };
+    }
+
+    macro OnRequestVoteResponse() {
+        if (m.mterm = currentTerm[srvId] /\ state[srvId] = Candidate) {
+            votesResponded[srvId] := votesResponded[srvId] \cup {m.msource};
+            if (m.mvoteGranted) {
+                NoteLearnerVote();
+                with (granted = votesGranted[srvId] \cup {m.msource}) {
+                    votesGranted[srvId] := granted;
+                    if (WinsElection(members[srvId], granted, learnerVotes[srvId])) {
+                        becomeLeaderCh[srvId] := TRUE;
+                    };
+                };
+            };
+        };
+    }
+
+    \* Thesis, sections 9.6 and 4.2.3: no term changes, and a server that hears a leader wants no other.
+    macro OnPreVoteRequest() {
+        with (
+            isFree = state[srvId] # Leader /\ (leader[srvId] = Nil \/ leaseTimeout),
+            grant = isFree /\ m.mterm > currentTerm[srvId] /\ IsUpToDate(m, log[srvId])
+        ) {
+            reply := <<PreVoteAnswer(currentTerm[srvId], m.mterm, grant, srvId, m.msource)>>;
+        };
+    }
+
+    macro OnPreVoteResponse() {
+        if (m.mvoteGranted /\ m.masked = currentTerm[srvId] + 1 /\ preVotes[srvId] # {}) {
+            NoteLearnerVote();
+            preVotes[srvId] := preVotes[srvId] \cup {m.msource};
+        };
+    }
+
+    \* Section 7. A follower whose log has the snapshot's last entry needs no snapshot. Any other log is replaced.
+    macro OnInstallSnapshotRequest() {
+        with (
+            had = IF incoming.index = m.mindex /\ incoming.term = m.mterm THEN incoming
+                  ELSE NothingOf(m.mindex, m.mterm),
+            done = AppendEntriesAnswer(m.mterm, TRUE, m.mindex, m.mindex, srvId, m.msource)
+        ) {
+            if (Agrees(log[srvId], m.mindex, m.mindexTerm)) {
+                reply := <<done>>;
+            } else if (m.mcontent = <<>> \/ m.mpart # had.part + 1) {
+                reply := <<InstallSnapshotAnswer(m.mterm, m, had.part)>>;
+            } else {
+                with (
+                    content = m.mcontent[1],
+                    new = [data |-> had.data @@ content.data, sessions |-> had.sessions @@ content.sessions,
+                           opened |-> m.mopened],
+                    start = [index |-> m.mindex, term |-> m.mindexTerm]
+                ) {
+                    if (~content.isLast) {
+                        incoming := [had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.sessions];
+                        reply := <<InstallSnapshotAnswer(m.mterm, m, m.mpart)>>;
+                    } else {
+                        plog[srvId] := [cmd |-> LogReset, dropped |-> m.mindex];
+                        log[srvId] := start @@ [entries |-> <<>>];
+                        snapshot[srvId] := start @@ [start |-> start, members |-> m.mmembers, sm |-> new];
+                        members[srvId] := m.mmembers;
+                        sm[srvId] := new;
+                        smDomain[srvId] := DOMAIN new.data;
+                        commitIndex[srvId] := m.mindex;
+                        idx := 1;
+                        incoming := NothingOf(0, 0);
+                        reply := <<done>>;
+                    };
+                };
+            };
+        };
+    }
+
+    \* One part is under way at a time. Only an answer about the part sent last moves the transfer on.
+    macro OnInstallSnapshotResponse() {
+        with (
+            j = m.msource,
+            under = transfers[srvId],
+            fresh = NewTransfer(snapshot[srvId]),
+            was = IF j \in DOMAIN under THEN under[j] ELSE fresh
+        ) {
+            if (nextIndex[srvId][j] <= log[srvId].index /\ m.mindex = was.snapshot.index /\ m.masked = was.part) {
+                with (
+                    \* The part has arrived, or it got lost, or the follower has restarted.
+                    arrived = IF m.mpart >= was.part /\ ~was.isLast THEN was
+                              ELSE IF m.mpart = was.part - 1 /\ m.mpart > 0
+                              THEN [was EXCEPT !.part = m.mpart, !.to = was.from]
+                              ELSE fresh,
+                    content = SnapshotPart(arrived.snapshot.sm, arrived.to),
+                    sent = [arrived EXCEPT !.part = @ + 1, !.from = arrived.to,
+                                           !.to = content.last, !.isLast = content.isLast]
+                ) {
+                    transfers[srvId] := (j :> sent) @@ under;
+                    reply := <<InstallSnapshot(m.mterm, sent.snapshot, sent.part, <<content>>, srvId, j)>>;
+                };
+            };
+        };
+    }
+
+    macro OnJoinResponse() {
+        if (isLearner[srvId] /\ m.mincarnation = incarnation[srvId]) {
+            NoteOrigin(IF ~m.misEmpty THEN "data" ELSE IF LearnerOf(m) = Unknown THEN "empty" ELSE "new");
+        };
     }
 
     \* A mailbox and the connections to it: what is sent is received once, in any order. That
@@ -719,6 +1064,12 @@ ModelRequest(type, key, value) ==
                 yield FALSE;
             };
         }
+        write { yield $variable; }
+    }
+
+    \* A timer that may have run out at any time, if its variable is TRUE, and otherwise never has.
+    mapping macro Timer {
+        read { with (isDue \in {FALSE, $variable}) { yield isDue; }; }
         write { yield $variable; }
     }
 
@@ -796,7 +1147,7 @@ ModelRequest(type, key, value) ==
             await $variable < NumRequests;
             $variable := $variable + 1;
             with (type \in RequestTypes, key \in RequestKeys) {
-                yield ModelRequest(type, key, Value1 \o ToString($variable));
+                yield ModelRequest(type, key, $variable);
             };
         }
         write { assert FALSE; yield $variable; }
@@ -808,7 +1159,7 @@ ModelRequest(type, key, value) ==
             await $variable < NumRequests;
             $variable := $variable + 1;
             with (type \in RequestTypes, key \in RequestKeys) {
-                yield [ModelRequest(type, key, Value1 \o ToString($variable)) EXCEPT !.session = Nil];
+                yield [ModelRequest(type, key, $variable) EXCEPT !.session = Nil];
             };
         }
         write { assert FALSE; yield $variable; }
@@ -831,12 +1182,15 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref incarnation[_], ref blank[_], ref joining[_], ref changesCh[_],
-        ref snapshot[_], ref transfers[_], ref preVotes[_]
+        ref leaseTimeout, ref foundingTimeout, ref changesCh[_],
+        ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
+        ref members[_], ref joining[_], ref origins[_], ref heard[_],
+        ref snapshot[_], ref transfers[_], ref preVotes[_], ref learnerVotes[_]
     )
     variables
         idx = 1,         \* entries below idx are committed; 1 if they are applied, too
         m,               \* the message being handled
+        reply = <<>>,    \* <<the answer to it>>, if there is one
         waiting = {},    \* requests of clients that are to be told who leads
         reads = <<>>,    \* a leader's: reads that have come since the last round began
         asked = <<>>,    \* those the present round is for; no round is under way if there are none
@@ -852,330 +1206,57 @@ ModelRequest(type, key, value) ==
             either {
                 m := net[srvId];
 
-                if (m.mtype = AppendEntriesResponse) {
-                    FollowInto(m.mterm);
-                    if (m.mterm = currentTerm[srvId] /\ state[srvId] = Leader) {
-                        with (j = m.msource, nexts = nextIndex[srvId], matched = matchIndex[srvId]) {
-                            if (j \in DOMAIN transfers[srvId]) {
-                                if (m.msuccess /\ m.mmatchIndex >= transfers[srvId][j].snapshot.index) {
-                                    \* It has the snapshot.
-                                    transfers[srvId] := [k \in DOMAIN transfers[srvId] \ {j} |-> transfers[srvId][k]];
-                                };
-                            };
-                            if (m.msuccess) {
-                                \* Answers may arrive late: within a term matchIndex only grows, unless
-                                \* a follower has lost what it had.
-                                if (m.mmatchIndex > matched[j]) {
-                                    matchIndex[srvId] := [matched EXCEPT ![j] = m.mmatchIndex];
-                                    if (m.mmatchIndex >= nexts[j] - 1) {
-                                        \* All that was sent has arrived.
-                                        if (m.mmatchIndex >= nexts[j]) {
-                                            nextIndex[srvId] := [nexts EXCEPT ![j] = m.mmatchIndex + 1];
-                                        };
-                                        if (LastIndex(log[srvId]) > m.mmatchIndex) {
-                                            appendEntriesCh[srvId] := FALSE;
-                                        };
-                                    };
-                                } else if (asked # <<>> /\ j \notin confirmed) {
-                                    \* The answer to a heartbeat, and none to the question who leads:
-                                    \* that may have been lost.
-                                    Send(net, fd, j, ReadIndex(currentTerm[srvId], round, srvId, j));
-                                };
-                            } else if (m.mprevLogIndex > matched[j] \/ m.mmatchIndex < matched[j]) {
-                                \* The follower lacks the entry at mprevLogIndex, or has another
-                                \* there: back up as far as it says, and send from there on.
-                                with (
-                                    xlog = log[srvId],
-                                    \* Of a follower that lacks what it once had, the leader believes
-                                    \* what it says now.
-                                    known = IF m.mprevLogIndex > matched[j] THEN matched[j] ELSE 0,
-                                    prev = Greater(m.mmatchIndex, known)
-                                ) {
-                                    if (prev < matched[j]) {
-                                        matchIndex[srvId] := [matched EXCEPT ![j] = prev];
-                                    };
-                                    if (prev < xlog.index) {
-                                        \* The entries are not there any more: it takes a snapshot.
-                                        nextIndex[srvId] := [nexts EXCEPT ![j] = prev + 1];
-                                        appendEntriesCh[srvId] := FALSE;
-                                    } else {
-                                        with (entries = EntriesAfter(xlog, prev)) {
-                                            nextIndex[srvId] := [nexts EXCEPT ![j] = prev + Len(entries) + 1];
-                                            Send(net, fd, j, AppendEntries(currentTerm[srvId], xlog, prev,
-                                                                           entries, commitIndex[srvId], srvId, j));
-                                        };
-                                    };
-                                };
-                            };
-                        };
-                    };
+                if (m.mtype \in {ClientPutRequest, ClientGetRequest, ClientCommandRequest}) {
+                    OnClientRequest();
+                } else if (~IsForeign(m, cluster[srvId])) {
+                    if (m.mtype # PreVoteRequest) { FollowInto(m.mterm); };
 
-                } else if (m.mtype = AppendEntriesRequest) {
-                    FollowInto(m.mterm);
-                    if (m.mterm < currentTerm[srvId]) {
-                        \* From a leader of the past. It does not matter where its log agrees.
-                        Send(net, fd, m.msource,
-                             AppendEntriesAnswer(currentTerm[srvId], FALSE, 0, 0, srvId, m.msource));
-                    } else {
-                        Recognise(m.msource);
-
-                        with (xlog = log[srvId], prev = m.mprevLogIndex, entries = m.mentries) {
-                            if (Agrees(xlog, prev, m.mprevLogTerm)) {
-                                \* Section 5.3: remove what conflicts with the leader's log, and
-                                \* nothing else, since the message may be an old one; append
-                                \* what is missing.
-                                with (
-                                    last = prev + Len(entries),
-                                    agreed = LastAgreed(xlog, prev, entries, 0),
-                                    committed = Lesser(m.mcommitIndex, last)
-                                ) {
-                                    if (agreed < last) {
-                                        with (
-                                            new = SubSeq(entries, agreed - prev + 1, Len(entries)),
-                                            newLog = LogWith(xlog, agreed, new)
-                                        ) {
-                                            if (agreed < LastIndex(xlog)) {
-                                                plog[srvId] := [cmd |-> LogPop, cnt |-> LastIndex(xlog) - agreed];
-                                            };
-                                            plog[srvId] := [cmd |-> LogConcat, entries |-> new];
-                                            log[srvId] := newLog;
-                                            if (members[srvId].index > agreed \/ HasMembers(new)) {
-                                                with (config = LastMembers(newLog, last, snapshot[srvId].members)) {
-                                                    Belong(config);
-                                                };
-                                            };
-                                        };
-                                    };
-                                    if (committed >= idx /\ committed > commitIndex[srvId]) {
-                                        idx := committed + 1;
-                                    };
-                                    Send(net, fd, m.msource,
-                                         AppendEntriesAnswer(currentTerm[srvId], TRUE, last, prev,
-                                                             srvId, m.msource));
-                                };
-                            } else {
-                                with (hint = AgreementHint(xlog, prev, commitIndex[srvId])) {
-                                    Send(net, fd, m.msource,
-                                         AppendEntriesAnswer(currentTerm[srvId], FALSE, hint, prev,
-                                                             srvId, m.msource));
-                                };
-                            };
-                        };
-                    };
-
-                } else if (m.mtype \in {ClientPutRequest, ClientGetRequest, ClientCommandRequest}) {
-                    if (state[srvId] # Leader) {
-                        waiting := waiting \cup {m};
-                    } else if (m.mtype = ClientCommandRequest /\ members[srvId].index = 0) {
-                        \* Some server may not understand it yet. The client will ask again.
-                        skip;
-                    } else if (m.mcmd.type = ChangeServer) {
-                        changesCh[srvId] := m;
-                    } else {
-                        with (xlog = log[srvId], committed = commitIndex[srvId]) {
-                            if (m.mcmd.type \in {Get, List} /\ TermAt(xlog, committed) = currentTerm[srvId]) {
-                                \* Section 8: a leader that has committed an entry of its term has
-                                \* applied all that was ever answered, if it still is the leader.
-                                reads := Append(reads, m);
-                            } else {
-                                \* Nothing is written yet: the disk may work while the followers' do.
-                                with (
-                                    entry = [term |-> currentTerm[srvId], client |-> m.msource, cmd |-> m.mcmd],
-                                    matched = matchIndex[srvId]
-                                ) {
-                                    log[srvId] := LogAnd(xlog, entry);
-                                    if (Len(matched) = 1 \/ \E j \in 1..Len(matched) :
-                                                               j # srvId /\ matched[j] = LastIndex(xlog)) {
-                                        \* A follower had all there was: it is free to get the entry now.
-                                        appendEntriesCh[srvId] := FALSE;
-                                    };
-                                };
-                            };
-                        };
-                    };
-
-                } else if (m.mtype = ReadIndexRequest) {
-                    FollowInto(m.mterm);
-                    if (m.mterm = currentTerm[srvId]) { Recognise(m.msource); };
-                    Send(net, fd, m.msource,
-                         ReadIndexAnswer(currentTerm[srvId], m.mround, srvId, m.msource));
-
-                } else if (m.mtype = ReadIndexResponse) {
-                    FollowInto(m.mterm);
-                    if (m.mterm = currentTerm[srvId] /\ state[srvId] = Leader /\ m.mround = round) {
-                        confirmed := confirmed \cup {m.msource};
-                    };
-
-                } else if (m.mtype = RequestVoteRequest) {
-                    FollowInto(m.mterm);
-                    with (
-                        \* Section 5.4.1: a voter's log must not be ahead of the candidate's.
-                        xlog = log[srvId],
-                        upToDate = \/ m.mlastLogTerm > LastTerm(xlog)
-                                   \/ m.mlastLogTerm = LastTerm(xlog) /\ m.mlastLogIndex >= LastIndex(xlog),
-                        grant = /\ m.mterm = currentTerm[srvId]
-                                /\ votedFor[srvId] \in {Nil, m.msource}
-                                /\ upToDate
-                                /\ ~blank[srvId]
-                    ) {
-                        if (grant) {
-                            votedFor[srvId] := m.msource;
-                            leaderTimeout := LeaderTimeoutReset;
-                        };
-                        Send(net, fd, m.msource, Vote(currentTerm[srvId], grant, srvId, m.msource));
-                    };
-
-                } else if (m.mtype = RequestVoteResponse) {
-                    FollowInto(m.mterm);
-                    if (m.mterm = currentTerm[srvId] /\ state[srvId] = Candidate) {
-                        votesResponded[srvId] := votesResponded[srvId] \cup {m.msource};
-                        if (m.mvoteGranted) {
-                            with (granted = votesGranted[srvId] \cup {m.msource}) {
-                                votesGranted[srvId] := granted;
-                                if (HasQuorum(members[srvId], granted)) { becomeLeaderCh[srvId] := TRUE; };
-                            };
-                        };
-                    };
-
-                } else if (m.mtype = PreVoteRequest) {
-                    \* Thesis, section 9.6: nobody's term changes, and whoever hears a leader wants no other.
-                    with (
-                        xlog = log[srvId],
-                        upToDate = \/ m.mlastLogTerm > LastTerm(xlog)
-                                   \/ m.mlastLogTerm = LastTerm(xlog) /\ m.mlastLogIndex >= LastIndex(xlog),
-                        grant = m.mterm > currentTerm[srvId] /\ upToDate /\ leader[srvId] = Nil /\ ~blank[srvId]
-                    ) {
-                        Send(net, fd, m.msource,
-                             PreVoteAnswer(currentTerm[srvId], m.mterm, grant, srvId, m.msource));
-                    };
-
-                } else if (m.mtype = PreVoteResponse) {
-                    FollowInto(m.mterm);
-                    if (m.mvoteGranted /\ m.masked = currentTerm[srvId] + 1 /\ preVotes[srvId] # {}) {
-                        preVotes[srvId] := preVotes[srvId] \cup {m.msource};
-                    };
-
-                } else if (m.mtype = InstallSnapshotRequest) {
-                    FollowInto(m.mterm);
-                    if (m.mterm < currentTerm[srvId]) {
-                        Send(net, fd, m.msource,
-                             AppendEntriesAnswer(currentTerm[srvId], FALSE, 0, 0, srvId, m.msource));
-                    } else {
-                        Recognise(m.msource);
-                        if (m.mindex <= commitIndex[srvId]) {
-                            \* What is committed agrees.
-                            Send(net, fd, m.msource,
-                                 AppendEntriesAnswer(currentTerm[srvId], TRUE, m.mindex, m.mindex, srvId, m.msource));
-                        } else {
-                            with (
-                                had = IF incoming.index = m.mindex /\ incoming.term = m.mterm THEN incoming
-                                      ELSE NothingOf(m.mindex, m.mterm)
-                            ) {
-                                if (m.mcontent = <<>> \/ m.mpart # had.part + 1) {
-                                    Send(net, fd, m.msource,
-                                         InstallSnapshotAnswer(currentTerm[srvId], m.mindex, had.part,
-                                                               srvId, m.msource));
-                                } else {
-                                    with (
-                                        content = m.mcontent[1],
-                                        data = content.data @@ had.data,
-                                        sessions = content.sessions @@ had.sessions
-                                    ) {
-                                        if (~content.isLast) {
-                                            incoming := [had EXCEPT !.part = m.mpart, !.data = data,
-                                                                    !.sessions = sessions];
-                                            Send(net, fd, m.msource,
-                                                 InstallSnapshotAnswer(currentTerm[srvId], m.mindex, m.mpart,
-                                                                       srvId, m.msource));
-                                        } else {
-                                            \* Section 7: what follows the snapshot in the log stays, if it agrees.
-                                            with (
-                                                xlog = log[srvId],
-                                                newLog = IF Agrees(xlog, m.mindex, m.mindexTerm)
-                                                         THEN LogBehind(xlog, m.mindex)
-                                                         ELSE [index |-> m.mindex, term |-> m.mindexTerm,
-                                                               entries |-> <<>>],
-                                                new = [data |-> data, sessions |-> sessions, opened |-> m.mopened]
-                                            ) {
-                                                plog[srvId] := [cmd |-> LogReset, dropped |-> m.mindex];
-                                                if (newLog.entries # <<>>) {
-                                                    plog[srvId] := [cmd |-> LogConcat, entries |-> newLog.entries];
-                                                };
-                                                log[srvId] := newLog;
-                                                snapshot[srvId] := [index   |-> m.mindex,
-                                                                    term    |-> m.mindexTerm,
-                                                                    start   |-> [index |-> m.mindex,
-                                                                                 term  |-> m.mindexTerm],
-                                                                    members |-> m.mmembers,
-                                                                    sm      |-> new];
-                                                with (config = LastMembers(newLog, LastIndex(newLog), m.mmembers)) {
-                                                    Belong(config);
-                                                };
-                                                sm[srvId] := new;
-                                                smDomain[srvId] := DOMAIN data;
-                                                commitIndex[srvId] := m.mindex;
-                                                if (idx <= m.mindex + 1) { idx := 1; };
-                                                incoming := NothingOf(0, 0);
-                                            };
-                                            Send(net, fd, m.msource,
-                                                 AppendEntriesAnswer(currentTerm[srvId], TRUE, m.mindex, m.mindex,
-                                                                     srvId, m.msource));
-                                        };
-                                    };
-                                };
-                            };
-                        };
-                    };
-
-                } else if (m.mtype = InstallSnapshotResponse) {
-                    FollowInto(m.mterm);
-                    with (j = m.msource, under = transfers[srvId]) {
+                    if (m.mtype \in {AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}) {
                         if (/\ m.mterm = currentTerm[srvId]
                             /\ state[srvId] = Leader
-                            /\ j \in DOMAIN under
-                            /\ under[j].snapshot.index = m.mindex) {
-                            if (m.mpart >= under[j].part) {
-                                transfers[srvId] := [under EXCEPT ![j].hasArrived = TRUE];
-                            } else if (m.mpart = under[j].part - 1) {
-                                \* The part under way got lost.
-                                transfers[srvId] := [under EXCEPT ![j].part = m.mpart, ![j].to = under[j].from,
-                                                                  ![j].hasArrived = TRUE, ![j].isLast = FALSE];
-                            } else {
-                                transfers[srvId] := [k \in DOMAIN under \ {j} |-> under[k]];
+                            /\ m.msource \in DOMAIN matchIndex[srvId]) {
+                            if (m.mtype = AppendEntriesResponse) {
+                                if (m.mmatchIndex <= LastIndex(log[srvId])) { OnAppendEntriesResponse(); };
+                            } else if (m.mtype = InstallSnapshotResponse) {
+                                OnInstallSnapshotResponse();
+                            } else if (m.mround = 0) {
+                                heard[srvId] := heard[srvId] \cup {m.msource};
+                            } else if (m.mround = round /\ LearnerOf(m) = Unknown) {
+                                confirmed := confirmed \cup {m.msource};
                             };
-                            appendEntriesCh[srvId] := FALSE;
                         };
+                    } else if (m.mtype \in {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}) {
+                        if (m.mterm < currentTerm[srvId]) {
+                            \* From a leader of the past, which has only the term to learn.
+                            reply := <<AppendEntriesAnswer(currentTerm[srvId], FALSE, 0, 0, srvId, m.msource)>>;
+                        } else {
+                            Recognise(m.msource);
+                            if (m.mtype = AppendEntriesRequest) {
+                                OnAppendEntriesRequest();
+                            } else if (m.mtype = ReadIndexRequest) {
+                                reply := <<ReadIndexAnswer(m.mterm, m.mround, srvId, m.msource)>>;
+                            } else {
+                                OnInstallSnapshotRequest();
+                            };
+                        };
+                    } else if (m.mtype = RequestVoteRequest) {
+                        OnRequestVoteRequest();
+                    } else if (m.mtype = RequestVoteResponse) {
+                        OnRequestVoteResponse();
+                    } else if (m.mtype = PreVoteRequest) {
+                        OnPreVoteRequest();
+                    } else if (m.mtype = PreVoteResponse) {
+                        OnPreVoteResponse();
+                    } else if (m.mtype = JoinRequest) {
+                        reply := <<JoinAnswer(currentTerm[srvId], LearnerOf(m), LastIndex(log[srvId]) = 0,
+                                              srvId, m.msource)>>;
+                    } else {
+                        OnJoinResponse();
                     };
 
-                } else if (m.mtype = JoinRequest) {
-                    with (isEmpty = LastIndex(log[srvId]) = 0, j = m.msource) {
-                        if (state[srvId] = Leader /\ j \in DOMAIN matchIndex[srvId]) {
-                            if (IF j \in DOMAIN joining[srvId] THEN joining[srvId][j] # m.mincarnation ELSE TRUE) {
-                                \* It has nothing, whatever it had.
-                                joining[srvId] := (j :> m.mincarnation) @@ joining[srvId];
-                                matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![j] = 0];
-                                nextIndex[srvId] := [nextIndex[srvId] EXCEPT ![j] = 1];
-                                appendEntriesCh[srvId] := FALSE;
-                            };
-                        };
-                        Send(net, fd, j, JoinAnswer(currentTerm[srvId], m.mincarnation, isEmpty, srvId, j));
-                    };
-
-                } else if (m.mtype = JoinResponse) {
-                    if (blank[srvId] /\ m.mincarnation = incarnation[srvId]) {
-                        FollowInto(m.mterm);
-                        with (empty = preVotes[srvId] \cup {m.msource}) {
-                            if (~m.misEmpty) {
-                                \* There is a cluster: it has to say that this server is back.
-                                preVotes[srvId] := {};
-                            } else if (members[srvId].voters \subseteq empty \cup {srvId}) {
-                                \* Nothing was ever written: the cluster is new.
-                                blank[srvId] := FALSE;
-                                preVotes[srvId] := {};
-                            } else {
-                                preVotes[srvId] := empty;
-                            };
-                        };
+                    if (Len(reply) > 0) {
+                        Tell(reply[1]);
+                        reply := <<>>;
                     };
                 };
 
@@ -1185,13 +1266,11 @@ ModelRequest(type, key, value) ==
             } or {
                 \* Tell a client who leads, unless it would find nobody there.
                 await waiting # {};
-                with (hint = leader[srvId]) {
-                    await hint # Nil;
+                with (config = members[srvId], hint \in Hints(srvId, leader[srvId], config)) {
                     if (hint # srvId) { await ~fd[hint]; };
                     with (request = CHOOSE r \in waiting : TRUE) {
                         waiting := waiting \ {request};
-                        net[request.msource] := ClientResponse(request.mcmd, FALSE, NoValue, FALSE,
-                                                               hint, srvId, request.msource);
+                        net[request.msource] := Redirection(request, hint, config);
                     };
                 };
 
@@ -1212,7 +1291,8 @@ ModelRequest(type, key, value) ==
                 while (next <= Len(matchIndex[srvId])) {
                     StopIfCrashed(netEnabled, srvId);
                     if (next # srvId /\ next \in members[srvId].voters) {
-                        Send(net, fd, next, ReadIndex(currentTerm[srvId], round, srvId, next));
+                        Send(net, fd, next, Signed(ReadIndex(currentTerm[srvId], round, srvId, next),
+                                                   cluster[srvId], Unknown));
                     };
                     next := next + 1;
                 };
@@ -1259,79 +1339,77 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref incarnation[_], ref blank[_], ref preVotes[_], ref isAlone[_]
+        ref quorumTimeout,
+        ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
+        ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_]
     )
     variables
-        idx = 1,           \* the next server to ask
-        term = 0,          \* in this term
-        asks = "votes";    \* for "votes", for "preVotes", or, whether the cluster is new, to "join"
+        idx = 1,            \* the next server to ask
+        term = 0,           \* about this term
+        isPreVote = FALSE;  \* TRUE: only whether it would vote
     {
     serverRequestVoteLoop:
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
-            await state[srvId] # Leader;
 
-            either {
-                await leaderTimeout;
-                \* A message of the leader may be there already.
+            if (state[srvId] = Leader) {
+                \* Thesis, section 6.2: a leader that hears no majority steps down. Its heartbeats would keep
+                \* the others from electing a successor.
+                await SendPulses /\ quorumTimeout;
                 await netLen[srvId] = 0;
-                leaderTimeout := LeaderTimeoutReset;
-
-                with (config = members[srvId]) {
-                    if (blank[srvId]) {
-                        \* All others have to say that nothing was ever written; if some cannot be reached
-                        \* for long, a majority must do.
-                        with (alone = isAlone[srvId], empty = preVotes[srvId] \cup {srvId}) {
-                            if (config.voters = {srvId} \/ (alone /\ HasQuorum(config, empty))) {
-                                blank[srvId] := FALSE;
-                            };
+                if (~HasQuorum(members[srvId], heard[srvId] \cup {srvId})) { Resign(); };
+                reachable[srvId] := heard[srvId];
+                heard[srvId] := {};
+                quorumTimeout := LeaderTimeoutReset;
+                goto serverRequestVoteLoop;
+            } else {
+                with (config = members[srvId], learns = isLearner[srvId]) {
+                    either {
+                        \* Thesis, section 4.2.2: a server may be needed to commit its own removal.
+                        if (srvId \notin config.voters) {
+                            await srvId \in config.leaving /\ commitIndex[srvId] < config.index;
                         };
-                        asks := "join";
-                    } else if (~MayVote(srvId, config, incarnation[srvId], FALSE)) {
-                        asks := "nothing";
-                    } else if (config.index > 0 /\ config.voters # {srvId}) {
-                        leader[srvId] := Nil;
+                        if (learns) { await LastIndex(log[srvId]) > 0; };
+                        await leaderTimeout;
+                        \* A message of the leader may be there already.
+                        await netLen[srvId] = 0;
+                        isPreVote := config.index > 0 \/ learns \/ versions.new = Founders;
+                    } or {
+                        await preVotes[srvId] # {} /\ leader[srvId] = Nil /\ term = currentTerm[srvId] + 1;
+                        await WinsElection(config, preVotes[srvId], learnerVotes[srvId]);
+                        isPreVote := FALSE;
+                    };
+
+                    term := currentTerm[srvId] + 1;
+                    idx := 1;
+                    leaderTimeout := LeaderTimeoutReset;
+                    leader[srvId] := Nil;
+                    learnerVotes[srvId] := IF learns THEN {srvId} ELSE {};
+                    if (isPreVote) {
+                        state[srvId] := Follower;
                         preVotes[srvId] := {srvId};
-                        asks := "preVotes";
                     } else {
-                        asks := "votes";
+                        \* Section 5.2.
+                        currentTerm[srvId] := term;
+                        votedFor[srvId] := srvId;
+                        state[srvId] := Candidate;
+                        preVotes[srvId] := {};
+                        votesResponded[srvId] := {srvId};
+                        votesGranted[srvId] := {srvId};
+                        if (WinsElection(config, {srvId}, learnerVotes[srvId])) { becomeLeaderCh[srvId] := TRUE; };
+                        debug(<<"election", srvId, term>>);
                     };
                 };
-            } or {
-                \* Nobody has heard a leader, nor a later term.
-                await preVotes[srvId] # {} /\ ~blank[srvId];
-                await HasQuorum(members[srvId], preVotes[srvId]) /\ leader[srvId] = Nil /\ term = currentTerm[srvId] + 1;
-                preVotes[srvId] := {};
-                asks := "votes";
-            };
-
-            term := currentTerm[srvId] + 1;
-            idx := IF asks = "nothing" THEN Len(matchIndex[srvId]) + 1 ELSE 1;
-            if (asks = "votes") {
-                \* Section 5.2.
-                leaderTimeout := LeaderTimeoutReset;
-                currentTerm[srvId] := term;
-                votedFor[srvId] := srvId;
-                state[srvId] := Candidate;
-                leader[srvId] := Nil;
-                votesResponded[srvId] := {srvId};
-                votesGranted[srvId] := {srvId};
-                if (HasQuorum(members[srvId], {srvId})) { becomeLeaderCh[srvId] := TRUE; };
-                debug(<<"election", srvId, term>>);
             };
 
         requestVoteLoop:
-            while (idx <= Len(matchIndex[srvId])) {
+            while (idx <= Max(Everybody(members[srvId]))) {
                 StopIfCrashed(netEnabled, srvId);
-                if (idx # srvId /\ idx \in members[srvId].voters) {
-                    if (asks = "votes") {
-                        if (state[srvId] = Candidate /\ currentTerm[srvId] = term) {
-                            Send(net, fd, idx, RequestVote(term, log[srvId], srvId, idx));
-                        };
-                    } else if (asks = "preVotes") {
-                        Send(net, fd, idx, PreVote(term, log[srvId], srvId, idx));
-                    } else {
-                        Send(net, fd, idx, Join(currentTerm[srvId], incarnation[srvId], srvId, idx));
+                if (idx # srvId /\ idx \in Everybody(members[srvId])) {
+                    if (isPreVote) {
+                        Tell(PreVote(term, log[srvId], srvId, idx));
+                    } else if (state[srvId] = Candidate /\ currentTerm[srvId] = term) {
+                        Tell(RequestVote(term, log[srvId], srvId, idx));
                     };
                 };
                 idx := idx + 1;
@@ -1350,7 +1428,7 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_], ref snapshot[_], ref transfers[_]
+        ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_]
     )
     variables
         idx,                 \* the next server to send to
@@ -1373,49 +1451,45 @@ ModelRequest(type, key, value) ==
         appendEntriesLoop:
             while (idx <= Len(matchIndex[srvId])) {
                 StopIfCrashed(netEnabled, srvId);
-                if (/\ idx # srvId
-                    /\ state[srvId] = Leader
-                    /\ idx \in members[srvId].voters \/ idx \in DOMAIN joining[srvId]) {
+                if (idx # srvId /\ state[srvId] = Leader) {
                     with (
+                        config = members[srvId],
+                        name = cluster[srvId],
+                        term = currentTerm[srvId],
                         xlog = log[srvId],
+                        match = matchIndex[srvId][idx],
                         next = nextIndex[srvId],
                         prev = next[idx] - 1
                     ) {
-                        if (prev < xlog.index) {
-                            \* Section 7: what the follower needs is not in the log any more. A part of the
-                            \* snapshot is under way at a time; a heartbeat finds out whether it got lost.
-                            with (under = transfers[srvId]) {
-                                if (idx \in DOMAIN under /\ ~under[idx].hasArrived) {
-                                    if (heartbeat) {
-                                        Send(net, fd, idx, ReadIndex(currentTerm[srvId], 0, srvId, idx));
-                                        Send(net, fd, idx, InstallSnapshot(currentTerm[srvId], under[idx].snapshot,
-                                                                           under[idx].part, <<>>, srvId, idx));
-                                    };
-                                } else {
-                                    with (
-                                        was = IF idx \in DOMAIN under THEN under[idx]
-                                              ELSE [snapshot |-> snapshot[srvId], part |-> 0, to |-> <<>>],
-                                        content = SnapshotPart(was.snapshot.sm, was.to)
-                                    ) {
-                                        transfers[srvId] := (idx :> Transfer(was.snapshot, was.part + 1, was.to,
-                                                                             content, FALSE)) @@ under;
-                                        Send(net, fd, idx, InstallSnapshot(currentTerm[srvId], was.snapshot,
-                                                                           was.part + 1, <<content>>, srvId, idx));
-                                    };
-                                };
+                        \* A server that was removed gets the log until it knows.
+                        if (IsMember(config, idx) \/ (idx \in config.leaving /\ match < config.index)) {
+                            if (heartbeat /\ SendPulses) {
+                                Send(net, fd, idx, Signed(ReadIndex(term, 0, srvId, idx), name, Unknown));
                             };
-                        } else {
-                            \* Section 5.3. nextIndex is the entry after the last one sent. As long as it
-                            \* is ahead of matchIndex, entries are under way, and those that come in
-                            \* meanwhile are kept for one message when the answer is there. A heartbeat
-                            \* then finds out whether entries got lost.
-                            with (entries = IF matchIndex[srvId][idx] = prev THEN EntriesAfter(xlog, prev) ELSE <<>>) {
-                                if (entries # <<>>) {
-                                    nextIndex[srvId] := [next EXCEPT ![idx] = prev + Len(entries) + 1];
+                            if (prev >= xlog.index) {
+                                \* Section 5.3. nextIndex is the entry after the last one sent. As long as it
+                                \* is ahead of matchIndex, entries are under way, and those that come in
+                                \* meanwhile are kept for one message when the answer is there. A heartbeat
+                                \* then finds out whether entries got lost.
+                                with (entries = IF match = prev THEN EntriesAfter(xlog, prev) ELSE <<>>) {
+                                    if (entries # <<>>) {
+                                        nextIndex[srvId] := [next EXCEPT ![idx] = prev + Len(entries) + 1];
+                                    };
+                                    if (heartbeat \/ entries # <<>>) {
+                                        Send(net, fd, idx,
+                                             Signed(AppendEntries(term, xlog, prev, entries, commitIndex[srvId],
+                                                                  srvId, idx), name, Unknown));
+                                    };
                                 };
-                                if (heartbeat \/ entries # <<>>) {
-                                    Send(net, fd, idx, AppendEntries(currentTerm[srvId], xlog, prev, entries,
-                                                                     commitIndex[srvId], srvId, idx));
+                            } else if (heartbeat) {
+                                \* Section 7: the follower needs a snapshot. Its answer says which part.
+                                with (
+                                    under = transfers[srvId],
+                                    sent = IF idx \in DOMAIN under THEN under[idx] ELSE NewTransfer(snapshot[srvId])
+                                ) {
+                                    Send(net, fd, idx,
+                                         Signed(InstallSnapshot(term, sent.snapshot, sent.part, <<>>, srvId, idx),
+                                                name, Unknown));
                                 };
                             };
                         };
@@ -1448,7 +1522,7 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_]
+        ref members[_], ref joining[_]
     )
     variables
         newCommitIndex = 0;
@@ -1457,10 +1531,13 @@ ModelRequest(type, key, value) ==
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
             await state[srvId] = Leader;
-            with (committed = commitIndex[srvId], matched = matchIndex[srvId], voters = members[srvId].voters) {
+            with (
+                committed = commitIndex[srvId],
+                matched = Counted(members[srvId].voters, matchIndex[srvId], joining[srvId])
+            ) {
                 \* Nothing new can be agreed on without these, whatever the log is.
-                await IsQuorum([k \in voters |-> matched[k] > committed]);
-                with (xlog = log[srvId], agreed = FindMaxAgreeIndex(xlog, srvId, [k \in voters |-> matched[k]])) {
+                await IsQuorum([k \in DOMAIN matched |-> matched[k] > committed]);
+                with (xlog = log[srvId], agreed = FindMaxAgreeIndex(xlog, srvId, matched)) {
                     await agreed > committed;
                     \* Section 5.4.2: only entries of the leader's term are committed by counting.
                     await TermAt(xlog, agreed) = currentTerm[srvId];
@@ -1487,7 +1564,13 @@ ModelRequest(type, key, value) ==
                     commitIndex[srvId] := to;
                     if (entry.term = ownTerm) {
                         with (answer = AppliedResponse(entry, applied[1], applied[2], srvId)) {
-                            if (answer # <<>>) { net[entry.client] := answer[1]; };
+                            if (Len(answer) > 0) {
+                                if (entry.cmd.type = OpenSession \/ entry.cmd.type = ChangeServer) {
+                                    net[entry.client] := WithServers(answer[1], members[srvId]);
+                                } else {
+                                    net[entry.client] := answer[1];
+                                };
+                            };
                         };
                     };
                 };
@@ -1497,8 +1580,7 @@ ModelRequest(type, key, value) ==
             if (/\ state[srvId] = Leader
                 /\ srvId \notin members[srvId].voters
                 /\ members[srvId].index <= commitIndex[srvId]) {
-                \* It steps down as for any other later term.
-                net[srvId] := Vote(currentTerm[srvId] + 1, FALSE, srvId, srvId);
+                Resign();
             };
         };
     }
@@ -1514,23 +1596,29 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_], ref transfers[_]
+        ref quorumTimeout,
+        ref isLearner[_], ref members[_], ref joining[_], ref heard[_], ref reachable[_], ref learnerVotes[_]
     )
     {
     serverBecomeLeaderLoop:
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
-            with (signal = becomeLeaderCh[srvId], granted = votesGranted[srvId], xlog = log[srvId]) {
+            with (signal = becomeLeaderCh[srvId], config = members[srvId], xlog = log[srvId]) {
                 \* Otherwise the signal is of an election that is over.
-                if (signal /\ state[srvId] = Candidate /\ HasQuorum(members[srvId], granted)) {
-                    nextIndex[srvId] := [j \in DOMAIN matchIndex[srvId] |-> LastIndex(xlog) + 1];
-                    matchIndex[srvId] := [j \in DOMAIN matchIndex[srvId] |->
-                                              IF j = srvId THEN LastIndex(xlog) ELSE 0];
+                if (/\ signal
+                    /\ state[srvId] = Candidate
+                    /\ WinsElection(config, votesGranted[srvId], learnerVotes[srvId])) {
+                    nextIndex[srvId] := [j \in DOMAIN config.servers |-> LastIndex(xlog) + 1];
+                    matchIndex[srvId] := [j \in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) ELSE 0];
                     state[srvId] := Leader;
                     leader[srvId] := srvId;
+                    \* The election has shown that its log is complete.
+                    isLearner[srvId] := FALSE;
                     joining[srvId] := <<>>;
-                    transfers[srvId] := <<>>;
-                    if (members[srvId].index > 0) {
+                    heard[srvId] := {};
+                    reachable[srvId] := config.voters;
+                    quorumTimeout := LeaderTimeoutReset;
+                    if (config.index > 0) {
                         \* Section 8: it commits this, and then knows what is committed.
                         log[srvId] := LogAnd(xlog, OwnEntry(currentTerm[srvId], NoOperationCommand));
                     };
@@ -1546,53 +1634,117 @@ ModelRequest(type, key, value) ==
         ref state[_], ref currentTerm[_], ref log[_],
         ref commitIndex[_], ref nextIndex[_], ref matchIndex[_],
         ref appendEntriesCh[_],
-        ref members[_], ref joining[_], ref changesCh[_], ref allAreNew[_]
+        ref members[_], ref joining[_], ref changesCh[_], ref heard[_], ref reachable[_],
+        ref sm[_], ref incarnation[_], ref versions
     )
     {
     \* Thesis, section 4.1: one server at a time, so that two majorities always have one in common.
     serverReconfigureLoop:
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
-            await state[srvId] = Leader;
-            with (config = members[srvId]) {
-                either {
-                    \* From now on there may be entries that servers of the first version do not know.
-                    await config.index = 0 /\ allAreNew[srvId];
-                    AppendMembers(config, Nil, MembersCommand(config));
-                } or {
-                    with (
-                        request = changesCh[srvId],
-                        cmd = request.mcmd,
-                        new = WithServer(config, cmd.server, cmd.value),
-                        matched = matchIndex[srvId]
-                    ) {
-                        MayChange(config);
-                        AppendMembers(new, request.msource, cmd @@ [members |-> new]);
-                        if (cmd.server \notin DOMAIN matched) {
-                            matchIndex[srvId] := (cmd.server :> 0) @@ matched;
-                            nextIndex[srvId] := (cmd.server :> 1) @@ nextIndex[srvId];
+            with (config = [members[srvId] EXCEPT !.leaving = {}]) {
+                if (state[srvId] # Leader) {
+                    \* The client will ask the next leader.
+                    await changesCh[srvId].msource # Nil;
+                } else if (config.index = 0) {
+                    \* From now on there may be entries that servers of the first version do not know. A new
+                    \* cluster does not wait for servers that have never run.
+                    with (known = versions) {
+                        await known.old = {};
+                        if (known.new # Founders) { await LastIndex(log[srvId]) = 0; };
+                    };
+                    AppendMembers([config EXCEPT !.cluster = incarnation[srvId]], Nil, Command(Members));
+                } else {
+                    either {
+                        with (request = changesCh[srvId], cmd = request.mcmd) {
+                            MayChange(config);
+                            with (
+                                working = (reachable[srvId] \cup heard[srvId] \cup {srvId}) \ DOMAIN joining[srvId],
+                                refusal = Refusal(config, cmd.server, cmd.value, working),
+                                isDue = refusal = NoValue /\ IsNewRequest(cmd, request.msource, sm[srvId].sessions)
+                            ) {
+                                AppendMembers(IF isDue THEN WithServer(config, cmd.server, cmd.value) ELSE config,
+                                              request.msource, cmd @@ [refusal |-> refusal]);
+                            };
+                        };
+                    } or {
+                        \* Accept the incarnation of a learner.
+                        with (j \in DOMAIN joining[srvId], name = joining[srvId][j].name) {
+                            await IsMember(config, j) /\ config.incarnations[j].name # name;
+                            MayChange(config);
+                            with (accepted = [name |-> name, index |-> LastIndex(log[srvId]) + 1]) {
+                                AppendMembers([config EXCEPT !.incarnations[j] = accepted], Nil, Command(Members));
+                            };
+                        };
+                    } or {
+                        \* Thesis, section 4.2.1: an added server becomes a voter when it has caught up.
+                        with (j \in {k \in DOMAIN config.servers \ config.voters : IsMember(config, k)}) {
+                            MayChange(config);
+                            await j \in DOMAIN joining[srvId] => joining[srvId][j].name = config.incarnations[j].name;
+                            await matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - MaxAppendEntries);
+                            AppendMembers([config EXCEPT !.voters = @ \cup {j}], Nil, Command(Members));
                         };
                     };
+                };
+            };
+        };
+    }
+
+    archetype AServerJoin(
+        srvId, ref net[_], ref netEnabled[_], ref fd[_],
+        ref leaderTimeout, ref joinTimeout, ref foundingTimeout,
+        ref log[_], ref commitIndex[_], ref votedFor[_],
+        ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
+        ref members[_], ref origins[_], ref isVouchedFor[_]
+    )
+    variables
+        greeted = {};  \* the servers that were sent a Join since joinTimeout last ran out
+    {
+    serverJoinLoop:
+        while (TRUE) {
+            StopIfCrashed(netEnabled, srvId);
+            with (config = members[srvId]) {
+                either {
+                    \* The cluster's name is final once it is committed.
+                    await cluster[srvId] = Unknown /\ config.cluster # Unknown;
+                    await commitIndex[srvId] >= config.index;
+                    cluster[srvId] := config.cluster;
                 } or {
-                    with (j \in DOMAIN joining[srvId], its = joining[srvId][j]) {
-                        if (j \in config.voters /\ config.incarnations[j] = its) {
-                            \* It is back.
-                            joining[srvId] := [k \in DOMAIN joining[srvId] \ {j} |-> joining[srvId][k]];
-                        } else if (j \in config.voters) {
-                            \* It lost its data: the others have to manage without it. They can, if they have
-                            \* all there is.
-                            MayChange(config);
-                            with (new = WithoutVoter(config, j), matched = matchIndex[srvId]) {
-                                await HasQuorum(new, {k \in new.voters : matched[k] >= commitIndex[srvId]});
-                                AppendMembers(new, Nil, MembersCommand(new));
-                            };
+                    \* The cluster has committed that this server is back.
+                    await isLearner[srvId] /\ srvId \in DOMAIN config.incarnations;
+                    await config.incarnations[srvId].name = incarnation[srvId];
+                    await commitIndex[srvId] >= config.incarnations[srvId].index;
+                    EndLearning();
+                } or {
+                    \* An operator accepts that writes may be lost.
+                    await isLearner[srvId] /\ isVouchedFor[srvId];
+                    EndLearning();
+                } or {
+                    \* The cluster is new if no server has data. If some stay silent for long, a majority of new
+                    \* directories must do.
+                    await isLearner[srvId] /\ srvId \in Founders;
+                    await LastIndex(log[srvId]) = 0;
+                    with (known = (srvId :> "new") @@ origins[srvId]) {
+                        await \A j \in DOMAIN known : known[j] # "data";
+                        if (Contacts \subseteq DOMAIN known) {
+                            EndLearning();
+                            leaderTimeout := LeaderTimeoutReset;
                         } else {
-                            \* It has the log again, as far as it counts.
-                            await config.servers[j] # Removed;
-                            MayChange(config);
-                            await matchIndex[srvId][j] >= commitIndex[srvId];
-                            with (new = WithVoter(config, j, its)) {
-                                AppendMembers(new, Nil, MembersCommand(new));
+                            either {
+                                await HasQuorum(config, {j \in DOMAIN known : known[j] = "new"});
+                                await foundingTimeout;
+                                EndLearning();
+                                leaderTimeout := LeaderTimeoutReset;
+                            } or {
+                                with (j \in Contacts \ (DOMAIN known \cup greeted)) {
+                                    await IsNew(versions, j);
+                                    Tell(Join(srvId, j));
+                                    greeted := greeted \cup {j};
+                                    joinTimeout := LeaderTimeoutReset;
+                                };
+                            } or {
+                                await greeted # {} /\ joinTimeout;
+                                greeted := {};
                             };
                         };
                     };
@@ -1618,13 +1770,13 @@ ModelRequest(type, key, value) ==
                     committed = commitIndex[srvId],
                     \* A leader's disk may be behind what the others have committed.
                     written = IF state[srvId] = Leader THEN matchIndex[srvId][srvId] ELSE committed,
-                    start = Lesser(upTo, Lesser(committed, written)),
+                    start = Lesser(upTo, committed),
                     xlog = log[srvId],
                     before = snapshot[srvId],
                     now = sm[srvId]
                 ) {
-                    \* What it says of the members has to be committed.
-                    await start > xlog.index /\ config.index <= committed;
+                    \* The persistent log has to reach the snapshot, and the configuration has to be committed.
+                    await start > xlog.index /\ written >= committed /\ config.index <= committed;
                     snapshot[srvId] := [index   |-> committed,
                                         term    |-> TermAt(xlog, committed),
                                         start   |-> [index |-> start, term |-> TermAt(xlog, start)],
@@ -1652,59 +1804,70 @@ ModelRequest(type, key, value) ==
         fd[srvId] := TRUE;
     }
 
-    archetype AClient(ref net[_], ref netLen[_], ref fd[_], ref reqCh, ref respCh, ref timeout)
+    archetype AClient(ref net[_], ref netLen[_], ref fd[_], ref reqCh, ref respCh, ref timeout, ref versions)
     variables
-        leader = Nil,    \* the server to ask
-        req,             \* the request: [session, type, key, value], and more for some types
+        servers = Contacts,  \* the servers it has heard of
+        leader = Nil,        \* the server to ask
+        req,                 \* the request: [session, nonce, type, key, value], and more for some types
         resp,
-        reqIdx = 0,      \* number of the request in the session
-        session = Nil;   \* one of the user's own count, or the one that the cluster has opened
+        reqIdx = 0,          \* number of the request
+        session = Nil;       \* the one that the cluster has opened; req.session if it cannot
     {
     clientLoop:
         while (TRUE) {
             req := reqCh;
             reqIdx := reqIdx + 1;
-            if (req.session > session) { session := req.session; };
 
         sendRequest:
             if (leader = Nil) {
-                with (i \in ServerSet) {
+                with (i \in servers) {
                     \* If nobody can be trusted, ask anybody from time to time.
                     either { await ~fd[i]; } or { await timeout; };
                     leader := i;
                 };
             };
-            timeout := TRUE;
-            Send(net, fd, leader, ClientRequest(IF session = Nil THEN OpenSessionCommand ELSE req,
-                                                session, reqIdx, self, leader));
+            if (session = Nil) {
+                if (leader \in versions.old) { session := req.session; };
+            };
+            if (session # Nil /\ req.type \in {Put, Get}) {
+                Send(net, fd, leader, ClientRequest(req, session, reqIdx, self, leader));
+                timeout := TRUE;
+            } else if (IsNew(versions, leader)) {
+                Send(net, fd, leader,
+                     IF session = Nil THEN ClientRequest(OpenSessionCommand(req), Nil, req.nonce, self, leader)
+                     ELSE ClientRequest(req, session, reqIdx, self, leader));
+                timeout := TRUE;
+            } else {
+                \* The server may not understand the request.
+                await timeout;
+                timeout := TRUE;
+                leader := Nil;
+                goto sendRequest;
+            };
 
         receiveResponse:
             either {
                 resp := net[self];
-                if (resp.mresponse.session # session \/ resp.mresponse.idx # reqIdx) {
-                    \* A late answer to an earlier request.
+                with (message = resp, result = message.mresponse) {
                     resp := Nil;
-                    goto receiveResponse;
-                } else {
-                    leader := resp.mleaderHint;
-                    if (resp.msuccess /\ session = Nil) {
-                        session := resp.mresponse.opened;
-                        reqIdx := reqIdx + 1;
-                        resp := Nil;
-                        goto sendRequest;
-                    } else if (~resp.msuccess /\ leader = Nil /\ req.session # Nil) {
-                        \* An earlier start of this client had a later session.
-                        session := resp.mresponse.opened + 1;
-                        resp := Nil;
-                        goto sendRequest;
-                    } else if (resp.msuccess \/ leader = Nil) {
-                        respCh := Answer(self, req, resp);
-                        if (~resp.msuccess) { session := Nil; };
-                        req := Nil;
-                        resp := Nil;
+                    if (result.session # session \/ result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)) {
+                        \* A late answer to an earlier request.
+                        goto receiveResponse;
                     } else {
-                        resp := Nil;
-                        goto sendRequest;
+                        leader := message.mleaderHint;
+                        if ("mservers" \in DOMAIN message) {
+                            servers := servers \cup {j \in DOMAIN message.mservers : message.mservers[j] # Removed};
+                        };
+                        if (~message.msuccess /\ leader # Nil) {
+                            goto sendRequest;
+                        } else if (session = Nil) {
+                            session := IF result.opened = Nil THEN req.session ELSE result.opened;
+                            goto sendRequest;
+                        } else {
+                            respCh := Answer(self, req, message);
+                            if (~message.msuccess) { session := Nil; };
+                            req := Nil;
+                        };
                     };
                 };
             } or {
@@ -1737,13 +1900,22 @@ ModelRequest(type, key, value) ==
         sm             = [i \in ServerSet |-> EmptyStateMachine];
         smDomain       = [i \in ServerSet |-> {}];
         elections      = 0;     \* if they are limited, how many there were
-        members        = [i \in ServerSet |-> LastMembers(InitialLogs[i], LastIndex(InitialLogs[i]), InitialMembers)];
-        incarnation    = [i \in ServerSet |-> IF i \in EmptiedServers THEN "new" ELSE "old"];
-        blank          = [i \in ServerSet |-> i \in EmptiedServers];
-        isAlone        = [i \in ServerSet |-> FALSE];
+        leaseTimeout   = TRUE;
+        quorumTimeout  = TRUE;
+        joinTimeout    = TRUE;
+        foundingTimeout = FALSE;
+        versions       = IF AllAreNew THEN [old |-> {}, new |-> Founders] ELSE [old |-> Founders, new |-> {}];
+        members        = [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)];
+        cluster        = [i \in ServerSet |-> Unknown];
+        incarnation    = [i \in ServerSet |-> "directory" \o ToString(i)];
+        isLearner      = [i \in ServerSet |-> i \in EmptiedServers];
+        isVouchedFor   = [i \in ServerSet |-> FALSE];
+        origins        = [i \in ServerSet |-> <<>>];
         joining        = [i \in ServerSet |-> <<>>];
+        heard          = [i \in ServerSet |-> {}];  \* who has answered a pulse since the leader last counted
+        reachable      = [i \in ServerSet |-> Founders];  \* who had when it did
         changesCh      = [i \in ServerSet |-> <<>>];
-        allAreNew      = [i \in ServerSet |-> AllAreNew];
+        learnerVotes   = [i \in ServerSet |-> {}];
         preVotes       = [i \in ServerSet |-> {}];
         snapshot       = [i \in ServerSet |-> EmptySnapshot];
         transfers      = [i \in ServerSet |-> <<>>];
@@ -1765,8 +1937,10 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref incarnation[_], ref blank[_], ref joining[_], ref changesCh[_],
-        ref snapshot[_], ref transfers[_], ref preVotes[_]
+        ref leaseTimeout, ref foundingTimeout, ref changesCh[_],
+        ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
+        ref members[_], ref joining[_], ref origins[_], ref heard[_],
+        ref snapshot[_], ref transfers[_], ref preVotes[_], ref learnerVotes[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -1776,7 +1950,9 @@ ModelRequest(type, key, value) ==
         mapping @19 via LeaderTimeout
         mapping @20[_] via Channel
         mapping @21[_] via Channel
-        mapping @26[_] via Channel;
+        mapping @22 via Timer
+        mapping @23 via Timer
+        mapping @24[_] via Channel;
 
     fair process (serverRequestVote \in ServerRequestVoteSet) == instance AServerRequestVote(
         serverRequestVote - 1 * NumServers,
@@ -1789,7 +1965,9 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref incarnation[_], ref blank[_], ref preVotes[_], ref isAlone[_]
+        ref quorumTimeout,
+        ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
+        ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -1798,7 +1976,8 @@ ModelRequest(type, key, value) ==
         mapping @9[_] via PersistentLog
         mapping @19 via LeaderTimeout
         mapping @20[_] via Channel
-        mapping @21[_] via Channel;
+        mapping @21[_] via Channel
+        mapping @22 via Timer;
 
     fair process (serverAppendEntries \in ServerAppendEntriesSet) == instance AServerAppendEntries(
         serverAppendEntries - 2 * NumServers,
@@ -1811,7 +1990,7 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_], ref snapshot[_], ref transfers[_]
+        ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -1833,7 +2012,7 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_]
+        ref members[_], ref joining[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -1855,7 +2034,8 @@ ModelRequest(type, key, value) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_], ref transfers[_]
+        ref quorumTimeout,
+        ref isLearner[_], ref members[_], ref joining[_], ref heard[_], ref reachable[_], ref learnerVotes[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -1864,18 +2044,34 @@ ModelRequest(type, key, value) ==
         mapping @9[_] via PersistentLog
         mapping @19 via LeaderTimeout
         mapping @20[_] via Channel
-        mapping @21[_] via Channel;
+        mapping @21[_] via Channel
+        mapping @22 via Timer;
 
     fair process (serverReconfigure \in ServerReconfigureSet) == instance AServerReconfigure(
         -serverReconfigure, ref network[_],
         ref state[_], ref currentTerm[_], ref log[_],
         ref commitIndex[_], ref nextIndex[_], ref matchIndex[_],
         ref appendEntriesCh[_],
-        ref members[_], ref joining[_], ref changesCh[_], ref allAreNew[_]
+        ref members[_], ref joining[_], ref changesCh[_], ref heard[_], ref reachable[_],
+        ref sm[_], ref incarnation[_], ref versions
     )
         mapping @2[_] via NetworkToggle
         mapping @9[_] via Channel
         mapping @12[_] via Channel;
+
+    fair process (serverJoin \in ServerJoinSet) == instance AServerJoin(
+        -serverJoin - 2 * NumServers, ref network[_], ref network[_], ref fd[_],
+        ref elections, ref joinTimeout, ref foundingTimeout,
+        ref log[_], ref commitIndex[_], ref votedFor[_],
+        ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
+        ref members[_], ref origins[_], ref isVouchedFor[_]
+    )
+        mapping @2[_] via ReliableLink
+        mapping @3[_] via NetworkToggle
+        mapping @4[_] via UnreliableFD
+        mapping @5 via LeaderTimeout
+        mapping @6 via Timer
+        mapping @7 via Timer;
 
     fair process (serverTakeSnapshot \in ServerTakeSnapshotSet) == instance AServerTakeSnapshot(
         -serverTakeSnapshot - NumServers, ref network[_],
@@ -1894,7 +2090,7 @@ ModelRequest(type, key, value) ==
         mapping @3[_] via PerfectFD;
 
     fair process (client \in ClientSet) == instance AClient(
-        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts
+        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts, ref versions
     )
         mapping @1[_] via ReliableLink
         mapping @2[_] via NetBufferLength
@@ -1904,7 +2100,7 @@ ModelRequest(type, key, value) ==
         mapping @6 via ClientTimeout;
 
     fair process (guest \in GuestSet) == instance AClient(
-        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts
+        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts, ref versions
     )
         mapping @1[_] via ReliableLink
         mapping @2[_] via NetBufferLength
@@ -1946,13 +2142,13 @@ LeaderAppendOnly ==
 
 \* A leader does not forget what a follower has, unless the follower says that it has not.
 MatchIndexGrows ==
-    [][\A i, j \in ServerSet :
+    [][\A i \in ServerSet : \A j \in DOMAIN matchIndex[i] :
          (state[i] = Leader /\ state'[i] = Leader /\ currentTerm'[i] = currentTerm[i])
              => \/ matchIndex'[i][j] >= matchIndex[i][j]
                 \/ \E message \in BagToSet(network[i].bag) :
                        /\ message.msource = j
-                       /\ \/ message.mtype = AppendEntriesResponse /\ ~message.msuccess
-                          \/ message.mtype = JoinRequest]_<<state, currentTerm, matchIndex>>
+                       /\ message.mtype = AppendEntriesResponse
+                       /\ ~message.msuccess \/ LearnerOf(message) # Unknown]_<<state, currentTerm, matchIndex>>
 
 \* Logs with an entry of the same index and term are the same up to there.
 LogMatching ==
@@ -2001,16 +2197,30 @@ plogOK ==
         /\ plog[i].entries = IF state[i] = Leader THEN EntriesFrom(log[i], log[i].index + 1, matchIndex[i][i])
                              ELSE log[i].entries
 
-\* A committed entry is in the persistent logs of a quorum, or in snapshots.
+\* No majority of voters can do without a committed entry: it is in their persistent logs, or in snapshots.
 CommittedOnQuorum ==
     \A i \in ServerSet : \A k \in (log[i].index + 1)..commitIndex[i] :
-        HasQuorum(members[i], {j \in ServerSet :
-                      \/ k <= plog[j].dropped
-                      \/ k <= plog[j].dropped + Len(plog[j].entries) /\ plog[j].entries[k - plog[j].dropped] = EntryAt(log[i], k)})
+        ~HasQuorum(members[i], {j \in ServerSet :
+            /\ k > plog[j].dropped
+            /\ k <= plog[j].dropped + Len(plog[j].entries) => plog[j].entries[k - plog[j].dropped] # EntryAt(log[i], k)})
+
+\* A learner does not help to commit that it is back, unless all voters have the entry.
+AcceptedByOthers ==
+    \A i \in ServerSet : \A j \in members[i].voters :
+        LET k       == members[i].incarnations[j].index
+            holders == {l \in ServerSet : LastIndex(log[l]) >= k}
+        IN (k = members[i].index /\ k <= commitIndex[i])
+               => HasQuorum(members[i], holders \ {j}) \/ members[i].voters \subseteq holders
+
+\* A leader has at most one configuration of its own that is not committed.
+OneChangeAtATime ==
+    \A i \in ServerSet : state[i] = Leader =>
+        Cardinality({k \in (commitIndex[i] + 1)..LastIndex(log[i]) :
+                         IsMembersEntry(EntryAt(log[i], k)) /\ TermAt(log[i], k) = currentTerm[i]}) <= 1
 
 \* Who belongs to the cluster is what the last entry about it says.
 MembersOK ==
-    \A i \in ServerSet : members[i] = LastMembers(log[i], LastIndex(log[i]), snapshot[i].members)
+    \A i \in ServerSet : members[i] = LastMembers(log[i], snapshot[i].members)
 
 \* However often a request is in the log, it changes the data once.
 AppliedOnce ==
@@ -2032,8 +2242,9 @@ AnswersOK ==
                        /\ EntryAt(log[i], k).client = a.client
                        /\ EntryAt(log[i], k).cmd.type = a.type
                        /\ EntryAt(log[i], k).cmd.key = a.key
-                       /\ applied[1].sessions[a.client] =
-                              [session |-> a.session, idx |-> a.idx, value |-> a.value, ok |-> a.ok]
+                       /\ a.type # Get
+                       /\ LET last == applied[1].sessions[a.client]
+                          IN last.session = a.session /\ last.idx = a.idx /\ last.ok = a.ok
             read    == /\ a.type = Get
                        /\ a.ok = (a.key \in applied[2])
                        /\ a.value = ValueOf(a.key, applied[1], applied[2])
@@ -2082,7 +2293,7 @@ MessagesOK ==
 \* What a leader believes of its followers.
 LeaderStateOK ==
     \A i, j \in ServerSet :
-        (state[i] = Leader /\ i # j)
+        (state[i] = Leader /\ i # j /\ j \in DOMAIN matchIndex[i])
             => /\ matchIndex[i][j] < nextIndex[i][j]
                /\ nextIndex[i][j] <= LastIndex(log[i]) + 1
                /\ currentTerm[j] = currentTerm[i]
@@ -2141,7 +2352,7 @@ DivergedLogs ==
 LogsAfterLoss ==
     [i \in ServerSet |->
         [EmptyLog EXCEPT !.entries =
-            SubSeq(<<OwnEntry(1, MembersCommand(InitialMembers)),
+            SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]),
                      [term |-> 2, client |-> 6 * NumServers + 1,
                       cmd |-> [session |-> 0, idx |-> 1, type |-> Put, key |-> Key1, value |-> "acknowledged"]]>>,
                    1, IF i = 1 THEN 2 ELSE IF i = 2 THEN 0 ELSE 1)]]

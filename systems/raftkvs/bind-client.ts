@@ -18,24 +18,20 @@ import type {
 import { AClient } from '../../generated/raftkvs/raftkvs.ts';
 import type { Interpose } from './bind-server.ts';
 import type { RaftkvsConfig } from './config.ts';
-import { raftkvsConstants } from './constants.ts';
 import { RaftkvsError } from './errors.ts';
 import type { Lane } from './request-pool.ts';
 import { RequestTimer } from './request-timer.ts';
+import type { Backlog } from './request-timer.ts';
 import { decodeAnswer, encodeRequest } from './requests.ts';
 import type { Answer, Request } from './requests.ts';
-import { KnownServers } from './known-servers.ts';
+import type { Start } from './sessions.ts';
 
 /** Who a client of the cluster is. */
 export interface ClientIdentity {
   /** Its node id. */
   readonly node: number;
-  /** Grows with every start of a client of the configuration; `guestSession` for others. */
-  readonly session: number;
+  readonly start: Start;
 }
-
-/** The session of clients that leave it to the cluster to open one. */
-export const guestSession = 0;
 
 /** What the clients of one process share. */
 export interface ClientResources {
@@ -43,6 +39,9 @@ export interface ClientResources {
   /** Has the client's mailbox. */
   readonly net: Mailboxes;
   readonly failureDetector: Resource;
+  readonly versions: Resource;
+  readonly constants: MPCalContextConfig;
+  readonly backlog: Backlog;
   readonly environment: Environment;
   readonly scheduler: Scheduler;
   readonly interpose?: Interpose | undefined;
@@ -54,37 +53,34 @@ interface Pending {
   readonly reject: (error: unknown) => void;
 }
 
-/** Clients that time out together do not all ask again at the same moment: this part of the time-out is random. */
-const timeoutJitter = 0.1;
-
 /** One client of the cluster: an `AClient` with its channels. */
 export class ClientLane implements Lane<Request, Answer> {
   private readonly context: MPCalContext;
-  private readonly session: number;
+  private readonly identity: ClientIdentity;
+  private readonly backlog: Backlog;
   private readonly requests = newInputChannel({ capacity: 1 });
   private readonly timer: RequestTimer;
   private resetsBefore = 0;
   private pending: Pending | undefined = undefined;
   private broken: RaftkvsError | undefined = undefined;
 
-  constructor({ node, session }: ClientIdentity, resources: ClientResources) {
-    const { config, net, failureDetector, environment, scheduler } = resources;
+  constructor(identity: ClientIdentity, resources: ClientResources) {
+    const { config, net, failureDetector, versions, constants, backlog, environment, scheduler } = resources;
     const { interpose = (_name, resource) => resource } = resources;
-    const hasMailbox = (id: Value): boolean => id === node || config.servers.has(id as number);
-    const hasMonitor = (id: Value): boolean => (config.servers.get(id as number)?.monitorAddr ?? '') !== '';
     const bind = (name: string, resource: Resource): MPCalContextConfig =>
       ensureArchetypeRefParam(name, interpose(name, resource));
-    const timeout = config.clientRequestTimeout;
-    this.session = session;
-    this.timer = new RequestTimer(timeout, timeout * timeoutJitter, environment);
+    this.identity = identity;
+    this.backlog = backlog;
+    this.timer = new RequestTimer(config.clientRequestTimeout, backlog, environment);
     this.context = newMPCalContext(
-      node,
+      identity.node,
       AClient,
-      raftkvsConstants(config),
+      constants,
       withScheduler(scheduler),
-      bind('net', new KnownServers(net, hasMailbox)),
+      bind('net', net),
       bind('netLen', mailboxLength(net)),
-      bind('fd', new KnownServers(failureDetector, hasMonitor)),
+      bind('fd', failureDetector),
+      bind('versions', versions),
       bind('reqCh', this.requests),
       bind('respCh', newOutputChannel({ consumer: (value) => this.answer(value) })),
       bind('timeout', this.timer),
@@ -114,15 +110,17 @@ export class ClientLane implements Lane<Request, Answer> {
   private ask(pending: Pending): void {
     this.pending = pending;
     this.resetsBefore = this.timer.resets;
-    this.requests.push(encodeRequest(this.session, pending.request));
+    this.backlog.bytes += sizeOf(pending.request);
+    this.requests.push(encodeRequest(this.identity.start, pending.request));
   }
 
   private answer(value: Value): void {
     const pending = this.pending;
     this.pending = undefined;
     if (pending === undefined) return;
+    this.backlog.bytes -= sizeOf(pending.request);
     const answer = decodeAnswer(value);
-    if (answer.isEnded && this.hasNoEffect(pending.request)) this.ask(pending);
+    if (answer.isEnded && this.hasNoEffect()) this.ask(pending);
     else pending.resolve(answer);
   }
 
@@ -130,7 +128,11 @@ export class ClientLane implements Lane<Request, Answer> {
    * Whether a request whose session had been ended has not taken effect. One that was sent once has not: the cluster found its only entry in the log
    * behind the end of the session.
    */
-  private hasNoEffect({ type }: Request): boolean {
-    return type === 'get' || type === 'list' || this.timer.resets === this.resetsBefore + 1;
+  private hasNoEffect(): boolean {
+    return this.timer.resets === this.resetsBefore + 1;
   }
+}
+
+function sizeOf(request: Request): number {
+  return request.key.length + ('value' in request ? request.value.length : 0);
 }

@@ -1,38 +1,36 @@
 import {
-  asTuple,
   cardinality,
+  ensureMPCalContextConfigs,
   fieldOf,
-  newFailureDetector,
-  newImmutableResource,
   newMonitor,
-  newRelaxedMailboxes,
   nodeEnvironment,
   Scheduler,
   startHub,
+  withDurability,
+  withScheduler,
 } from 'mpcal-ts/runtime';
-import type {
-  Environment,
-  FailureDetector,
-  Hub,
-  Mailboxes,
-  Monitor,
-  MPCalContext,
-  Value,
-} from 'mpcal-ts/runtime';
+import type { Environment, Hub, Monitor, MPCalContext } from 'mpcal-ts/runtime';
 import { bindServer } from './bind-server.ts';
 import type { Interpose } from './bind-server.ts';
+import { CompactionPolicy } from './compaction-policy.ts';
+import { defaultSnapshotEntries } from './config-schema.ts';
+import { serversInWords } from './config.ts';
 import type { RaftkvsConfig } from './config.ts';
+import { clusterConstants } from './constants.ts';
 import { RaftkvsError } from './errors.ts';
 import type { Logger } from './log.ts';
 import { newServerMetrics } from './metrics.ts';
 import type { ServerMetrics } from './metrics.ts';
-import { serverMessageCheck } from './messages.ts';
-import { mailboxAddresses, monitorAddresses } from './node-ids.ts';
+import { serversOf, votersOf } from './members.ts';
+import { NodeIds } from './node-ids.ts';
+import { versionFeature } from './peer-versions.ts';
 import { frameLimitBytes } from './requests.ts';
 import { ServerLog } from './server-log.ts';
+import { ServerNetwork } from './server-network.ts';
+import { serverParameters } from './server-parameters.ts';
 import { openServerStorage } from './server-storage.ts';
 import type { ServerStorage } from './server-storage.ts';
-import { newServerVariables, nil } from './server-variables.ts';
+import { lastIndexOf, newServerVariables, nil } from './server-variables.ts';
 import type { ServerVariables } from './server-variables.ts';
 import { startFailure } from './start-failure.ts';
 import type { Observable, ServerStatus } from './status.ts';
@@ -44,6 +42,8 @@ export interface ServerOptions {
   readonly environment?: Environment;
   /** Unless given, archetypes use their resources directly. */
   readonly interpose?: Interpose;
+  /** The incarnation of a data directory that is to count although the cluster has not accepted it. May lose acknowledged writes. */
+  readonly trustData?: string | undefined;
 }
 
 /** A server that runs in this process. */
@@ -55,10 +55,8 @@ export interface RunningServer extends Observable {
   stop(): Promise<void>;
 }
 
-/** The index of the last entry of a log. */
-function lastIndex(log: Value): number {
-  return (fieldOf(log, 'index') as number) + asTuple(fieldOf(log, 'entries')).length;
-}
+/** Every client process holds a connection. */
+const connectionLimit = 65_536;
 
 /** How often connections dropped for what peers did are reported, in milliseconds. */
 const dropReportInterval = 10_000;
@@ -76,25 +74,42 @@ export async function startServer(
   if (addresses === undefined) {
     throw new RaftkvsError(
       'RAFTKVS_CANNOT_START',
-      `there is no server ${id}: the configuration has 1 to ${config.numServers}`,
+      `there is no server ${id}: the configuration has ${serversInWords(config)}`,
     );
   }
-  const { logger, environment = nodeEnvironment(), interpose } = options;
+  const { logger, environment = nodeEnvironment(), interpose, trustData } = options;
   const scheduler = new Scheduler(environment);
   const opened: (() => Promise<void>)[] = [];
   try {
     const storage = await openServerStorage(config, id, scheduler);
     opened.push(() => storage.store.close());
-    const hub = await startHub({ listenAddress: addresses.mailboxAddr, environment, frameLimitBytes }).catch(
+    const isVouchedFor = trustData !== undefined;
+    if (isVouchedFor && trustData !== storage.incarnation) {
+      const message = `--trust-data names ${trustData}, but the data directory is ${storage.incarnation}: leave the flag out`;
+      throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
+    }
+    const hubOptions = { environment, frameLimitBytes, connectionLimit, features: [versionFeature] };
+    const hub = await startHub({ listenAddress: addresses.mailboxAddr, ...hubOptions }).catch(
       (error: unknown) => {
         throw startFailure(error, `servers.${id}.mailboxAddr ${addresses.mailboxAddr}`);
       },
     );
     opened.push(() => hub.close());
-    const monitor = await newMonitor(addresses.monitorAddr, { environment }).catch((error: unknown) => {
-      throw startFailure(error, `servers.${id}.monitorAddr ${addresses.monitorAddr}`);
+    const monitor = await newMonitor(addresses.monitorAddr, { environment, connectionLimit }).catch(
+      (error: unknown) => {
+        throw startFailure(error, `servers.${id}.monitorAddr ${addresses.monitorAddr}`);
+      },
+    );
+    return new Server(config, id, {
+      environment,
+      scheduler,
+      interpose,
+      logger,
+      storage,
+      hub,
+      monitor,
+      isVouchedFor,
     });
-    return new Server(config, id, { environment, scheduler, interpose, logger, storage, hub, monitor });
   } catch (error) {
     for (const close of opened.reverse()) await close();
     throw error;
@@ -109,6 +124,7 @@ interface ServerParts {
   readonly storage: ServerStorage;
   readonly hub: Hub;
   readonly monitor: Monitor;
+  readonly isVouchedFor: boolean;
 }
 
 class Server implements RunningServer {
@@ -116,78 +132,72 @@ class Server implements RunningServer {
   readonly failed: Promise<never>;
   private readonly parts: ServerParts;
   private readonly variables: ServerVariables;
-  private readonly net: Mailboxes;
-  private readonly failureDetector: FailureDetector;
+  private readonly network: ServerNetwork;
   private readonly contexts: readonly MPCalContext[];
   private readonly serverMetrics: ServerMetrics;
   private readonly log: ServerLog;
-  private readonly dropReports: NodeJS.Timeout;
+  private readonly reports: readonly NodeJS.Timeout[];
   private stopping: Promise<void> | undefined = undefined;
 
   constructor(config: RaftkvsConfig, id: number, parts: ServerParts) {
-    const { environment, scheduler, interpose, logger, storage, hub, monitor } = parts;
+    const { environment, scheduler, interpose, logger, storage, hub, monitor, isVouchedFor } = parts;
     this.id = id;
     this.parts = parts;
     this.serverMetrics = newServerMetrics({
       status: () => this.status(),
       networkCounters: () => hub.counters,
     });
-    this.log = new ServerLog(logger, () => storage.currentTerm.value);
-    this.variables = newServerVariables(storage.recovered, storage.snapshot.value, {
-      onState: (state) => {
-        // The term may belong to the same section, and is committed after the role.
-        queueMicrotask(() => this.log.role(state));
-        if (state === 'candidate') this.serverMetrics.electionStarted();
-        if (state === 'leader') this.serverMetrics.leadershipWon();
-      },
-      onLeader: (leader) => queueMicrotask(() => this.log.leader(leader, id)),
-    });
-    this.net = newRelaxedMailboxes({
-      hub,
-      local: [id],
-      addressOf: mailboxAddresses(config),
-      isAcceptable: serverMessageCheck(config, id),
-      receiveChanSize: config.mailboxes.receiveChanSize,
-      dialTimeoutMilliseconds: config.mailboxes.dialTimeout,
-      writeTimeoutMilliseconds: config.mailboxes.writeTimeout,
-    });
-    this.failureDetector = newFailureDetector(monitorAddresses(config), {
-      environment,
-      pullIntervalMilliseconds: config.fd.pullInterval,
-      timeoutMilliseconds: config.fd.timeout,
-    });
-    const { store } = storage;
-    const resources = {
-      net: this.net,
-      failureDetector: this.failureDetector,
-      storage,
-      allAreNew: newImmutableResource(false),
-    };
-    this.contexts = bindServer(config, id, this.variables, resources, {
-      environment,
-      scheduler,
-      store,
-      interpose,
-    });
-    this.logStart(config);
+    this.log = new ServerLog(logger, storage);
+    this.network = new ServerNetwork(config, id, parts, this.log);
+    const compaction = new CompactionPolicy(
+      config.snapshotEntries ?? defaultSnapshotEntries,
+      environment.clock,
+    );
+    this.variables = this.newVariables(compaction);
+    const resources = { ...this.network.resources, storage, compaction, isVouchedFor };
+    const parameters = serverParameters(config, id, this.variables, resources, environment);
+    const shared = ensureMPCalContextConfigs(
+      clusterConstants(config, this.network.addresses.addedServers),
+      withScheduler(scheduler),
+      withDurability(storage.store),
+    );
+    this.contexts = bindServer(new NodeIds(config.numServers), id, parameters, shared, interpose);
+    this.network.learn(this.variables.members.value);
+    const addresses = config.servers.get(id);
+    logger.info(
+      { event: 'start', id, ...addresses },
+      `server ${id} of ${config.servers.size} at ${addresses?.mailboxAddr}`,
+    );
+    this.log.recovered();
     this.failed = this.run();
     // Whoever starts a server need not wait for its failure.
     this.failed.catch(() => undefined);
-    this.dropReports = setInterval(() => this.reportDrops(), dropReportInterval).unref();
+    this.reports = [
+      setInterval(() => this.reportDrops(), dropReportInterval).unref(),
+      setInterval(() => this.log.standing(), 1_000).unref(),
+    ];
     monitor.register(id);
   }
 
   status(): ServerStatus {
     const { storage } = this.parts;
     const leader = Number(this.variables.leader.value);
+    const members = this.variables.members.value;
+    const voters = votersOf(members);
     return {
       id: this.id,
       role: this.variables.state.value as ServerStatus['role'],
       term: Number(storage.currentTerm.value),
       leader: leader === nil ? null : leader,
       commitIndex: Number(this.variables.commitIndex.value),
-      logLength: lastIndex(this.variables.log.value),
+      logLength: lastIndexOf(this.variables.log.value),
       keys: cardinality(this.variables.smDomain.value),
+      snapshotIndex: fieldOf(storage.snapshot.value, 'index') as number,
+      cluster: storage.cluster.value === '' ? null : (storage.cluster.value as string),
+      incarnation: storage.incarnation,
+      isLearner: storage.isLearner.value === true || !voters.includes(this.id),
+      servers: [...serversOf(members).keys()],
+      voters,
     };
   }
 
@@ -216,24 +226,25 @@ class Server implements RunningServer {
     });
   }
 
-  private logStart(config: RaftkvsConfig): void {
-    const { logger, storage } = this.parts;
-    const addresses = config.servers.get(this.id);
-    const entries = lastIndex(storage.recovered);
-    const term = Number(storage.currentTerm.value);
-    const { directory } = storage;
-    logger.info(
-      { event: 'start', id: this.id, ...addresses },
-      `server ${this.id} of ${config.numServers} at ${addresses?.mailboxAddr}`,
-    );
-    if (directory === undefined)
-      logger.warn({ event: 'notPersistent' }, 'keeps nothing on disk: a restart forgets everything');
-    else if (term === 0 && entries === 0)
-      logger.info({ event: 'recovered', directory, term, entries }, `new data directory ${directory}`);
-    else {
-      const message = `recovered from ${directory}: term ${term}, ${entries} log entries`;
-      logger.info({ event: 'recovered', directory, term, entries }, message);
-    }
+  private newVariables(compaction: CompactionPolicy): ServerVariables {
+    const { recovered, snapshot } = this.parts.storage;
+    compaction.observeLog(recovered);
+    return newServerVariables(recovered, snapshot.value, {
+      state: (state) => {
+        // The term may belong to the same section, and is committed after the role.
+        queueMicrotask(() => this.log.role(state));
+        if (state === 'candidate') this.serverMetrics.electionStarted();
+        if (state === 'leader') this.serverMetrics.leadershipWon();
+      },
+      leader: (leader) => queueMicrotask(() => this.log.leader(leader, this.id)),
+      members: (members) => {
+        this.network.learn(members);
+        this.log.members(members, this.id);
+      },
+      log: (log) => compaction.observeLog(log),
+      matchIndex: (matches, before) => compaction.observeMatches(matches, before),
+      transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
+    });
   }
 
   private reportDrops(): void {
@@ -243,12 +254,12 @@ class Server implements RunningServer {
 
   private async shutDown(): Promise<void> {
     const { storage, hub, monitor, logger } = this.parts;
-    clearInterval(this.dropReports);
+    for (const report of this.reports) clearInterval(report);
     this.reportDrops();
     await Promise.all([monitor.close(), ...this.contexts.map((context) => context.stop())]);
     // What was committed leaves once it is on disk; after a failure of the storage, nothing does.
     if (storage.store.failure === undefined) await storage.store.whenIdle();
-    await Promise.all([this.net.close(), this.failureDetector.close()]);
+    await this.network.close();
     await hub.close();
     if (storage.store.failure === undefined) await storage.store.close();
     else await storage.store.storage.close();

@@ -1,13 +1,17 @@
-import { newFailureDetector, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
-import type { Environment, FailureDetector, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
-import { ClientLane, guestSession } from './bind-client.ts';
+import { asFunction, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
+import { AddressBook } from './address-book.ts';
+import { ClientLane } from './bind-client.ts';
 import type { ClientIdentity } from './bind-client.ts';
 import type { Interpose } from './bind-server.ts';
 import type { RaftkvsConfig } from './config.ts';
+import { clusterConstants } from './constants.ts';
 import type { RaftkvsError } from './errors.ts';
 import { clientMessageCheck } from './messages.ts';
-import { mailboxAddresses, monitorAddresses } from './node-ids.ts';
+import { PeerVersions } from './peer-versions.ts';
 import { frameLimitBytes } from './requests.ts';
+import { ServerDetectors } from './server-detectors.ts';
+import { guestStart } from './sessions.ts';
 import { startFailure } from './start-failure.ts';
 
 export interface ClientLanesOptions {
@@ -19,12 +23,15 @@ export interface ClientLanesOptions {
 
 /** The clients of one process, with their place in the network. */
 export class ClientLanes {
+  readonly versions: PeerVersions;
   private readonly config: RaftkvsConfig;
   private readonly options: ClientLanesOptions;
   private readonly hub: Hub;
-  private readonly failureDetector: FailureDetector;
+  private readonly addresses: AddressBook;
+  private readonly failureDetector: ServerDetectors;
+  private readonly backlog = { bytes: 0 };
   private readonly scheduler: Scheduler;
-  private readonly isAcceptable: (message: Value) => boolean;
+  private readonly isMessage: (message: Value) => boolean;
   private readonly lanes: ClientLane[] = [];
   private readonly nets: Mailboxes[] = [];
 
@@ -34,12 +41,13 @@ export class ClientLanes {
     this.options = options;
     this.hub = hub;
     this.scheduler = new Scheduler(environment);
-    this.isAcceptable = clientMessageCheck(config);
-    this.failureDetector = newFailureDetector(monitorAddresses(config), {
-      environment,
-      pullIntervalMilliseconds: config.fd.pullInterval,
-      timeoutMilliseconds: config.fd.timeout,
+    this.isMessage = clientMessageCheck(config);
+    this.addresses = new AddressBook(config, (server) => {
+      for (const net of this.nets) net.readdress(server);
+      this.failureDetector.readdress(server);
     });
+    this.failureDetector = new ServerDetectors(config, this.addresses, environment);
+    this.versions = new PeerVersions(this.newMailboxes([]), config.numServers, environment.clock);
   }
 
   /** Rejects with RAFTKVS_CANNOT_START if `listen` names an address that cannot be used; without it, no port is opened. */
@@ -62,19 +70,21 @@ export class ClientLanes {
 
   /** Starts clients, which take requests from now on. */
   start(identities: readonly ClientIdentity[]): readonly ClientLane[] {
-    const { config, hub, failureDetector, scheduler, isAcceptable } = this;
+    const { config, failureDetector, scheduler, versions, backlog } = this;
     const { environment, interpose, onFailure } = this.options;
-    const net = newRelaxedMailboxes({
-      hub,
-      local: identities.map(({ node }) => node),
-      addressOf: mailboxAddresses(config),
-      isAcceptable,
-      receiveChanSize: config.mailboxes.receiveChanSize,
-      dialTimeoutMilliseconds: config.mailboxes.dialTimeout,
-      writeTimeoutMilliseconds: config.mailboxes.writeTimeout,
-    });
-    this.nets.push(net);
-    const resources = { config, net, failureDetector, environment, scheduler, interpose };
+    const net = this.newMailboxes(identities.map(({ node }) => node));
+    const constants = clusterConstants(config, this.addresses.addedServers);
+    const resources = {
+      config,
+      net,
+      failureDetector,
+      versions,
+      constants,
+      backlog,
+      environment,
+      scheduler,
+      interpose,
+    };
     const lanes = identities.map((identity) => new ClientLane(identity, resources));
     for (const lane of lanes) lane.start(onFailure);
     this.lanes.push(...lanes);
@@ -84,13 +94,34 @@ export class ClientLanes {
   /** Starts a client that no configuration names. */
   startGuest(): ClientLane {
     const node = lowestGuest + Math.floor(this.options.environment.random() * guestCount);
-    return this.start([{ node, session: guestSession }])[0] as ClientLane;
+    return this.start([{ node, start: guestStart }])[0] as ClientLane;
   }
 
   async close(): Promise<void> {
     await Promise.all(this.lanes.map((lane) => lane.stop()));
+    await this.versions.close();
     await Promise.all([...this.nets.map((net) => net.close()), this.failureDetector.close()]);
     await this.hub.close();
+  }
+
+  private newMailboxes(local: readonly number[]): Mailboxes {
+    const isAcceptable = (message: Value): boolean => this.admit(message);
+    const net = newRelaxedMailboxes({
+      ...this.addresses.mailboxesOptions,
+      hub: this.hub,
+      local,
+      isAcceptable,
+    });
+    this.nets.push(net);
+    return net;
+  }
+
+  /** Checks a message, and notes the addresses of servers if it has any. */
+  private admit(message: Value): boolean {
+    if (!this.isMessage(message)) return false;
+    const servers = asFunction(message).get('mservers');
+    if (servers !== undefined) this.addresses.learn(servers);
+    return true;
   }
 }
 

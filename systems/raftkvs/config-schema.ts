@@ -48,6 +48,7 @@ function group<Shape extends z.ZodRawShape>(shape: Shape) {
 
 export const defaultElectionMilliseconds = 150;
 export const defaultHeartbeatMilliseconds = 50;
+export const defaultSnapshotEntries = 20_000;
 
 const serverShape = { mailboxAddr: addressLeaf, monitorAddr: addressLeaf };
 const clientShape = { mailboxAddr: addressLeaf };
@@ -73,6 +74,7 @@ export const configSchema = z.strictObject({
   debug: flagLeaf(false),
   persist: flagLeaf(true),
   dataDir: pathLeaf.default('data'),
+  snapshotEntries: countLeaf(10_000_000).optional(),
   clientRequestTimeout: durationLeaf(1500),
   fd: group(detectorShape),
   mailboxes: group(mailboxesShape),
@@ -81,6 +83,7 @@ export const configSchema = z.strictObject({
   sharedResourceTimeout: durationLeaf(2),
   inputChanReadTimeout: durationLeaf(20),
   servers: z.record(z.string(), z.strictObject(serverShape)),
+  addedServers: z.record(z.string(), z.strictObject(serverShape)).default({}),
   clients: z.record(z.string(), z.strictObject(clientShape)).default({}),
 });
 
@@ -93,5 +96,6 @@ export const knownKeys: Readonly<Record<string, readonly string[]>> = {
   mailboxes: Object.keys(mailboxesShape),
   leaderElection: Object.keys(electionShape),
   'servers.N': Object.keys(serverShape),
+  'addedServers.N': Object.keys(serverShape),
   'clients.N': Object.keys(clientShape),
 };

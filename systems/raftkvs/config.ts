@@ -12,6 +12,7 @@ import {
 } from './config-schema.ts';
 import type { ConfigFile } from './config-schema.ts';
 import { parseDuration, showDuration } from './duration.ts';
+import { NodeIds } from './node-ids.ts';
 import { messageOf, nearestWord } from './text.ts';
 
 export { ConfigError } from './config-problems.ts';
@@ -25,6 +26,7 @@ export interface ServerAddresses {
 
 /** What a cluster and its clients are run with. Durations are in milliseconds. */
 export interface RaftkvsConfig {
+  /** The servers that founded the cluster. The number never changes, whichever servers are added or removed. */
   readonly numServers: number;
   /** Clients with an id of their own; others need no entry. */
   readonly numClients: number;
@@ -33,6 +35,8 @@ export interface RaftkvsConfig {
   readonly persist: boolean;
   /** Each server keeps its data in `server-<id>` below this directory. */
   readonly dataDir: string;
+  /** A server takes a snapshot when its log has so many entries: 20,000 unless given. */
+  readonly snapshotEntries?: number | undefined;
   readonly clientRequestTimeout: number;
   readonly fd: { readonly pullInterval: number; readonly timeout: number };
   readonly mailboxes: {
@@ -49,7 +53,7 @@ export interface RaftkvsConfig {
   readonly sharedResourceTimeout: number;
   /** Accepted for the sake of existing files: a section that finds an input channel empty parks until it has a value. */
   readonly inputChanReadTimeout: number;
-  /** By server id, from 1 to numServers. */
+  /** By server id: the founders, from 1 to numServers, and the file's `addedServers`. */
   readonly servers: ReadonlyMap<number, ServerAddresses>;
   /** Mailbox address by client id, from 1 to numClients. Clients of one range share one. */
   readonly clients: ReadonlyMap<number, string>;
@@ -97,6 +101,11 @@ export function parseConfig(text: string, fileName: string): RaftkvsConfig {
 /** Which clients a configuration has, for messages about one that it has not. */
 export function clientsInWords({ numClients }: RaftkvsConfig): string {
   return numClients === 0 ? 'no clients: leave out the id' : `clients 1 to ${numClients}`;
+}
+
+/** The ids of a configuration's servers, for messages about one that it has not. */
+export function serversInWords({ numServers, servers }: RaftkvsConfig): string {
+  return [`1 to ${numServers}`, ...[...servers.keys()].filter((id) => id > numServers)].join(', ');
 }
 
 interface Finding {
@@ -151,6 +160,7 @@ function crossFindings(content: unknown): Finding[] {
   const file = groupAt(content);
   return [
     ...serverFindings(file['numServers'], file['servers']),
+    ...addedServerFindings(file['numServers'], file['addedServers']),
     ...clientFindings(file['numClients'], file['clients']),
     ...addressFindings(file),
     ...heartbeatFindings(file),
@@ -171,8 +181,21 @@ function serverFindings(count: unknown, servers: unknown): Finding[] {
       path: ['servers', key],
       value: entries[key],
       expected: `a server id from 1 to numServers (${count})`,
+      hint: 'a server that joins a running cluster belongs under addedServers',
     })),
   ];
+}
+
+function addedServerFindings(count: unknown, servers: unknown): Finding[] {
+  if (!isCount(count)) return [];
+  const { lastServer } = new NodeIds(count);
+  return Object.entries(groupAt(servers))
+    .filter(([key]) => isIdUpTo(key, count) || !isIdUpTo(key, lastServer))
+    .map(([key, value]) => ({
+      path: ['addedServers', key],
+      value,
+      expected: `a server id from ${count + 1} to ${lastServer}`,
+    }));
 }
 
 /** A file may leave out both, if no client is to have an id of its own. */
@@ -222,7 +245,7 @@ function clientFindings(count: unknown, clients: unknown): Finding[] {
 function addressFindings(file: Readonly<Record<string, unknown>>): Finding[] {
   const owners = new Map<string, string>();
   const findings: Finding[] = [];
-  for (const section of ['servers', 'clients']) {
+  for (const section of ['servers', 'addedServers', 'clients']) {
     for (const [id, entry] of Object.entries(groupAt(file[section]))) {
       for (const [name, text] of Object.entries(groupAt(entry))) {
         const address = typeof text === 'string' ? parseAddress(text) : undefined;
@@ -281,12 +304,14 @@ function clientRange(key: string): { readonly first: number; readonly last: numb
   return first <= last ? { first, last } : undefined;
 }
 
-function toConfig({ servers, clients, ...rest }: ConfigFile): RaftkvsConfig {
+function toConfig({ servers, addedServers, clients, ...rest }: ConfigFile): RaftkvsConfig {
   const clientAddresses = new Map<number, string>();
   for (const [key, { mailboxAddr }] of Object.entries(clients)) {
     const { first, last } = clientRange(key) ?? { first: 1, last: 0 };
     for (let id = first; id <= last; id += 1) clientAddresses.set(id, mailboxAddr);
   }
-  const serverAddresses = new Map(Object.entries(servers).map(([id, entry]) => [Number(id), entry] as const));
+  const serverAddresses = new Map(
+    Object.entries({ ...servers, ...addedServers }).map(([id, entry]) => [Number(id), entry] as const),
+  );
   return { ...rest, servers: serverAddresses, clients: clientAddresses };
 }

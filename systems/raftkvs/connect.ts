@@ -12,10 +12,14 @@ import { list } from './listing.ts';
 import type { ListOptions } from './listing.ts';
 import { NodeIds } from './node-ids.ts';
 import { RequestPool } from './request-pool.ts';
-import { checkRequest, removedServer } from './requests.ts';
+import { checkRequest } from './requests.ts';
 import type { Answer, KeyValue, Request } from './requests.ts';
-import { serverAddressesText } from './server-addresses.ts';
-import { newSession } from './sessions.ts';
+import { changeServer } from './server-changes.ts';
+import { configuredStart } from './sessions.ts';
+import { showValue } from './text.ts';
+
+/** One connection can announce 4,096 mailboxes. */
+const mostGuests = 4_000;
 
 export interface ConnectOptions {
   /**
@@ -48,11 +52,11 @@ export interface RaftkvsClient {
   /** Puts a value if the key has the value `expected`, or has none if that is undefined; answers whether it did. */
   compareAndSet(key: string, expected: string | undefined, value: string): Promise<boolean>;
   /**
-   * Keys with their values, in the order of the keys by code points. Up to 128 pairs are read at one moment; for more there are several requests,
+   * Keys with their values, in the order of the keys by code points. Up to 10,000 pairs or 1 MB are read at one moment; for more there are several requests,
    * between which others may change something.
    */
   list(options?: ListOptions): Promise<KeyValue[]>;
-  /** Adds a server to the cluster, or gives it other addresses. Resolves once the cluster has committed that. */
+  /** Adds a server to the cluster. Resolves once the cluster has committed that; the server becomes a voter when it has caught up. */
   addServer(id: number, addresses: ServerAddresses): Promise<void>;
   /** Removes a server from the cluster. Resolves once the cluster has committed that. */
   removeServer(id: number): Promise<void>;
@@ -71,7 +75,11 @@ export async function connect(
   const config = configOf(cluster);
   const { requestTimeoutMilliseconds, environment = nodeEnvironment(), interpose } = options;
   const { concurrentRequests = 256 } = options;
-  const own = clientsOf(config, options.clientIds);
+  if (!Number.isInteger(concurrentRequests) || concurrentRequests < 1 || concurrentRequests > mostGuests) {
+    const message = `concurrentRequests expects a whole number from 1 to ${mostGuests}, but got ${showValue(concurrentRequests)}`;
+    throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
+  }
+  const own = clientsOf(config, options.clientIds, environment);
   const onFailure = (error: RaftkvsError): void => pool.close(error);
   const lanes = await ClientLanes.open(config, own, { environment, interpose, onFailure });
   const newLane = () => (lanes.length < concurrentRequests ? lanes.startGuest() : undefined);
@@ -82,7 +90,14 @@ export async function connect(
   );
   let closing: Promise<void> | undefined;
   return {
-    ...operations((request) => pool.submit(request)),
+    ...operations(config, (request) => {
+      const needsUpgrade = own === undefined || (request.type !== 'get' && request.type !== 'put');
+      if (!needsUpgrade || !lanes.versions.mayHaveOld) return pool.submit(request);
+      return lanes.versions
+        .findOld()
+        .then(requireUpgrade)
+        .then(() => pool.submit(request));
+    }),
     close: () => {
       pool.close();
       return (closing ??= lanes.close());
@@ -90,8 +105,18 @@ export async function connect(
   };
 }
 
+/** Throws RAFTKVS_BAD_REQUEST if there is a server of the first version. */
+function requireUpgrade(old: number | undefined): void {
+  if (old === undefined) return;
+  const message = `server ${old} runs the first version, which knows only get and put from clients with an id: upgrade it`;
+  throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
+}
+
 /** The requests of a client in terms of one function that sends them. */
-function operations(submit: (request: Request) => Promise<Answer>): Omit<RaftkvsClient, 'close'> {
+function operations(
+  config: RaftkvsConfig,
+  submit: (request: Request) => Promise<Answer>,
+): Omit<RaftkvsClient, 'close'> {
   const ask = async (request: Request): Promise<Answer> => {
     checkRequest(request);
     const answer = await submit(request);
@@ -100,8 +125,6 @@ function operations(submit: (request: Request) => Promise<Answer>): Omit<Raftkvs
       'the cluster ended the session of this client meanwhile: the change may have taken effect';
     throw new RaftkvsError('RAFTKVS_NO_ANSWER', message);
   };
-  const changeServer = async (server: number, value: string): Promise<void> =>
-    void (await ask({ type: 'server', key: '', server, value }));
   return {
     get: async (key) => {
       const { ok, value } = await ask({ type: 'get', key });
@@ -111,8 +134,8 @@ function operations(submit: (request: Request) => Promise<Answer>): Omit<Raftkvs
     delete: async (key) => (await ask({ type: 'delete', key })).ok,
     compareAndSet: async (key, expected, value) => (await ask({ type: 'cas', key, expected, value })).ok,
     list: (options = {}) => list(options, ask),
-    addServer: async (id, addresses) => await changeServer(id, serverAddressesText(addresses)),
-    removeServer: async (id) => await changeServer(id, removedServer),
+    addServer: (id, addresses) => changeServer(config, id, { ...addresses }, ask),
+    removeServer: (id) => changeServer(config, id, undefined, ask),
   };
 }
 
@@ -129,7 +152,11 @@ interface OwnClients {
 }
 
 /** Undefined for a process that needs no client id. Throws RAFTKVS_CANNOT_START for ids that do not exist or share no address. */
-function clientsOf(config: RaftkvsConfig, wanted: readonly number[] | undefined): OwnClients | undefined {
+function clientsOf(
+  config: RaftkvsConfig,
+  wanted: readonly number[] | undefined,
+  environment: Environment,
+): OwnClients | undefined {
   if (wanted?.length === 0 || (wanted === undefined && config.clients.size === 0)) return undefined;
   const address = config.clients.get(wanted?.[0] ?? 1) ?? '';
   const clientIds = wanted ?? [...config.clients].flatMap(([id, place]) => (place === address ? [id] : []));
@@ -145,7 +172,7 @@ function clientsOf(config: RaftkvsConfig, wanted: readonly number[] | undefined)
     throw new RaftkvsError('RAFTKVS_CANNOT_START', 'clientIds must name no client twice');
   }
   const ids = new NodeIds(config.numServers);
-  const session = newSession();
-  const identities = clientIds.map((id) => ({ node: ids.client(id), session }));
+  const start = configuredStart(environment.random());
+  const identities = clientIds.map((id) => ({ node: ids.client(id), start }));
   return { address, owner: `client ${clientIds[0]}`, identities };
 }

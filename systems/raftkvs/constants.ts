@@ -1,7 +1,14 @@
-import { defineConstantOperator, defineConstantValue, ensureMPCalContextConfigs } from 'mpcal-ts/runtime';
-import type { MPCalContextConfig } from 'mpcal-ts/runtime';
+import {
+  asFunction,
+  defineConstantOperator,
+  defineConstantValue,
+  ensureMPCalContextConfigs,
+  makeSet,
+  withoutKey,
+} from 'mpcal-ts/runtime';
+import type { MPCalContextConfig, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from './config.ts';
-import { fittingEntries, keysIn, snapshotPart } from './portions.ts';
+import { fittingEntries, listing, snapshotPart } from './portions.ts';
 
 /** The commands a persistent log is written with. */
 export const logConcat = 'log_concat';
@@ -18,12 +25,12 @@ export const LeaderTimeoutConstantDefs: MPCalContextConfig = ensureMPCalContextC
 export const PersistentLogConstantDefs: MPCalContextConfig = ensureMPCalContextConfigs(
   defineConstantValue('LogConcat', logConcat),
   defineConstantValue('LogPop', logPop),
-  defineConstantValue('LogDrop', logDrop),
-  defineConstantValue('LogReset', logReset),
 );
 
 /** Log entries in one message, at most. */
-export const maxAppendEntries = 128;
+export const maxAppendEntries = 1024;
+/** The same for the first version of the specification, which does not bound messages by bytes. */
+const firstMaxAppendEntries = 128;
 
 /** Log entries a server applies in one step, at most: between two steps it handles messages. */
 const maxApply = 256;
@@ -31,21 +38,41 @@ const maxApply = 256;
 /** Sessions of clients that are kept when a snapshot is taken, unless they were used since the last one. */
 const maxSessions = 10_000;
 
-/** The constants of the specification for a cluster as configured. Those that only models read need no value. */
-export function raftkvsConstants(config: RaftkvsConfig): MPCalContextConfig {
+/** The constants of both versions of the specification. Those that only models read need no value. */
+function commonConstants(config: RaftkvsConfig): MPCalContextConfig {
   return ensureMPCalContextConfigs(
     defineConstantValue('NumServers', config.numServers),
     defineConstantValue('NumClients', config.numClients),
-    defineConstantValue('MaxAppendEntries', maxAppendEntries),
     defineConstantValue('MaxApply', maxApply),
-    defineConstantValue('MaxSessions', maxSessions),
     defineConstantValue('Debug', false),
     // Crashes are real here.
     defineConstantValue('ExploreFail', false),
-    defineConstantOperator('Fitting', fittingEntries),
-    defineConstantOperator('SnapshotPart', snapshotPart),
-    defineConstantOperator('KeysIn', keysIn),
     LeaderTimeoutConstantDefs,
     PersistentLogConstantDefs,
+  );
+}
+
+/** The constants for the archetypes that `mpcal-ts/raftkvs` exports, which are those of the first version. */
+export function raftkvsConstants(config: RaftkvsConfig): MPCalContextConfig {
+  return ensureMPCalContextConfigs(
+    commonConstants(config),
+    defineConstantValue('MaxAppendEntries', firstMaxAppendEntries),
+  );
+}
+
+/** The constants of the specification, for a process that knows these servers beside the founders. */
+export function clusterConstants(config: RaftkvsConfig, addedServers: readonly number[]): MPCalContextConfig {
+  return ensureMPCalContextConfigs(
+    commonConstants(config),
+    defineConstantValue('MaxAppendEntries', maxAppendEntries),
+    defineConstantValue('MaxSessions', maxSessions),
+    defineConstantValue('AddedServers', makeSet([...addedServers])),
+    defineConstantValue('SendPulses', true),
+    defineConstantValue('LogDrop', logDrop),
+    defineConstantValue('LogReset', logReset),
+    defineConstantOperator('Fitting', fittingEntries),
+    defineConstantOperator('SnapshotPart', snapshotPart),
+    defineConstantOperator('Listing', listing),
+    defineConstantOperator('WithoutKey', (data: Value, key: Value) => withoutKey(asFunction(data), key)),
   );
 }

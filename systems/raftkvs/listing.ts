@@ -14,11 +14,9 @@ export interface ListOptions {
   readonly limit?: number | undefined;
 }
 
-/** Pairs in one answer of the cluster, at most: the largest that can be stored fit into a message together. */
-export const pairsPerAnswer = 128;
-
-/** An answer with fewer pairs than were asked for has all there are if it is shorter: servers need not make long ones. */
-const longAnswerCharacters = 256 * 1024;
+/** An answer of the cluster ends after so many pairs, or with the pair that brings it to so many characters. */
+export const pairsPerAnswer = 10_000;
+export const longAnswerCharacters = 1024 * 1024;
 
 /** Lists pairs in the order of the keys, with as many requests as it takes. Throws RAFTKVS_BAD_REQUEST for options that make no sense. */
 export async function list(

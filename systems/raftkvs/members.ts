@@ -1,7 +1,8 @@
 import {
+  asSet,
   asTuple,
+  emptySet,
   emptyTuple,
-  except,
   fieldOf,
   interval,
   isRecord,
@@ -9,19 +10,22 @@ import {
   makeRecordFromObject,
 } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
+import { removedServer } from './requests.ts';
 
-/** `InitialMembers` of the specification: the servers of the configuration, of whose data directories nothing is known. */
+/** `InitialMembers` of the specification. */
 function initialMembers(numServers: number): Value {
-  const unknown = makeFunction(interval(1, numServers), () => '');
+  const founders = interval(1, numServers);
   return makeRecordFromObject({
     index: 0,
-    servers: unknown,
-    incarnations: unknown,
-    voters: interval(1, numServers),
+    cluster: '',
+    servers: makeFunction(founders, () => ''),
+    incarnations: makeFunction(founders, () => makeRecordFromObject({ name: '', index: 0 })),
+    voters: founders,
+    leaving: emptySet,
   });
 }
 
-/** `EmptySnapshot` of the specification: what a server begins with. */
+/** `EmptySnapshot` of the specification. */
 export function emptySnapshot(numServers: number): Value {
   return makeRecordFromObject({
     index: 0,
@@ -38,9 +42,19 @@ export function membersOf(log: Value, known: Value): Value {
   for (let position = entries.length - 1; position >= 0; position -= 1) {
     const command = fieldOf(entries.at(position) as Value, 'cmd');
     const members = isRecord(command) ? command.get('members') : undefined;
-    if (members !== undefined) {
-      return except(members, 'index', (fieldOf(log, 'index') as number) + position + 1);
-    }
+    if (members !== undefined) return members;
   }
   return known;
+}
+
+/** The servers of a configuration by id, each with the text of its addresses. That is empty for founders. */
+export function serversOf(members: Value): Map<number, string> {
+  const all = [...asTuple(fieldOf(members, 'servers'))].map(
+    (text, index) => [index + 1, text as string] as const,
+  );
+  return new Map(all.filter(([, text]) => text !== removedServer));
+}
+
+export function votersOf(members: Value): number[] {
+  return [...asSet(fieldOf(members, 'voters')).toArray()] as number[];
 }

@@ -1,6 +1,3 @@
-import type { Value } from 'mpcal-ts/runtime';
-import type { RaftkvsConfig } from './config.ts';
-
 /**
  * The numbers of the processes of a cluster of n servers, as the specification has them: server i is i, its helpers come in blocks of n
  * after the servers, then the crashers, then the clients.
@@ -36,6 +33,15 @@ export class NodeIds {
     return -this.servers - server;
   }
 
+  join(server: number): number {
+    return -2 * this.servers - server;
+  }
+
+  /** The largest id that an added server can have. */
+  get lastServer(): number {
+    return this.client(0);
+  }
+
   client(client: number): number {
     return 6 * this.servers + client;
   }
@@ -44,18 +50,4 @@ export class NodeIds {
   clientOf(node: number): number {
     return node - 6 * this.servers;
   }
-}
-
-/** Where the mailbox of a node is: servers and clients have one, the others do not. */
-export function mailboxAddresses(config: RaftkvsConfig): (node: Value) => string | undefined {
-  const ids = new NodeIds(config.numServers);
-  return (node) => {
-    if (typeof node !== 'number') return undefined;
-    return config.servers.get(node)?.mailboxAddr ?? config.clients.get(ids.clientOf(node));
-  };
-}
-
-/** Where the monitor of a server is. */
-export function monitorAddresses(config: RaftkvsConfig): (node: Value) => string | undefined {
-  return (node) => (typeof node === 'number' ? config.servers.get(node)?.monitorAddr : undefined);
 }

@@ -3,9 +3,9 @@ import type { CommitScope, Value } from 'mpcal-ts/runtime';
 
 /** A shared variable that tells when a section has changed it. */
 class ObservedVariable extends LocalSharedVariable {
-  private readonly onChange: (value: Value) => void;
+  private readonly onChange: (value: Value, before: Value) => void;
 
-  constructor(initial: Value, onChange: (value: Value) => void) {
+  constructor(initial: Value, onChange: (value: Value, before: Value) => void) {
     super(initial);
     this.onChange = onChange;
   }
@@ -13,11 +13,14 @@ class ObservedVariable extends LocalSharedVariable {
   override commit(scope: CommitScope): void {
     const before = this.value;
     super.commit(scope);
-    if (this.value !== before) this.onChange(this.value);
+    if (this.value !== before) this.onChange(this.value, before);
   }
 }
 
 /** A variable shared by the archetypes of this process; `onChange` is called with each newly committed value and must not throw. */
-export function newObservedVariable(initial: Value, onChange: (value: Value) => void): LocalSharedVariable {
+export function newObservedVariable(
+  initial: Value,
+  onChange: (value: Value, before: Value) => void,
+): LocalSharedVariable {
   return new ObservedVariable(initial, onChange);
 }

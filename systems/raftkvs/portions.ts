@@ -1,4 +1,5 @@
 import {
+  applyFunction,
   asFunction,
   asInteger,
   asSet,
@@ -8,12 +9,14 @@ import {
   elementAt,
   emptyTuple,
   fieldOf,
+  isTuple,
   makeFunctionFromEntries,
   makeRecordFromObject,
   makeTuple,
   makeTupleFrom,
 } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
+import { longAnswerCharacters, pairsPerAnswer } from './listing.ts';
 
 /**
  * The constants of the specification that depend on sizes in bytes and on the order of keys: how much of a log, of a state machine or of the
@@ -26,9 +29,21 @@ const portionBytes = 1024 * 1024;
 /** Bytes of an entry or a session beside its texts, about. */
 const overheadBytes = 64;
 
-/** About the bytes that a value takes in a message: texts are counted, which is what can be long. */
-function sizeOf(value: Value): number {
-  return overheadBytes + (typeof value === 'string' ? value.length : 0);
+/** Texts up to this length count by their characters, which is quicker than counting their bytes. */
+const shortTextLength = 256;
+
+/** About the bytes that a value takes in a message. Only texts can be long. */
+function sizeOf(value: Value | undefined): number {
+  if (typeof value !== 'string') return overheadBytes;
+  return overheadBytes + (value.length <= shortTextLength ? value.length : Buffer.byteLength(value));
+}
+
+/** About the bytes of a log entry. */
+export function sizeOfEntry(entry: Value): number {
+  const command = asFunction(fieldOf(entry, 'cmd'));
+  const expected = command.get('expected');
+  const bytes = sizeOf(command.get('key')) + sizeOf(command.get('value'));
+  return expected !== undefined && isTuple(expected) ? bytes + sizeOf(expected.at(0)) : bytes;
 }
 
 /** `Fitting(entries)`: how many entries, from the first, fit into one message; at least one. */
@@ -36,8 +51,7 @@ export function fittingEntries(entries: Value): Value {
   let bytes = 0;
   let count = 0;
   for (const entry of asTuple(entries)) {
-    const command = fieldOf(entry, 'cmd');
-    bytes += sizeOf(fieldOf(command, 'key')) + sizeOf(fieldOf(command, 'value'));
+    bytes += sizeOfEntry(entry);
     if (bytes > portionBytes && count > 0) break;
     count += 1;
   }
@@ -87,18 +101,21 @@ function part(parts: Readonly<Record<string, Value>>, last: Value, isLast: boole
   return makeRecordFromObject({ ...parts, last, isLast });
 }
 
-/** `KeysIn(keys, prefix, from, limit)`: the first keys with a prefix, not before `from`, as a sequence in the order of the keys. */
-export function keysIn(keys: Value, prefix: Value, from: Value, limit: Value): Value {
-  const set = asSet(keys);
-  const start = asString(prefix);
-  const least = compare(from, start) < 0 ? start : from;
-  const keyAt = (position: number): Value => elementAt(set, position);
+/** `Listing(cmd, data, keys)`: the first pairs whose keys have a prefix and are not before `from`, as many as fit into one answer. */
+export function listing(command: Value, data: Value, keys: Value): Value {
+  const { size } = asSet(keys);
+  const [prefix, from] = [asString(fieldOf(command, 'key')), fieldOf(command, 'from')];
+  const limit = Math.min(asInteger(fieldOf(command, 'limit')), pairsPerAnswer);
+  const least = compare(from, prefix) < 0 ? prefix : from;
   const found: Value[] = [];
-  let position = firstPosition(set.size, (at) => compare(keyAt(at), least) >= 0);
-  for (; position < set.size && found.length < asInteger(limit); position += 1) {
-    const key = asString(keyAt(position));
-    if (!key.startsWith(start)) break;
-    found.push(key);
+  let characters = 0;
+  let position = firstPosition(size, (at) => compare(elementAt(keys, at), least) >= 0);
+  for (; position < size && found.length < limit && characters < longAnswerCharacters; position += 1) {
+    const key = asString(elementAt(keys, position));
+    if (!key.startsWith(prefix)) break;
+    const value = asString(applyFunction(data, key));
+    characters += key.length + value.length;
+    found.push(makeTuple(key, value));
   }
   return makeTupleFrom(found);
 }

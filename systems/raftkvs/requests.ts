@@ -1,6 +1,7 @@
 import { asTuple, fieldOf, isRecord, makeTuple, recordMaker } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { RaftkvsError } from './errors.ts';
+import type { Start } from './sessions.ts';
 
 /** What a client asks of the cluster. */
 export type Request =
@@ -40,7 +41,7 @@ export interface Answer {
 /** The largest key and value of one request, together, in bytes of UTF-8. */
 export const requestLimitBytes = 1_572_864;
 
-/** The largest message, in bytes: room for `maxAppendEntries` of the largest requests. The same in all processes. */
+/** The largest message, in bytes: servers of the first version send 128 of the largest requests at once. The same in all processes. */
 export const frameLimitBytes = 256 * 1024 * 1024;
 
 const loneSurrogate = /\p{Surrogate}/u;
@@ -89,25 +90,26 @@ function checkText(what: string, text: unknown): void {
   }
 }
 
-const common = ['session', 'type', 'key', 'value'];
+const common = ['session', 'nonce', 'type', 'key', 'value'];
 const plainRequest = recordMaker(common);
 const swapRequest = recordMaker([...common, 'expected']);
 const listRequest = recordMaker([...common, 'from', 'limit']);
 const serverRequest = recordMaker([...common, 'server']);
 
 /** A request as `AClient` reads it. */
-export function encodeRequest(session: number, request: Request): Value {
+export function encodeRequest({ session, nonce }: Start, request: Request): Value {
   const { type, key } = request;
   switch (type) {
     case 'get':
     case 'delete':
-      return plainRequest([session, type, key, '']);
+      return plainRequest([session, nonce, type, key, '']);
     case 'put':
-      return plainRequest([session, type, key, request.value]);
+      return plainRequest([session, nonce, type, key, request.value]);
     case 'cas': {
       const { expected, value } = request;
       return swapRequest([
         session,
+        nonce,
         type,
         key,
         value,
@@ -115,9 +117,9 @@ export function encodeRequest(session: number, request: Request): Value {
       ]);
     }
     case 'list':
-      return listRequest([session, type, key, '', request.from, request.limit]);
+      return listRequest([session, nonce, type, key, '', request.from, request.limit]);
     case 'server':
-      return serverRequest([session, type, key, request.value, request.server]);
+      return serverRequest([session, nonce, type, key, request.value, request.server]);
   }
 }
 

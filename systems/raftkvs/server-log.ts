@@ -1,23 +1,97 @@
-import type { NetworkCounters, Value } from 'mpcal-ts/runtime';
+import type { NetworkCounters, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { Logger } from './log.ts';
-import { nil } from './server-variables.ts';
+import { serversOf, votersOf } from './members.ts';
+import type { ServerStorage } from './server-storage.ts';
+import { lastIndexOf, nil } from './server-variables.ts';
 
 /** Ends of connections that an operator need not hear of: they belong to stops, restarts and reconnects. */
 const ordinaryCauses: ReadonlySet<string> = new Set(['ended', 'reset', 'local', 'superseded']);
 
+/** A learner explains why it waits at the third report, and again after so many. */
+const reportsBetweenReminders = 60;
+
 /** Tells an operator what a server does, one entry per thing that happened. */
 export class ServerLog {
   private readonly logger: Logger;
-  private readonly term: () => Value;
+  private readonly storage: ServerStorage;
   private readonly reportedDrops = new Map<string, number>();
+  private readonly foreigners = new Set<Value | undefined>();
+  private reportsAsLearner = 0;
+  private reportedMembers = '';
 
-  constructor(logger: Logger, term: () => Value) {
+  constructor(logger: Logger, storage: ServerStorage) {
     this.logger = logger;
-    this.term = term;
+    this.storage = storage;
+  }
+
+  /** Reports the contents of the data directory. */
+  recovered(): void {
+    const { logger } = this;
+    const { directory, incarnation, interrupted, recovered, currentTerm } = this.storage;
+    const [term, entries] = [Number(currentTerm.value), lastIndexOf(recovered)];
+    const fields = { event: 'recovered', directory, term, entries, incarnation };
+    if (directory === undefined)
+      logger.warn({ event: 'notPersistent' }, 'keeps nothing on disk: a restart forgets everything');
+    else if (term === 0 && entries === 0) logger.info(fields, `new data directory ${directory}`);
+    else logger.info(fields, `recovered from ${directory}: term ${term}, ${entries} log entries`);
+    if (interrupted !== undefined) {
+      logger.warn(
+        { event: 'repaired' },
+        `left out an unfinished write, which was never acknowledged: ${interrupted}`,
+      );
+    }
+    this.standing();
+  }
+
+  /** To be called every second. Reports that the server is a learner, that it remains one, and that it counts again. */
+  standing(): void {
+    const { isLearner, incarnation, origin } = this.storage;
+    if (isLearner.value === false) {
+      if (this.reportsAsLearner > 0)
+        this.logger.info({ event: 'accepted' }, 'the cluster has accepted this data directory');
+      this.reportsAsLearner = 0;
+      return;
+    }
+    const cause = origin === 'copy' ? 'is a copy and may be outdated' : 'is new';
+    this.reportsAsLearner += 1;
+    if (this.reportsAsLearner === 1) {
+      this.logger.info(
+        { event: 'learner' },
+        `does not vote until the cluster accepts its data directory, which ${cause}`,
+      );
+    } else if (this.reportsAsLearner % reportsBetweenReminders === 3) {
+      this.logger.warn(
+        { event: 'stillLearner', incarnation },
+        `still does not vote: its data directory ${cause}. Start the other servers; a server that is no member needs add-server. ` +
+          `If the others are lost for good, restart with --trust-data ${incarnation}, which may lose acknowledged writes`,
+      );
+    }
+  }
+
+  members(members: Value, self: number): void {
+    const [servers, voters] = [[...serversOf(members).keys()], votersOf(members)];
+    const outside = servers.includes(self) ? '' : '; this server is no member';
+    const text = `the cluster has servers ${servers.join(', ')}; voters: ${voters.join(', ')}${outside}`;
+    if (text !== this.reportedMembers) this.logger.info({ event: 'members', servers, voters }, text);
+    this.reportedMembers = text;
+  }
+
+  /** Reports the sender of a message if it belongs to another cluster, once. */
+  message(message: TlaFunctionLike): void {
+    const [theirs = '', own] = [message.get('mcluster'), this.storage.cluster.value];
+    if (theirs === own || theirs === '' || own === '') return;
+    const server = message.get('msource');
+    if (this.foreigners.has(server)) return;
+    this.foreigners.add(server);
+    this.logger.error(
+      { event: 'foreignCluster', server },
+      `ignores server ${String(server)}: its data belong to cluster ${String(theirs)}, ours to ${String(own)}. ` +
+        'Correct the addresses, or move the wrong data directory away and restart its server',
+    );
   }
 
   role(role: Value): void {
-    const term = this.term();
+    const term = this.storage.currentTerm.value;
     if (role === 'candidate')
       this.logger.info({ event: 'election', term }, `stands for election in term ${String(term)}`);
     else if (role === 'leader') this.logger.info({ event: 'leader', term }, `leads in term ${String(term)}`);
@@ -25,7 +99,7 @@ export class ServerLog {
   }
 
   leader(leader: Value, self: number): void {
-    const term = this.term();
+    const term = this.storage.currentTerm.value;
     if (leader === nil)
       this.logger.info({ event: 'noLeader', term }, `knows of no leader in term ${String(term)}`);
     else if (leader !== self) {

@@ -5,10 +5,18 @@ import {
   makeRecordFromObject,
   newMemoryStorage,
   newPersistentLog,
+  newPersistentStructure,
   newPersistentValue,
   openLevelStorage,
 } from 'mpcal-ts/runtime';
-import type { PersistentLog, PersistentValue, Scheduler, Storage, Value } from 'mpcal-ts/runtime';
+import type {
+  IdentifiedStorage,
+  PersistentLog,
+  PersistentStructure,
+  PersistentValue,
+  Scheduler,
+  Value,
+} from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from './config.ts';
 import { logConcat, logDrop, logPop, logReset } from './constants.ts';
 import { emptySnapshot } from './members.ts';
@@ -23,11 +31,16 @@ export interface ServerStorage {
   readonly log: PersistentLog;
   /** The log as the specification has it, when it was opened: its entries, and where they begin. */
   readonly recovered: Value;
-  readonly snapshot: PersistentValue;
-  /** TRUE in a new data directory until it is known whether the cluster is new as well. */
-  readonly blank: PersistentValue;
+  readonly snapshot: PersistentStructure;
+  /** The name of the cluster; empty until it is known. */
+  readonly cluster: PersistentValue;
+  /** TRUE in a new or copied directory, until the cluster has accepted it. */
+  readonly isLearner: PersistentValue;
   /** Tells the data directory from others that the server had or will have. */
   readonly incarnation: string;
+  readonly origin: IdentifiedStorage['origin'];
+  /** A write that a power failure cut short, and that was left out. */
+  readonly interrupted: string | undefined;
   /** Where it is on disk; undefined if the configuration says that nothing is kept. */
   readonly directory: string | undefined;
 }
@@ -45,7 +58,7 @@ export async function openServerStorage(
   try {
     const storage = await openStorage(directory, `raftkvs server ${server} of ${config.numServers}`);
     try {
-      return { directory, ...(await recover(new DurableStore(storage, scheduler), config.numServers)) };
+      return { directory, ...(await recover(storage, scheduler, config.numServers)) };
     } catch (error) {
       await storage.close();
       throw error;
@@ -55,19 +68,29 @@ export async function openServerStorage(
   }
 }
 
-function openStorage(directory: string | undefined, identity: string): Promise<Storage> {
+type OpenStorage = IdentifiedStorage & { readonly interrupted?: string | undefined };
+
+function openStorage(directory: string | undefined, identity: string): Promise<OpenStorage> {
   return directory === undefined
     ? Promise.resolve(newMemoryStorage())
     : openLevelStorage(directory, { identity });
 }
 
-async function recover(store: DurableStore, numServers: number): Promise<Omit<ServerStorage, 'directory'>> {
-  const [currentTerm, votedFor, log, snapshot, blank] = await Promise.all([
+async function recover(
+  storage: OpenStorage,
+  scheduler: Scheduler,
+  numServers: number,
+): Promise<Omit<ServerStorage, 'directory'>> {
+  const store = new DurableStore(storage, scheduler);
+  const { incarnation, origin, interrupted } = storage;
+  const [currentTerm, votedFor, log, snapshot, cluster, isLearner] = await Promise.all([
     newPersistentValue('currentTerm', store, 0),
     newPersistentValue('votedFor', store, nil),
     newPersistentLog('plog', store, { concat: logConcat, pop: logPop, drop: logDrop, reset: logReset }),
-    newPersistentValue('snapshot', store, emptySnapshot(numServers)),
-    newPersistentValue('blank', store, false),
+    newPersistentStructure('snapshot', store, emptySnapshot(numServers)),
+    newPersistentValue('cluster', store, ''),
+    // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
+    newPersistentValue(`isLearner-${incarnation}`, store, origin !== 'upgrade'),
   ]);
   const start = fieldOf(snapshot.value, 'start');
   const recovered = makeRecordFromObject({
@@ -75,5 +98,17 @@ async function recover(store: DurableStore, numServers: number): Promise<Omit<Se
     term: fieldOf(start, 'term'),
     entries: log.value,
   });
-  return { store, currentTerm, votedFor, log, recovered, snapshot, blank, incarnation: '' };
+  return {
+    store,
+    currentTerm,
+    votedFor,
+    log,
+    recovered,
+    snapshot,
+    cluster,
+    isLearner,
+    incarnation,
+    origin,
+    interrupted,
+  };
 }

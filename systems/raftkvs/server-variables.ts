@@ -8,63 +8,81 @@ import {
   makeFunction,
   newLocalSharedVariable,
 } from 'mpcal-ts/runtime';
-import type { LocalSharedVariable, Resource, Value } from 'mpcal-ts/runtime';
-import { CompactionPolicy } from './compaction-policy.ts';
+import type { LocalSharedVariable, Value } from 'mpcal-ts/runtime';
 import { membersOf } from './members.ts';
 import { newObservedVariable } from './observed-variable.ts';
-
-/** What somebody may want to know at once of a server's variables. */
-export interface VariableObserver {
-  onState(state: Value): void;
-  onLeader(leader: Value): void;
-}
-
-/** The variables the archetypes of one server share, but for the durable ones, with the initial values of the specification. */
-export interface ServerVariables {
-  readonly state: LocalSharedVariable;
-  readonly log: LocalSharedVariable;
-  readonly commitIndex: LocalSharedVariable;
-  readonly nextIndex: LocalSharedVariable;
-  readonly matchIndex: LocalSharedVariable;
-  readonly votesResponded: LocalSharedVariable;
-  readonly votesGranted: LocalSharedVariable;
-  readonly preVotes: LocalSharedVariable;
-  readonly leader: LocalSharedVariable;
-  readonly sm: LocalSharedVariable;
-  readonly smDomain: LocalSharedVariable;
-  readonly members: LocalSharedVariable;
-  readonly joining: LocalSharedVariable;
-  readonly transfers: LocalSharedVariable;
-  readonly compaction: Resource;
-}
 
 /** `Nil` of the specification. */
 export const nil = 0;
 
-/**
- * @param log The log as the specification has it: what the persistent log holds, and where it begins.
- * @param snapshot What came before it, and who belongs to the cluster.
- */
-export function newServerVariables(log: Value, snapshot: Value, observer: VariableObserver): ServerVariables {
+type VariableName =
+  | 'state'
+  | 'log'
+  | 'commitIndex'
+  | 'nextIndex'
+  | 'matchIndex'
+  | 'votesResponded'
+  | 'votesGranted'
+  | 'preVotes'
+  | 'learnerVotes'
+  | 'leader'
+  | 'sm'
+  | 'smDomain'
+  | 'members'
+  | 'joining'
+  | 'origins'
+  | 'heard'
+  | 'reachable'
+  | 'transfers';
+
+/** The variables that the archetypes of one server share, but for the durable ones. */
+export type ServerVariables = Readonly<Record<VariableName, LocalSharedVariable>>;
+
+/** By variable, a function that is called with each newly committed value. */
+export type VariableObservers = Readonly<
+  Partial<Record<VariableName, (value: Value, before: Value) => void>>
+>;
+
+/** The index of the last entry of a log. */
+export function lastIndexOf(log: Value): number {
+  return (fieldOf(log, 'index') as number) + asTuple(fieldOf(log, 'entries')).length;
+}
+
+/** The variables of a server that starts with this log and this snapshot, both as the specification has them. */
+export function newServerVariables(
+  log: Value,
+  snapshot: Value,
+  observers: VariableObservers = {},
+): ServerVariables {
   const members = membersOf(log, fieldOf(snapshot, 'members'));
   const servers = interval(1, asTuple(fieldOf(members, 'servers')).length);
-  const stateMachine = fieldOf(snapshot, 'sm');
-  const compaction = new CompactionPolicy(log);
-  return {
-    state: newObservedVariable('follower', (state) => observer.onState(state)),
-    log: newObservedVariable(log, (value) => compaction.observe(value)),
-    commitIndex: newLocalSharedVariable(fieldOf(snapshot, 'index')),
-    nextIndex: newLocalSharedVariable(makeFunction(servers, () => 1)),
-    matchIndex: newLocalSharedVariable(makeFunction(servers, () => 0)),
-    votesResponded: newLocalSharedVariable(emptySet),
-    votesGranted: newLocalSharedVariable(emptySet),
-    preVotes: newLocalSharedVariable(emptySet),
-    leader: newObservedVariable(nil, (leader) => observer.onLeader(leader)),
-    sm: newLocalSharedVariable(stateMachine),
-    smDomain: newLocalSharedVariable(domain(fieldOf(stateMachine, 'data'))),
-    members: newLocalSharedVariable(members),
-    joining: newLocalSharedVariable(emptyTuple),
-    transfers: newLocalSharedVariable(emptyTuple),
-    compaction,
+  const sm = fieldOf(snapshot, 'sm');
+  const initial: Record<VariableName, Value> = {
+    state: 'follower',
+    log,
+    commitIndex: fieldOf(snapshot, 'index'),
+    nextIndex: makeFunction(servers, () => 1),
+    matchIndex: makeFunction(servers, () => 0),
+    votesResponded: emptySet,
+    votesGranted: emptySet,
+    preVotes: emptySet,
+    learnerVotes: emptySet,
+    leader: nil,
+    sm,
+    smDomain: domain(fieldOf(sm, 'data')),
+    members,
+    joining: emptyTuple,
+    origins: emptyTuple,
+    heard: emptySet,
+    reachable: fieldOf(members, 'voters'),
+    transfers: emptyTuple,
   };
+  const variables = Object.entries(initial).map(([name, value]) => {
+    const observer = observers[name as VariableName];
+    return [
+      name,
+      observer === undefined ? newLocalSharedVariable(value) : newObservedVariable(value, observer),
+    ];
+  });
+  return Object.fromEntries(variables) as ServerVariables;
 }

@@ -2,7 +2,7 @@
 import { parseAddress, addressExpectation } from './address.ts';
 import { startServer } from './bootstrap.ts';
 import type { RunningServer } from './bootstrap.ts';
-import { loadConfig } from './config.ts';
+import { loadConfig, serversInWords } from './config.ts';
 import { idFlag, parseFlags, requiredFlag, UsageError } from './flags.ts';
 import type { Flag } from './flags.ts';
 import { makeLogger } from './log.ts';
@@ -13,14 +13,18 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
 
   raftkvs-server -srvId ID -c FILE [--status HOST:PORT] [--json]
 
-  -srvId, --srv-id ID     which server of the configuration this is, from 1
-  -c, --config FILE       the configuration, in YAML; the same file for every server and client
-  --status HOST:PORT      answers GET /status (JSON) and GET /metrics (Prometheus) there
-  --json                  logs in JSON, also on a terminal
-  -h, --help              prints this
+  -srvId, --srv-id ID  which server of the configuration this is, from 1
+  -c, --config FILE    the configuration, in YAML; the same for all processes
+  --status HOST:PORT   serves GET /status (JSON) and GET /metrics (Prometheus)
+  --json               logs in JSON, also on a terminal
+  --trust-data NAME    lets a new or copied data directory vote although the
+                       cluster has not accepted it; the log gives its NAME.
+                       A last resort: acknowledged writes may be lost
+  -h, --help           prints this
 
-It stops on SIGINT or SIGTERM. Exit codes: 0 stopped, 1 the configuration or something it names cannot be used,
-2 wrong usage, 70 internal error or failed storage.
+It stops on SIGINT or SIGTERM. Exit codes: 0 stopped, 1 the configuration or
+something it names cannot be used, 2 wrong usage, 70 internal error or failed
+storage.
 
 Example: raftkvs-server -srvId 1 -c configs/local-3.yaml`;
 
@@ -28,6 +32,7 @@ const flags: readonly Flag[] = [
   { name: 'srv-id', aliases: ['srvId'], kind: 'text' },
   { name: 'config', aliases: ['c'], kind: 'text' },
   { name: 'status', aliases: [], kind: 'text' },
+  { name: 'trust-data', aliases: [], kind: 'text' },
   { name: 'json', aliases: [], kind: 'switch' },
   { name: 'help', aliases: ['h'], kind: 'switch' },
 ];
@@ -41,14 +46,17 @@ async function main(argv: readonly string[]): Promise<number> {
   const id = idFlag(values, 'srv-id', '-srvId ID');
   const config = loadConfig(requiredFlag(values, 'config', '-c FILE'));
   if (!config.servers.has(id)) {
-    throw new UsageError(`-srvId ${id}: the configuration has servers 1 to ${config.numServers}`);
+    throw new UsageError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
   }
   const statusAddress = values.text('status');
   if (statusAddress !== undefined && parseAddress(statusAddress) === undefined) {
     throw new UsageError(`--status expects ${addressExpectation}, but got ${JSON.stringify(statusAddress)}`);
   }
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
-  const server = await startServer(config, id, { logger: makeLogger({ debug: config.debug, forPeople }) });
+  const server = await startServer(config, id, {
+    logger: makeLogger({ debug: config.debug, forPeople }),
+    trustData: values.text('trust-data'),
+  });
   return await serve(server, statusAddress);
 }
 

@@ -12,9 +12,20 @@ export interface ServerStatus {
   /** The server it takes for the leader; null when it knows of none. */
   readonly leader: number | null;
   readonly commitIndex: number;
+  /** The index of the last entry, including those that a snapshot has replaced. */
   readonly logLength: number;
   /** Keys in the state machine. */
   readonly keys: number;
+  /** The index up to which the snapshot reaches; 0 if there is none. */
+  readonly snapshotIndex: number;
+  /** The name of the cluster; null until all its servers are upgraded. */
+  readonly cluster: string | null;
+  /** The name of the server's data directory. */
+  readonly incarnation: string;
+  /** The server does not count in elections and commits: it is no voter, or its data directory is not accepted yet. */
+  readonly isLearner: boolean;
+  readonly servers: readonly number[];
+  readonly voters: readonly number[];
 }
 
 /** What an operator may look at. */

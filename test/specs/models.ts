@@ -32,6 +32,8 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'raftkvs', config: 'MC_commands.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_snapshot.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'MC_lost.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_members.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_founding.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'LIVE_follow.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'LIVE.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'LIVE_fail.cfg', result: 'property', violated: 'ClientsOK', isQuick: true },

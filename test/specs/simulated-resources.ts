@@ -35,6 +35,8 @@ export class SimulatedNetwork {
   private readonly mailboxes = new Map<number, Mailboxes>();
   /** The nodes on one side of a partition; empty if there is none. */
   private cutOff: ReadonlySet<number> = new Set();
+  /** A node that can send, but receives nothing from others. */
+  deaf: number | undefined = undefined;
 
   constructor(random: Random) {
     this.random = random;
@@ -79,6 +81,7 @@ export class SimulatedNetwork {
 
   private deliver(packet: Packet | undefined): boolean {
     if (packet === undefined) return false;
+    if (packet.dest === this.deaf && packet.source !== packet.dest) return true;
     if (this.cutOff.has(packet.source) === this.cutOff.has(packet.dest)) {
       this.mailboxes.get(packet.dest)?.receive(packet.message);
     }
@@ -224,6 +227,13 @@ export class SimulatedDisk implements Storage {
 
   value(name: string, initial: Value): Value {
     return this.durable.get(name) ?? initial;
+  }
+
+  /** A backup of the disk. */
+  copy(): SimulatedDisk {
+    const copy = new SimulatedDisk();
+    copy.durable = new Map(this.durable);
+    return copy;
   }
 
   stage(name: string, value: Value): void {

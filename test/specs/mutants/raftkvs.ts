@@ -44,6 +44,13 @@ const found: Readonly<Record<string, Found>> = {
   },
   'heartbeat-silent': followed,
   'lost-for-ever': followed,
+  'learner-votes': { model: 'MC_lost.cfg', caughtBy: ['KeptOK'] },
+  'learner-founds-anew': { model: 'MC_lost.cfg', caughtBy: ['KeptOK'] },
+  'learner-commits': { model: 'MC_lost.cfg', caughtBy: ['AcceptedByOthers'] },
+  'changes-overlap': { model: 'MC_members.cfg', caughtBy: ['OneChangeAtATime'] },
+  'members-ignored': { model: 'MC_members.cfg', caughtBy: ['MembersOK'] },
+  'snapshot-loses-parts': { model: 'MC_snapshot.cfg', caughtBy: ['SnapshotsOK'] },
+  'snapshot-loses-sessions': { model: 'MC_snapshot.cfg', caughtBy: ['SnapshotsOK'] },
 };
 
 export const raftkvsMutants: readonly SpecMutant[] = mutants.map(({ name, defect, edits, caughtBy }) => ({

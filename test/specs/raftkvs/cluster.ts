@@ -3,39 +3,31 @@ import {
   defineConstantOperator,
   defineConstantValue,
   ensureArchetypeRefParam,
-  ensureArchetypeValueParam,
   ensureMPCalContextConfigs,
   newMPCalContext,
   withChooser,
   withDurability,
   withScheduler,
 } from '../../../runtime/kernel/index.ts';
-import type {
-  Environment,
-  MPCalArchetype,
-  MPCalContextConfig,
-  Resource,
-} from '../../../runtime/kernel/index.ts';
-import { newChannel } from '../../../runtime/resources/channel.ts';
-import { newCustomInChan } from '../../../runtime/resources/custom-in-chan.ts';
-import { newHashMap } from '../../../runtime/resources/hash-map.ts';
+import type { Environment, MPCalArchetype, MPCalContextConfig } from '../../../runtime/kernel/index.ts';
 import { newInputChannel } from '../../../runtime/resources/input-channel.ts';
 import type { InputChannel } from '../../../runtime/resources/input-channel.ts';
-import { newImmutableResource } from '../../../runtime/resources/immutable-resource.ts';
 import { newTimerResource } from '../../../runtime/resources/timer-resource.ts';
 import {
-  applyFunction,
-  asTuple,
-  domain,
-  emptySet,
-  emptyTuple,
+  asFunction,
   fieldOf,
   interval,
-  makeFunction,
   makeRecordFromObject,
+  withoutKey,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { emptySnapshot, membersOf } from '../../../systems/raftkvs/members.ts';
+import { boundParameters } from '../../../systems/raftkvs/bind-server.ts';
+import { Gauge } from '../../../systems/raftkvs/gauge.ts';
+import { emptySnapshot } from '../../../systems/raftkvs/members.ts';
+import { listing } from '../../../systems/raftkvs/portions.ts';
+import { serverParameters } from '../../../systems/raftkvs/server-parameters.ts';
+import { newServerVariables } from '../../../systems/raftkvs/server-variables.ts';
+import type { ServerVariables } from '../../../systems/raftkvs/server-variables.ts';
 import type { Random } from '../../seeded-random.ts';
 import { RandomChooser, RandomScheduler } from '../simulated-kernel.ts';
 import type { VirtualClock } from '../simulated-kernel.ts';
@@ -45,12 +37,11 @@ import {
   DurableValue,
   logCommands,
   Mailboxes,
-  newVariable,
   Output,
 } from '../simulated-resources.ts';
 import type { SimulatedNetwork, SimulatedDisk } from '../simulated-resources.ts';
 import { emptyDurableLog, LogView } from './log-view.ts';
-import { keysByLooking, oneElement, twoEntries } from './small-portions.ts';
+import { oneElement, twoEntries } from './small-portions.ts';
 
 /** The archetypes as a compiled module exports them. */
 export interface RaftkvsModule {
@@ -61,11 +52,14 @@ export interface RaftkvsModule {
   readonly AServerBecomeLeader: MPCalArchetype;
   readonly AServerReconfigure: MPCalArchetype;
   readonly AServerTakeSnapshot: MPCalArchetype;
+  readonly AServerJoin: MPCalArchetype;
   readonly AClient: MPCalArchetype;
 }
 
 export interface ClusterOptions {
   readonly numServers: number;
+  /** Servers that run from the start, and may be added. */
+  readonly numSpares?: number;
   readonly numClients: number;
   readonly maxAppendEntries: number;
   readonly maxApply: number;
@@ -78,27 +72,33 @@ export interface Surroundings {
   readonly random: Random;
   readonly clock: VirtualClock;
   readonly network: SimulatedNetwork;
+  readonly versions: Gauge;
   readonly onFailure: (error: unknown) => void;
 }
 
-const heartbeatMilliseconds = 50;
-const electionMilliseconds = 150;
+/** A data directory, which outlives the server's process. */
+export interface Directory {
+  readonly disk: SimulatedDisk;
+  readonly incarnation: string;
+  /** It counts from the start, like one that the first version wrote. */
+  readonly isInherited: boolean;
+}
+
+/** The cluster has not accepted the directory, as far as its disk says. */
+export function isUnaccepted({ disk, incarnation, isInherited }: Directory): boolean {
+  return disk.value(incarnation, !isInherited) === true;
+}
+
+const timing = { appendEntriesSendInterval: 50, leaderElection: { timeout: 150, timeoutOffset: 150 } };
 const clientMilliseconds = 1500;
 
 function constants({
   numServers,
+  numSpares = 0,
   numClients,
   maxAppendEntries,
   maxApply,
 }: ClusterOptions): MPCalContextConfig {
-  const unused = [
-    'NumRequests',
-    'MaxClientTimeouts',
-    'MaxElections',
-    'MaxTerm',
-    'MaxCommitIndex',
-    'MaxNodeFail',
-  ];
   return ensureMPCalContextConfigs(
     defineConstantValue('NumServers', numServers),
     defineConstantValue('NumClients', numClients),
@@ -106,7 +106,8 @@ function constants({
     defineConstantValue('MaxApply', maxApply),
     defineConstantValue('Debug', false),
     defineConstantValue('ExploreFail', false),
-    defineConstantValue('PerfectDetector', false),
+    defineConstantValue('SendPulses', true),
+    defineConstantValue('AddedServers', interval(numServers + 1, numServers + numSpares)),
     defineConstantValue('LeaderTimeoutReset', true),
     defineConstantValue('LogConcat', logCommands.concat),
     defineConstantValue('LogPop', logCommands.pop),
@@ -115,11 +116,8 @@ function constants({
     defineConstantValue('MaxSessions', 2),
     defineConstantOperator('Fitting', twoEntries),
     defineConstantOperator('SnapshotPart', oneElement),
-    defineConstantOperator('KeysIn', keysByLooking),
-    defineConstantValue('RequestTypes', emptySet),
-    defineConstantValue('RequestKeys', emptySet),
-    defineConstantValue('BufferSize', 0),
-    ...unused.map((name) => defineConstantValue(name, 0)),
+    defineConstantOperator('Listing', listing),
+    defineConstantOperator('WithoutKey', (data: Value, key: Value) => withoutKey(asFunction(data), key)),
   );
 }
 
@@ -162,54 +160,74 @@ class Process {
   }
 }
 
-type Variable = Resource & { readonly value: Value };
+const serverArchetypes = [
+  'AServer',
+  'AServerRequestVote',
+  'AServerAppendEntries',
+  'AServerAdvanceCommitIndex',
+  'AServerBecomeLeader',
+  'AServerReconfigure',
+  'AServerTakeSnapshot',
+  'AServerJoin',
+] as const;
 
 /** One life of a server, from its start to its crash. Its disk outlives it. */
 export class Server extends Process {
   readonly disk: SimulatedDisk;
   readonly store: DurableStore;
   readonly plog: DurableLog;
+  private readonly compaction = new Gauge();
   private readonly term: DurableValue;
-  private readonly snapshot: DurableValue;
-  private readonly variables: Readonly<Record<string, Variable>>;
+  private readonly variables: ServerVariables;
   private readonly net: Mailboxes;
+  private view: { readonly of: Value; readonly log: LogView } | undefined = undefined;
 
-  constructor(id: number, disk: SimulatedDisk, around: Surroundings) {
+  constructor(id: number, { disk, incarnation, isInherited }: Directory, around: Surroundings) {
     super(id, around);
     this.disk = disk;
     this.store = new DurableStore(disk, this.scheduler);
     this.plog = new DurableLog(disk, 'plog', emptyDurableLog);
     this.term = new DurableValue(disk, 'currentTerm', 0);
-    this.snapshot = new DurableValue(disk, 'snapshot', emptySnapshot(around.options.numServers));
+    const storage = {
+      currentTerm: this.term,
+      votedFor: new DurableValue(disk, 'votedFor', 0),
+      log: this.plog,
+      snapshot: new DurableValue(disk, 'snapshot', emptySnapshot(around.options.numServers)),
+      cluster: new DurableValue(disk, 'cluster', ''),
+      isLearner: new DurableValue(disk, incarnation, !isInherited),
+      incarnation,
+    };
     const log = makeRecordFromObject({
       index: fieldOf(this.plog.value, 'dropped'),
-      term: fieldOf(fieldOf(this.snapshot.value, 'start'), 'term'),
+      term: fieldOf(fieldOf(storage.snapshot.value, 'start'), 'term'),
       entries: fieldOf(this.plog.value, 'entries'),
     });
-    const stateMachine = fieldOf(this.snapshot.value, 'sm');
-    const members = membersOf(log, fieldOf(this.snapshot.value, 'members'));
-    const servers = interval(1, asTuple(fieldOf(members, 'servers')).length);
-    const variables: Readonly<Record<string, Value>> = {
-      state: 'follower',
-      log,
-      commitIndex: fieldOf(this.snapshot.value, 'index'),
-      nextIndex: makeFunction(servers, () => 1),
-      matchIndex: makeFunction(servers, () => 0),
-      votesResponded: emptySet,
-      votesGranted: emptySet,
-      preVotes: emptySet,
-      leader: 0,
-      sm: stateMachine,
-      smDomain: domain(fieldOf(stateMachine, 'data')),
-      members,
-      joining: emptyTuple,
-      transfers: emptyTuple,
-    };
-    this.variables = Object.fromEntries(
-      Object.entries(variables).map(([name, value]) => [name, newVariable(id, value)]),
-    );
+    this.variables = newServerVariables(log, storage.snapshot.value);
     this.net = new Mailboxes(around.network, id);
-    this.startArchetypes();
+    const { net, compaction, detector } = this;
+    const resources = {
+      net,
+      netLen: net.length,
+      fd: detector,
+      versions: around.versions,
+      compaction,
+      storage,
+      isVouchedFor: false,
+    };
+    const parameters = serverParameters(timing, id, this.variables, resources, this.environment);
+    for (const name of serverArchetypes) {
+      const archetype = around.module[name];
+      this.start(
+        id,
+        archetype,
+        ensureMPCalContextConfigs(withDurability(this.store), boundParameters(archetype, id, parameters)),
+      );
+    }
+  }
+
+  /** Asks for a snapshot that replaces the log up to `index`, as soon as there can be one. */
+  compact(index: number): void {
+    this.compaction.show(index);
   }
 
   /** The message that the server has handled last. */
@@ -230,75 +248,22 @@ export class Server extends Process {
   }
 
   get log(): LogView {
-    return LogView.of(this.variable('log'));
+    const of = this.variable('log');
+    if (this.view?.of !== of) this.view = { of, log: LogView.of(of) };
+    return this.view.log;
   }
 
-  variable(name: string): Value {
-    return applyFunction((this.variables[name] as Variable).value, this.id);
-  }
-
-  private startArchetypes(): void {
-    const { module, options } = this.around;
-    const own = (resource: Resource): Resource => newHashMap([[this.id, resource]]);
-    const { net } = this;
-    const signals = newChannel(64);
-    const heartbeats = newCustomInChan(signals, heartbeatMilliseconds, {
-      environment: this.environment,
-      signalsRestartInterval: false,
-    });
-    const resources: Readonly<Record<string, Resource>> = {
-      ...this.variables,
-      net,
-      netLen: net.length,
-      netEnabled: own(newImmutableResource(true)),
-      fd: this.detector,
-      currentTerm: own(this.term),
-      votedFor: own(new DurableValue(this.disk, 'votedFor', 0)),
-      plog: own(this.plog),
-      snapshot: own(this.snapshot),
-      blank: own(new DurableValue(this.disk, 'blank', false)),
-      incarnation: own(newImmutableResource('')),
-      isAlone: own(newImmutableResource(false)),
-      allAreNew: own(newImmutableResource(false)),
-      compaction: own(newChannel(1)),
-      leaderTimeout: newTimerResource(electionMilliseconds, electionMilliseconds, this.environment),
-      appendEntriesCh: own(signals),
-      becomeLeaderCh: own(newChannel(64)),
-      changesCh: own(newChannel(64)),
-    };
-    const archetypes = [
-      module.AServer,
-      module.AServerRequestVote,
-      module.AServerAppendEntries,
-      module.AServerAdvanceCommitIndex,
-      module.AServerBecomeLeader,
-      module.AServerReconfigure,
-      module.AServerTakeSnapshot,
-    ];
-    for (const [position, archetype] of archetypes.entries()) {
-      const parameters = archetype.requiredRefParams.map((qualified) => {
-        const name = qualified.slice(qualified.indexOf('.') + 1);
-        const isHeartbeat = archetype === module.AServerAppendEntries && name === 'appendEntriesCh';
-        return ensureArchetypeRefParam(name, isHeartbeat ? own(heartbeats) : (resources[name] as Resource));
-      });
-      this.start(
-        position * options.numServers + this.id,
-        archetype,
-        ensureMPCalContextConfigs(
-          withDurability(this.store),
-          ensureArchetypeValueParam('srvId', this.id),
-          ...parameters,
-        ),
-      );
-    }
+  variable(name: keyof ServerVariables): Value {
+    return this.variables[name].value;
   }
 }
 
 /** One life of a client. */
 export class Client extends Process {
-  readonly session: number;
+  private readonly session: number;
   private readonly requests: InputChannel = newInputChannel();
 
+  /** @param session Grows with every life; 0 for a guest. */
   constructor(id: number, session: number, around: Surroundings, onAnswer: (answer: Value) => void) {
     super(id, around);
     this.session = session;
@@ -310,6 +275,7 @@ export class Client extends Process {
         ensureArchetypeRefParam('net', net),
         ensureArchetypeRefParam('netLen', net.length),
         ensureArchetypeRefParam('fd', this.detector),
+        ensureArchetypeRefParam('versions', around.versions),
         ensureArchetypeRefParam('reqCh', this.requests),
         ensureArchetypeRefParam('respCh', new Output(onAnswer)),
         ensureArchetypeRefParam('timeout', newTimerResource(clientMilliseconds, 0, this.environment)),
@@ -317,7 +283,7 @@ export class Client extends Process {
     );
   }
 
-  ask(type: 'get' | 'put', key: string, value: string): void {
-    this.requests.push(makeRecordFromObject({ session: this.session, type, key, value }));
+  ask(request: Readonly<Record<string, Value>>): void {
+    this.requests.push(makeRecordFromObject({ session: this.session, nonce: this.session + 1, ...request }));
   }
 }

@@ -1,171 +1,90 @@
 import { fieldOf } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { ReferenceStore } from './reference-store.ts';
 
 /** A request as its user saw it; times are counted in steps of the simulation. */
 export interface Operation {
-  readonly client: number;
-  readonly session: number;
-  readonly idx: number;
-  readonly type: 'get' | 'put';
+  readonly type: 'get' | 'list' | 'put' | 'delete' | 'cas';
+  /** The key; for a list, the prefix. */
   readonly key: string;
+  /** No two operations have the same, so that it identifies them in the log. */
   readonly value: string;
   readonly invoked: number;
-  answered?: { readonly at: number; readonly value: string; readonly ok: boolean };
+  /** `found` has the pairs that a read found, as `key,value,key,value`. */
+  answered?: { readonly at: number; readonly ok: boolean; readonly found: string };
 }
 
-interface Effect {
+/** An operation with its place: a write's is that of its entry in the log, a read's half a place after the entry before. */
+interface Placed {
+  readonly operation: Operation;
   readonly position: number;
-  readonly value: string;
-  readonly ok: boolean;
 }
+
+type Pairs = readonly (readonly [string, string])[];
+
+const answeredAt = (operation: Operation): number => operation.answered?.at ?? Infinity;
+const isRead = ({ type }: Operation): boolean => type === 'get' || type === 'list';
+const describe = (operation: Operation): string => JSON.stringify(operation);
 
 /**
- * Checks that the answers are linearizable, with the committed log as witness: a put takes effect at its first place there unless a later
- * request of its client came before; a get, which may have been answered without an entry of its own, at some place between two entries.
- * The answers must be those of the requests executed one after the other in that order, and the order must agree with real time.
- * Independent of the specification's own operators. Answers what is wrong, if anything is.
+ * Checks that the answers are linearizable, with the committed log as witness. A write takes effect at most once, at one of its entries; a read
+ * somewhere between two entries. The answers must be those of the requests executed in that order, and the order must agree with real time.
+ * Answers the problems.
  */
 export function checkHistory(operations: readonly Operation[], committed: readonly Value[]): string[] {
-  const { effects, versions } = execute(committed);
-  const problems: string[] = [];
+  const store = new ReferenceStore();
+  const unplaced = new Map(operations.filter((one) => !isRead(one)).map((one) => [one.value, one]));
+  const states: Pairs[] = [[]];
   const placed: Placed[] = [];
-  const reads: Answered[] = [];
-  for (const operation of operations) {
-    const { answered } = operation;
-    if (operation.type === 'get') {
-      if (answered !== undefined) reads.push({ ...operation, answered });
-      continue;
-    }
-    const effect = effects.get(keyOf(operation.client, operation.session, operation.idx));
-    // One that was not answered may have taken effect all the same, but not before it was made.
-    if (effect !== undefined)
-      placed.push({ operation, answeredAt: answered?.at ?? Infinity, position: effect.position });
-    if (answered === undefined) continue;
-    if (effect === undefined) {
-      problems.push(`${describe(operation)} was answered, but is not in the committed log`);
-    } else if (effect.value !== answered.value || effect.ok !== answered.ok) {
-      problems.push(
-        `${describe(operation)} was answered ${answered.value}, ${answered.ok}; in order it gives ${effect.value}, ${effect.ok}`,
-      );
-    }
+  for (const [position, entry] of committed.entries()) {
+    const ok = store.apply(entry);
+    states.push([...store.data].sort());
+    if (ok === undefined) continue;
+    const operation = unplaced.get(fieldOf(fieldOf(entry, 'cmd'), 'value') as string);
+    if (operation === undefined) return [`${String(entry)} takes effect twice`];
+    if (operation.answered?.ok === !ok) return [`${describe(operation)} gives ${ok} in the log`];
+    unplaced.delete(operation.value);
+    placed.push({ operation, position });
   }
-  problems.push(...disorder(placed));
+  const lost = [...unplaced.values()].filter(({ answered }) => answered !== undefined);
+  const problems = [...lost.map((one) => `${describe(one)} never took effect`), ...disorder(placed)];
+  const reads = operations.filter((one) => isRead(one) && one.answered !== undefined);
   // The earliest possible place for each, in the order of the answers, leaves the most room for the others.
-  reads.sort((a, b) => a.answered.at - b.answered.at);
-  for (const operation of reads) {
-    const position = placeOfRead(operation, placed, versions.get(operation.key) ?? []);
-    if (position === undefined) {
-      problems.push(
-        `${describe(operation)} was answered ${operation.answered.value}, ${operation.answered.ok}, which was not so at any time in between`,
-      );
-    } else {
-      placed.push({ operation, answeredAt: operation.answered.at, position });
-    }
+  for (const operation of reads.sort((a, b) => answeredAt(a) - answeredAt(b))) {
+    const position = placeOfRead(operation, placed, states);
+    if (position === undefined) problems.push(`${describe(operation)} was not true at any time in between`);
+    else placed.push({ operation, position });
   }
   return problems;
 }
 
-type Answered = Operation & { readonly answered: NonNullable<Operation['answered']> };
-
-/** An operation with its place: a put's is that of its entry in the log, a get's half a place after the entry before. */
-interface Placed {
-  readonly operation: Operation;
-  readonly answeredAt: number;
-  readonly position: number;
-}
-
-/** From `position` on the key has this value. */
-interface Version {
-  readonly position: number;
-  readonly value: string;
-}
-
-function describe({ type, key, client, session, idx }: Operation): string {
-  return `${type} ${key} (client ${client}.${session}.${idx})`;
-}
-
-/** Puts whose order contradicts real time. */
+/** Writes whose order contradicts real time. */
 function disorder(placed: readonly Placed[]): string[] {
   const problems: string[] = [];
   let earliestAnswer = Infinity;
-  for (const { operation, answeredAt } of placed.toSorted((a, b) => b.position - a.position)) {
+  for (const { operation } of placed.toReversed()) {
     if (operation.invoked > earliestAnswer) {
-      problems.push(
-        `client ${operation.client}'s request ${operation.idx} takes effect before one that was answered earlier`,
-      );
+      problems.push(`${describe(operation)} takes effect before one that was answered earlier`);
     }
-    earliestAnswer = Math.min(earliestAnswer, answeredAt);
+    earliestAnswer = Math.min(earliestAnswer, answeredAt(operation));
   }
   return problems;
 }
 
-/** The first place at which a read finds what it was answered, after all that was answered before it began and before all that began later. */
+/** The first place at which a read finds its answer, after all that was answered before it began and before all that began later. */
 function placeOfRead(
-  { invoked, answered }: Answered,
+  read: Operation,
   placed: readonly Placed[],
-  versions: readonly Version[],
+  states: readonly Pairs[],
 ): number | undefined {
-  let [low, high] = [-0.5, Infinity];
-  for (const other of placed) {
-    if (other.answeredAt < invoked) low = Math.max(low, Math.floor(other.position) + 0.5);
-    if (other.operation.invoked > answered.at) high = Math.min(high, other.position);
+  let [low, high] = [-0.5, states.length - 1];
+  for (const { operation, position } of placed) {
+    if (answeredAt(operation) < read.invoked) low = Math.max(low, Math.floor(position) + 0.5);
+    if (operation.invoked > answeredAt(read)) high = Math.min(high, position);
   }
-  const candidates = answered.ok
-    ? versions.map((version, index) => ({ ...version, end: versions[index + 1]?.position ?? Infinity }))
-    : [{ position: -1, value: '', end: versions[0]?.position ?? Infinity }];
-  for (const { position, value, end } of candidates) {
-    if (value !== answered.value) continue;
-    const place = Math.max(low, position + 0.5);
-    if (place < end && place < high) return place;
+  for (let place = low; place < high; place += 1) {
+    const found = states[place + 0.5]?.filter(([key]) => key.startsWith(read.key));
+    if (found?.join() === read.answered?.found) return place;
   }
   return undefined;
-}
-
-/** What each request in the log gives, and what each key was when. */
-function execute(committed: readonly Value[]): {
-  effects: Map<string, Effect>;
-  versions: Map<string, Version[]>;
-} {
-  const data = new Map<string, string>();
-  const last = new Map<number, readonly [session: number, idx: number]>();
-  const effects = new Map<string, Effect>();
-  const versions = new Map<string, Version[]>();
-  for (const [position, entry] of committed.entries()) {
-    const client = fieldOf(entry, 'client') as number;
-    const command = fieldOf(entry, 'cmd');
-    const [session, idx] = [fieldOf(command, 'session') as number, fieldOf(command, 'idx') as number];
-    const key = fieldOf(command, 'key') as string;
-    const [lastSession, lastIdx] = last.get(client) ?? [0, 0];
-    if (session < lastSession || (session === lastSession && idx <= lastIdx)) continue;
-    last.set(client, [session, idx]);
-    if (fieldOf(command, 'type') === 'put') {
-      const value = fieldOf(command, 'value') as string;
-      data.set(key, value);
-      versions.set(key, [...(versions.get(key) ?? []), { position, value }]);
-    }
-    effects.set(keyOf(client, session, idx), { position, value: data.get(key) ?? '', ok: data.has(key) });
-  }
-  return { effects, versions };
-}
-
-/** The data after a log, as `key value` lines in no order. */
-export function dataOf(committed: readonly Value[]): Map<string, string> {
-  const data = new Map<string, string>();
-  const seen = new Map<number, readonly [session: number, idx: number]>();
-  for (const entry of committed) {
-    const client = fieldOf(entry, 'client') as number;
-    const command = fieldOf(entry, 'cmd');
-    const [session, idx] = [fieldOf(command, 'session') as number, fieldOf(command, 'idx') as number];
-    const [lastSession, lastIdx] = seen.get(client) ?? [0, 0];
-    if (session < lastSession || (session === lastSession && idx <= lastIdx)) continue;
-    seen.set(client, [session, idx]);
-    if (fieldOf(command, 'type') === 'put') {
-      data.set(fieldOf(command, 'key') as string, fieldOf(command, 'value') as string);
-    }
-  }
-  return data;
-}
-
-function keyOf(client: number, session: number, idx: number): string {
-  return `${client}.${session}.${idx}`;
 }

@@ -1,3 +1,5 @@
+import type { TrialName } from './trials.ts';
+
 /** One defect in the specification, and what must notice it. */
 export interface Mutant {
   readonly name: string;
@@ -12,7 +14,7 @@ export interface Mutant {
   readonly from?: number;
 }
 
-export type TrialName = 'partitions' | 'elections' | 'turmoil' | 'isolation';
+const lostWrites = ['LeaderCompleteness', 'CommittedOnQuorum', 'StateMachineSafety', 'ElectionSafety'];
 
 export const mutants: readonly Mutant[] = [
   {
@@ -58,11 +60,12 @@ export const mutants: readonly Mutant[] = [
     defect: 'the vote is not remembered',
     edits: [['votedFor[srvId] := m.msource;', 'skip;']],
     caughtBy: ['ElectionSafety'],
+    from: 7,
   },
   {
     name: 'stale-log-vote',
     defect: 'votes are granted without a look at the log of the candidate',
-    edits: [['/\\ upToDate\n', '\n']],
+    edits: [['    /\\ IsUpToDate(m, log[srvId])\n', '\n']],
     caughtBy: ['LeaderCompleteness', 'CommittedOnQuorum', 'StateMachineSafety', 'ApplyLogOK'],
   },
   {
@@ -71,7 +74,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await TermAt(xlog, agreed) = currentTerm[srvId];', 'skip;']],
     caughtBy: ['LeaderCompleteness', 'CommittedOnQuorum', 'StateMachineSafety'],
     under: 'turmoil',
-    from: 31,
+    from: 11,
   },
   {
     name: 'half-quorum',
@@ -81,8 +84,10 @@ export const mutants: readonly Mutant[] = [
         'IsQuorum(s) == Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)',
         'IsQuorum(s) == Cardinality({k \\in DOMAIN s : s[k]}) * 2 + 1 > Cardinality(DOMAIN s)',
       ],
+      ['* 2 > Cardinality(members.voters)', '* 2 + 1 > Cardinality(members.voters)'],
     ],
     caughtBy: ['ElectionSafety', 'CommittedOnQuorum', 'LeaderCompleteness', 'StateMachineSafety'],
+    under: 'evenPartitions',
   },
   {
     name: 'conflict-kept',
@@ -109,11 +114,12 @@ export const mutants: readonly Mutant[] = [
     defect: 'a rejection counts as a match',
     edits: [
       [
-        '} else if (m.mprevLogIndex > matched[j] \\/ m.mmatchIndex < matched[j]) {',
-        '} else if (m.mprevLogIndex > matched[j] \\/ m.mmatchIndex < matched[j]) {\n                                matchIndex[srvId] := [matched EXCEPT ![j] = Greater(matched[j], m.mmatchIndex)];',
+        '} else if (m.mprevLogIndex > 0) {',
+        '} else if (m.mprevLogIndex > 0) {\n                                matchIndex[srvId] := [matched EXCEPT ![j] = Greater(matched[j], m.mmatchIndex)];',
       ],
     ],
     caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'],
+    from: 24,
   },
   {
     name: 'match-shrinks',
@@ -126,6 +132,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'AppendEntries is accepted whatever the entry before',
     edits: [['if (Agrees(xlog, prev, m.mprevLogTerm)) {', 'if (prev <= LastIndex(xlog)) {']],
     caughtBy: ['LogMatching', 'LeaderStateOK', 'StateMachineSafety', 'CommittedOnQuorum'],
+    from: 6,
   },
   {
     name: 'stale-votes',
@@ -135,7 +142,6 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['ElectionSafety'],
     under: 'elections',
-    from: 57,
   },
   {
     name: 'log-not-cut-on-disk',
@@ -160,7 +166,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await asked # <<>> /\\ HasQuorum(members[srvId], confirmed);', 'await asked # <<>>;']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
-    from: 33,
+    from: 117,
   },
   {
     name: 'read-too-early',
@@ -173,6 +179,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['Linearizability'],
     under: 'elections',
+    from: 5,
   },
   {
     name: 'confirmed-for-ever',
@@ -180,14 +187,14 @@ export const mutants: readonly Mutant[] = [
     edits: [['                confirmed := {srvId};\n', '']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
-    from: 101,
+    from: 66,
   },
   {
     name: 'never-asked-again',
     defect: 'the question who leads is lost for ever',
     edits: [['} else if (asked # <<>> /\\ j \\notin confirmed) {', '} else if (FALSE) {']],
     caughtBy: ['Progress'],
-    from: 15,
+    from: 11,
   },
   {
     name: 'leader-not-written',
@@ -205,6 +212,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'a leader that steps down leaves its persistent log behind',
     edits: [['if (written < LastIndex(xlog)) {', 'if (FALSE) {']],
     caughtBy: ['plogOK'],
+    from: 12,
   },
   {
     name: 'heartbeat-silent',
@@ -215,9 +223,113 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'lost-for-ever',
     defect: 'a leader does not back up when entries got lost',
+    edits: [['} else if (m.mprevLogIndex > 0) {', '} else if (FALSE) {']],
+    caughtBy: ['Progress'],
+  },
+  {
+    name: 'learner-votes',
+    defect: 'the vote of a server that lost its data counts',
+    edits: [['HasQuorum(members, granted \\ learners)', 'HasQuorum(members, granted)']],
+    caughtBy: lostWrites,
+    under: 'dataLosses',
+  },
+  {
+    name: 'learner-counts-early',
+    defect: 'a learner counts as soon as it has any entry',
     edits: [
-      ['} else if (m.mprevLogIndex > matched[j] \\/ m.mmatchIndex < matched[j]) {', '} else if (FALSE) {'],
+      ['await config.incarnations[srvId].name = incarnation[srvId];', 'await LastIndex(log[srvId]) > 0;'],
+    ],
+    caughtBy: lostWrites,
+    under: 'dataLosses',
+  },
+  {
+    name: 'learner-founds-anew',
+    defect: 'a server that lost its data takes the cluster for new',
+    edits: [['await \\A j \\in DOMAIN known : known[j] # "data";', 'skip;']],
+    caughtBy: lostWrites,
+    under: 'dataLosses',
+  },
+  {
+    name: 'learner-commits',
+    defect: 'the answers of a learner count for commits',
+    edits: [['IF k \\in DOMAIN joining THEN Min', 'IF FALSE THEN Min']],
+    caughtBy: ['AcceptedByOthers'],
+    under: 'dataLosses',
+  },
+  {
+    name: 'never-unanimous',
+    defect: 'votes of learners never count',
+    edits: [[' \\/ Everybody(members) \\subseteq granted', '']],
+    caughtBy: ['Progress'],
+    under: 'lossesOfTwo',
+  },
+  {
+    name: 'follower-disbelieved',
+    defect: 'a leader never lowers matchIndex',
+    edits: [
+      ['IF m.mprevLogIndex > matched[j] THEN matched[j] ELSE 0,', 'matched[j],'],
+      ['matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![j] = 0];', ''],
     ],
     caughtBy: ['Progress'],
+    under: 'dataLosses',
+    from: 2,
+  },
+  {
+    name: 'changes-overlap',
+    defect: 'a change of servers begins before the last one is committed',
+    edits: [['await config.index > 0 /\\ config.index <= commitIndex[srvId];', 'skip;']],
+    caughtBy: ['OneChangeAtATime'],
+    under: 'everything',
+  },
+  {
+    name: 'members-ignored',
+    defect: 'followers keep the configuration they have',
+    edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'members[srvId].index = 0']],
+    caughtBy: ['MembersOK'],
+    under: 'serverChanges',
+  },
+  {
+    name: 'members-not-undone',
+    defect: 'a configuration stays when its entry is cut off',
+    edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'HasMembers(new)']],
+    caughtBy: ['MembersOK'],
+    under: 'everything',
+    from: 6,
+  },
+  {
+    name: 'snapshot-loses-parts',
+    defect: 'a follower keeps only the last part of a snapshot',
+    edits: [['had.data @@ content.data', 'content.data']],
+    caughtBy: ['ApplyLogOK'],
+    under: 'snapshots',
+  },
+  {
+    name: 'snapshot-loses-sessions',
+    defect: 'a snapshot is installed without sessions',
+    edits: [['had.sessions @@ content.sessions', 'had.sessions']],
+    caughtBy: ['ApplyLogOK', 'Linearizability'],
+    under: 'snapshots',
+    from: 6,
+  },
+  {
+    name: 'session-reopened',
+    defect: 'a restarted client continues its old session',
+    edits: [['IF isKnown /\\ xsm.sessions[client].nonce = cmd.idx THEN xsm', 'IF isKnown THEN xsm']],
+    caughtBy: ['ApplyLogOK', 'Linearizability', 'Progress'],
+    under: 'snapshots',
+  },
+  {
+    name: 'compare-ignored',
+    defect: 'compare-and-set always sets',
+    edits: [[' /\\ IsAsExpected(cmd, xsm.data))', ')']],
+    caughtBy: ['ApplyLogOK'],
+    under: 'snapshots',
+  },
+  {
+    name: 'deaf-leader-stays',
+    defect: 'a leader that hears nobody goes on leading',
+    edits: [['{ Resign(); };\n                reach', '{ skip; };\n                reach']],
+    caughtBy: ['Progress'],
+    under: 'deafLeader',
   },
 ];

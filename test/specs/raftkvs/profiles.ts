@@ -11,6 +11,9 @@ export const calm: Events = {
   whim: 0,
   delay: 0.01,
   clientRestart: 0,
+  snapshot: 0,
+  dataLoss: 0,
+  serverChange: 0,
 };
 
 export const crashes: Events = {
@@ -62,3 +65,24 @@ export const isolation: Events = {
   partition: 0.0006,
   delay: 0.06,
 };
+
+/** Logs are so short that a server which was away needs a snapshot. */
+export const snapshots: Events = {
+  ...crashes,
+  straggling: 0.005,
+  partition: 0.001,
+  snapshot: 0.01,
+  clientRestart: 0.002,
+};
+
+export const dataLosses: Events = { ...snapshots, snapshot: 0.002, partition: 0.002, dataLoss: 0.002 };
+
+export const serverChanges: Events = {
+  ...snapshots,
+  snapshot: 0.002,
+  crash: 0.0004,
+  partition: 0.0005,
+  serverChange: 0.01,
+};
+
+export const everything: Events = { ...serverChanges, dataLoss: 0.002 };

@@ -1,7 +1,15 @@
-import { applyFunction, fieldOf, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
+import {
+  applyFunction,
+  asFunction,
+  asTuple,
+  fieldOf,
+  isFunctionLike,
+  sameValue,
+} from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { emptySnapshot, votersOf } from '../../../systems/raftkvs/members.ts';
 import type { Server } from './cluster.ts';
-import { dataOf } from './history.ts';
+import { dataOf } from './reference-store.ts';
 import { LogView } from './log-view.ts';
 
 /** A property does not hold. */
@@ -14,6 +22,9 @@ export class SafetyViolation extends Error {
     this.property = property;
   }
 }
+
+/** The log on each server's disk; undefined for a server that lost its data and does not count yet. */
+export type Disks = readonly (LogView | undefined)[];
 
 interface Seen {
   readonly state: string;
@@ -34,10 +45,15 @@ export class SafetyMonitor {
   private readonly committedIn: number[] = [];
   private readonly leaderOf = new Map<number, number>();
   private readonly seen = new Map<Server, Seen>();
-  private readonly numServers: number;
+  /** The last configuration that is committed. */
+  members: Value;
+  /** Servers that have lost data: a leader may be wrong about their logs. */
+  readonly forgetful = new Set<number>();
+  private readonly mayChange: boolean;
 
-  constructor(numServers: number) {
-    this.numServers = numServers;
+  constructor(numServers: number, mayChange: boolean) {
+    this.mayChange = mayChange;
+    this.members = fieldOf(emptySnapshot(numServers), 'members');
   }
 
   /** Number of different leaders there were. */
@@ -50,7 +66,7 @@ export class SafetyMonitor {
    * @param alive All servers that run.
    * @param disks The logs on the disks of all servers, whether they run or not.
    */
-  check(server: Server, alive: readonly Server[], disks: () => readonly LogView[]): void {
+  check(server: Server, alive: readonly Server[], disks: () => Disks): void {
     const before = this.seen.get(server);
     const now: Seen = {
       state: server.state,
@@ -82,6 +98,7 @@ export class SafetyMonitor {
       this.checkBeliefs(server, now, alive);
     }
     if (before?.log !== now.log || before.matchIndex !== now.matchIndex) this.checkLog(server, now, alive);
+    if (before?.log !== now.log) this.checkMembers(server, now);
     if (before?.commitIndex !== now.commitIndex)
       this.checkCommit(server, before?.commitIndex ?? 0, now, disks);
   }
@@ -96,7 +113,7 @@ export class SafetyMonitor {
     }
     this.leaderOf.set(now.term, server.id);
     if (before?.state === 'leader' && before.term === now.term) {
-      for (let other = 1; other <= this.numServers; other += 1) {
+      for (let other = 1; other <= asTuple(before.matchIndex).length; other += 1) {
         const [match, known] = [
           applyFunction(now.matchIndex, other),
           applyFunction(before.matchIndex, other),
@@ -129,16 +146,38 @@ export class SafetyMonitor {
     }
   }
 
+  private checkMembers(server: Server, { log, state, term, commitIndex }: Seen): void {
+    const configOf = (entry: Value): Value | undefined => asFunction(fieldOf(entry, 'cmd')).get('members');
+    const entries = [...this.committed.slice(0, log.start), ...log.upTo(log.length)];
+    const last = entries.findLast(configOf);
+    const isKnown = log.start <= this.committed.length;
+    if (isKnown && last !== undefined && !sameValue(configOf(last) as Value, server.variable('members'))) {
+      throw new SafetyViolation(
+        'MembersOK',
+        `server ${server.id} does not use the configuration ${String(last)}`,
+      );
+    }
+    const open = entries
+      .slice(commitIndex)
+      .filter((entry) => fieldOf(entry, 'term') === term && configOf(entry) !== undefined);
+    if (state === 'leader' && open.length > 1) {
+      throw new SafetyViolation(
+        'OneChangeAtATime',
+        `leader ${server.id} has ${open.length} changes under way`,
+      );
+    }
+  }
+
   private checkBeliefs(leader: Server, now: Seen, alive: readonly Server[]): void {
     const [matched, next] = [leader.variable('matchIndex'), leader.variable('nextIndex')];
     for (const other of alive) {
-      if (other === leader) continue;
+      if (other === leader || other.id > asTuple(matched).length) continue;
       const match = applyFunction(matched, other.id) as number;
       const following = applyFunction(next, other.id) as number;
       const isRight =
         match < following &&
         following <= now.log.length + 1 &&
-        (other.currentTerm !== now.term || now.log.agrees(other.log, match));
+        (other.currentTerm !== now.term || this.forgetful.has(other.id) || now.log.agrees(other.log, match));
       if (!isRight) {
         throw new SafetyViolation(
           'LeaderStateOK',
@@ -175,7 +214,7 @@ export class SafetyMonitor {
     }
   }
 
-  private checkCommit(server: Server, before: number, now: Seen, disks: () => readonly LogView[]): void {
+  private checkCommit(server: Server, before: number, now: Seen, disks: () => Disks): void {
     const { log, commitIndex, term } = now;
     if (commitIndex < before || commitIndex > log.length) {
       throw new SafetyViolation(
@@ -183,38 +222,45 @@ export class SafetyMonitor {
         `server ${server.id}'s commit index went from ${before} to ${commitIndex} of ${log.length}`,
       );
     }
-    this.checkStateMachine(server, now);
+    const data = fieldOf(server.variable('sm'), 'data');
     // What a server knows and has not yet written may be lost with it; nobody has been told.
     server.store.release(() => {
       for (let index = Math.max(before, log.start); index < commitIndex; index += 1)
         this.checkHolders(index, log.at(index) as Value, disks());
       this.record(server, before, commitIndex, log, term);
+      this.checkStateMachine(server, now, data);
     });
   }
 
   /** To be called from time to time: what is committed stays on a quorum of disks, whatever has happened since. */
-  checkQuorum(disks: readonly LogView[]): void {
+  checkQuorum(disks: Disks): void {
     for (const [index, entry] of this.committed.entries()) this.checkHolders(index, entry, disks);
   }
 
-  private checkHolders(index: number, entry: Value, disks: readonly LogView[]): void {
-    let holders = 0;
-    for (const log of disks) {
+  private checkHolders(index: number, entry: Value, disks: Disks): void {
+    const voters = votersOf(this.members);
+    const lacking = voters.filter((id) => {
+      const log = disks[id - 1];
+      if (log === undefined || index < log.start) return false;
       const held = log.at(index);
-      if (index < log.start || (held !== undefined && (held === entry || sameValue(held, entry))))
-        holders += 1;
+      return held === undefined || !sameValue(held, entry);
+    });
+    const learner = index < this.committed.length ? 0 : acceptedBy(entry, index + 1);
+    const others = voters.filter((id) => id !== learner && !lacking.includes(id));
+    if (learner > 0 && lacking.length > 0 && others.length * 2 <= voters.length) {
+      throw new SafetyViolation('AcceptedByOthers', `server ${learner} helped to commit that it is back`);
     }
-    if (holders * 2 <= this.numServers) {
+    // A majority of the next configuration may be only half of this one.
+    if (lacking.length * 2 + (this.mayChange ? 0 : 1) > voters.length) {
       throw new SafetyViolation(
         'CommittedOnQuorum',
-        `committed entry ${index + 1} is on ${holders} disks of ${this.numServers}`,
+        `of the voters ${voters.join()}, ${lacking.join()} lack committed entry ${index + 1}`,
       );
     }
   }
 
-  private checkStateMachine(server: Server, { log, commitIndex }: Seen): void {
+  private checkStateMachine(server: Server, { log, commitIndex }: Seen, data: Value): void {
     const expected = dataOf([...this.committed.slice(0, log.start), ...log.upTo(commitIndex)]);
-    const data = fieldOf(server.variable('sm'), 'data');
     const isRight =
       isFunctionLike(data) &&
       data.size === expected.size &&
@@ -234,6 +280,7 @@ export class SafetyMonitor {
       if (known === undefined) {
         this.committed[index] = entry;
         this.committedIn[index] = term;
+        this.members = asFunction(fieldOf(entry, 'cmd')).get('members') ?? this.members;
       } else if (!sameValue(known, entry)) {
         throw new SafetyViolation(
           'StateMachineSafety',
@@ -246,9 +293,18 @@ export class SafetyMonitor {
   }
 }
 
+/** The server whose incarnation the entry at `index` accepts; 0 if there is none. */
+function acceptedBy(entry: Value, index: number): number {
+  const members = asFunction(fieldOf(entry, 'cmd')).get('members');
+  if (members === undefined) return 0;
+  return (
+    [...asTuple(fieldOf(members, 'incarnations'))].findIndex((one) => fieldOf(one, 'index') === index) + 1
+  );
+}
+
 /** Whether a message says that server `source` lacks entries. */
 function saysItLacks(message: Value | undefined, source: number): boolean {
   if (message === undefined || fieldOf(message, 'msource') !== source) return false;
-  const type = fieldOf(message, 'mtype');
-  return type === 'jnq' || (type === 'app' && fieldOf(message, 'msuccess') === false);
+  const isLearner = (asFunction(message).get('mlearner') ?? '') !== '';
+  return fieldOf(message, 'mtype') === 'app' && (isLearner || fieldOf(message, 'msuccess') === false);
 }

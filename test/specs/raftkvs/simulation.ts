@@ -1,16 +1,18 @@
-import { fieldOf } from '../../../runtime/tla/index.ts';
-import type { Value } from '../../../runtime/tla/index.ts';
+import { emptySet, interval, makeRecordFromObject } from '../../../runtime/tla/index.ts';
+import { Gauge } from '../../../systems/raftkvs/gauge.ts';
+import { serversOf, votersOf } from '../../../systems/raftkvs/members.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { below } from '../random.ts';
 import type { Random } from '../../seeded-random.ts';
 import { VirtualClock } from '../simulated-kernel.ts';
 import { SimulatedDisk, SimulatedNetwork } from '../simulated-resources.ts';
-import { Client, Server } from './cluster.ts';
-import type { ClusterOptions, RaftkvsModule, Surroundings } from './cluster.ts';
+import { isUnaccepted, Server } from './cluster.ts';
+import type { Client, ClusterOptions, Directory, RaftkvsModule, Surroundings } from './cluster.ts';
 import { checkHistory } from './history.ts';
-import type { Operation } from './history.ts';
 import { emptyDurableLog, LogView } from './log-view.ts';
 import { SafetyMonitor, SafetyViolation } from './safety.ts';
+import type { Disks } from './safety.ts';
+import { Users } from './users.ts';
 
 /** What happens besides work, and how often: the probability of the event per step. */
 export interface Events {
@@ -29,6 +31,12 @@ export interface Events {
   readonly delay: number;
   /** A client's process is killed, and starts anew. */
   readonly clientRestart: number;
+  /** A server takes a snapshot. */
+  readonly snapshot: number;
+  /** A server's data directory is emptied, or replaced by a backup. */
+  readonly dataLoss: number;
+  /** The operator adds or removes a server. */
+  readonly serverChange: number;
 }
 
 export interface SimulationOptions extends ClusterOptions {
@@ -36,6 +44,10 @@ export interface SimulationOptions extends ClusterOptions {
   /** Steps under these events; then the cluster gets the peace to answer everybody. */
   readonly steps: number;
   readonly events: Events;
+  /** Until this step the servers take each other for the first version. Without it they found a new cluster. */
+  readonly upgradeStep?: number;
+  /** The last leader hears nothing during the peace. */
+  readonly leavesLeaderDeaf?: boolean;
 }
 
 export interface SimulationSummary {
@@ -43,18 +55,13 @@ export interface SimulationSummary {
   readonly answered: number;
   readonly leaders: number;
   readonly crashes: number;
-}
-
-interface User {
-  readonly id: number;
-  client: Client;
-  nextIdx: number;
-  pending: Operation | undefined;
+  readonly dataLosses: number;
+  /** The different sets of voters that the operator saw. */
+  readonly voterSets: number;
 }
 
 const stepsOfPeace = 60_000;
 const stepsBetweenTurns = 2_000;
-const keys = ['key1', 'key2'];
 
 /**
  * A cluster of compiled servers and clients on the real kernel, in which every interleaving of sections, deliveries, disk writes, crashes
@@ -67,10 +74,14 @@ export class Simulation {
   private readonly network: SimulatedNetwork;
   private readonly around: Surroundings;
   private readonly monitor: SafetyMonitor;
-  private readonly disks: readonly SimulatedDisk[];
+  private readonly directories: Directory[];
+  private readonly backups: (SimulatedDisk | undefined)[] = [];
+  /** The servers that are or were members, or that the operator is adding. */
+  private readonly enlisted = new Set<number>();
+  private readonly voterSets = new Set<string>();
   private readonly servers: (Server | undefined)[];
-  private readonly users: User[];
-  private readonly operations: Operation[] = [];
+  private readonly users: Users;
+  private dataLosses = 0;
   private step = 0;
   private crashes = 0;
   private failure: unknown = undefined;
@@ -85,40 +96,54 @@ export class Simulation {
       random: this.random,
       clock: this.clock,
       network: this.network,
+      versions: new Gauge(),
       onFailure: (error) => void (this.failure ??= error),
     };
-    this.monitor = new SafetyMonitor(options.numServers);
-    this.disks = Array.from({ length: options.numServers }, () => new SimulatedDisk());
-    this.servers = this.disks.map((disk, position) => new Server(position + 1, disk, this.around));
-    this.users = Array.from({ length: options.numClients }, (_, position) => {
-      const id = 6 * options.numServers + 1 + position;
-      return { id, client: this.newClient(id, 1), nextIdx: 1, pending: undefined };
-    });
+    const { numServers, numSpares = 0, upgradeStep } = options;
+    this.monitor = new SafetyMonitor(numServers, options.events.serverChange > 0);
+    this.directories = Array.from({ length: numServers + numSpares }, (_, position) => ({
+      disk: new SimulatedDisk(),
+      incarnation: `first${position + 1}`,
+      isInherited: upgradeStep !== undefined && position < numServers,
+    }));
+    for (let id = 1; id <= numServers; id += 1) this.enlisted.add(id);
+    this.servers = this.directories.map(
+      (directory, position) => new Server(position + 1, directory, this.around),
+    );
+    this.users = new Users(this.around, upgradeStep === undefined, () => this.step);
+    this.announceVersions(upgradeStep === undefined);
   }
 
   /** Runs to the end. Rejects with what is wrong: a SafetyViolation, or a failed archetype. */
   async run(): Promise<SimulationSummary> {
     for (; this.step < this.options.steps; this.step += 1) {
+      if (this.step === this.options.upgradeStep) this.announceVersions(true);
       this.disturbedStep();
       if (this.step % stepsBetweenTurns === 0) await this.turn();
     }
     this.makePeace();
     const end = this.step + stepsOfPeace;
-    while (this.users.some((user) => user.pending !== undefined)) {
+    this.users.ask();
+    while (this.users.areWaiting || this.hasLaggard()) {
       if (this.step >= end)
-        throw new SafetyViolation('Progress', 'a request is not answered though nothing is wrong any more');
+        throw new SafetyViolation(
+          'Progress',
+          'a request or a server is left behind though nothing is wrong any more',
+        );
       this.step += 1;
       this.peacefulStep();
       if (this.step % stepsBetweenTurns === 0) await this.turn();
     }
     await this.turn();
-    const [problem] = checkHistory(this.operations, this.monitor.committed);
+    const [problem] = checkHistory(this.users.operations, this.monitor.committed);
     if (problem !== undefined) throw new SafetyViolation('Linearizability', problem);
     return {
       committed: this.monitor.committed.length,
-      answered: this.operations.filter((operation) => operation.answered !== undefined).length,
+      answered: this.users.operations.filter((operation) => operation.answered !== undefined).length,
       leaders: this.monitor.elections,
       crashes: this.crashes,
+      dataLosses: this.dataLosses,
+      voterSets: this.voterSets.size,
     };
   }
 
@@ -133,12 +158,15 @@ export class Simulation {
     else if (isNext(events.straggling)) this.network.delayAny();
     else if (isNext(events.straggling)) this.network.deliverStraggler();
     else if (isNext(events.partition)) this.partition();
-    else if (isNext(events.crash)) this.crashAny();
+    else if (isNext(events.crash)) this.crash(below(this.random, this.servers.length));
     else if (isNext(events.restart)) this.restartAny();
     else if (isNext(events.whim)) this.changeAMind();
     else if (isNext(events.delay)) this.clock.advance(this.random() * 40);
-    else if (isNext(events.clientRestart)) this.restartClient();
-    else if (isNext(events.request)) this.askSomething();
+    else if (isNext(events.clientRestart)) this.users.restart();
+    else if (isNext(events.request)) this.users.ask();
+    else if (isNext(events.snapshot)) this.compactAny();
+    else if (isNext(events.dataLoss)) this.loseData();
+    else if (isNext(events.serverChange)) this.changeServer();
     else this.work();
   }
 
@@ -149,7 +177,7 @@ export class Simulation {
 
   /** One thing of those that are to be done; false if there was none, which may also be bad luck. */
   private work(): boolean {
-    const processes = [...this.alive(), ...this.users.map((user) => user.client)];
+    const processes = [...this.alive(), ...this.users.clients];
     const first = below(this.random, processes.length + 2);
     for (let offset = 0; offset < processes.length + 2; offset += 1) {
       const position = (first + offset) % (processes.length + 2);
@@ -183,8 +211,12 @@ export class Simulation {
   }
 
   private check(server: Server): void {
-    const disks = (): LogView[] =>
-      this.disks.map((disk) => LogView.ofDisk(disk.value('plog', emptyDurableLog)));
+    const disks = (): Disks =>
+      this.directories.map((directory, position) =>
+        this.monitor.forgetful.has(position + 1) && isUnaccepted(directory)
+          ? undefined
+          : LogView.ofDisk(directory.disk.value('plog', emptyDurableLog)),
+      );
     this.monitor.check(server, this.alive(), disks);
     if (this.step % 16 === 0) this.monitor.checkQuorum(disks());
   }
@@ -195,54 +227,66 @@ export class Simulation {
     if (this.failure !== undefined) throw this.failure;
   }
 
-  // --- users ---
-
-  private newClient(id: number, session: number): Client {
-    return new Client(id, session, this.around, (answer) => this.takeAnswer(id, session, answer));
+  /** A running member lacks committed entries, or does not count. */
+  private hasLaggard(): boolean {
+    const { members, committed } = this.monitor;
+    return this.alive()
+      .filter(({ id }) => serversOf(members).has(id) && id !== this.network.deaf)
+      .some(
+        ({ id, log }) =>
+          log.length < committed.length || this.isUnaccepted(id) || !votersOf(members).includes(id),
+      );
   }
 
-  private askSomething(): void {
-    const user = this.users[below(this.random, this.users.length)];
-    if (user === undefined || user.pending !== undefined) return;
-    const type = this.random() < 0.5 ? 'get' : 'put';
-    const operation: Operation = {
-      client: user.id,
-      session: user.client.session,
-      idx: user.nextIdx,
-      type,
-      key: keys[below(this.random, keys.length)] as string,
-      value: type === 'put' ? `value${this.operations.length}` : '',
-      invoked: this.step,
-    };
-    user.nextIdx += 1;
-    user.pending = operation;
-    this.operations.push(operation);
-    user.client.ask(operation.type, operation.key, operation.value);
+  // --- operations ---
+
+  private announceVersions(areNew: boolean): void {
+    const founders = interval(1, this.options.numServers);
+    this.around.versions.show(
+      makeRecordFromObject(areNew ? { old: emptySet, new: founders } : { old: founders, new: emptySet }),
+    );
+    this.users.areUpgraded = areNew;
   }
 
-  private takeAnswer(id: number, session: number, answer: Value): void {
-    const user = this.users.find((candidate) => candidate.id === id);
-    const operation = user?.pending;
-    if (user === undefined || operation === undefined || operation.session !== session) {
-      throw new Error(`client ${id} got an answer nobody waits for`);
+  private compactAny(): void {
+    const server = this.servers[below(this.random, this.servers.length)];
+    server?.compact(server.log.length - below(this.random, 3));
+  }
+
+  /** Keeps at least two voters, so that one of them may lose its data. */
+  private changeServer(): void {
+    const id = 1 + below(this.random, this.servers.length);
+    const { members } = this.monitor;
+    const isAdded = !serversOf(members).has(id);
+    this.voterSets.add(votersOf(members).join());
+    if ((isAdded || votersOf(members).length > 2) && this.users.changeServer(id, isAdded))
+      this.enlisted.add(id);
+  }
+
+  private isUnaccepted(id: number): boolean {
+    return isUnaccepted(this.directories[id - 1] as Directory);
+  }
+
+  /** Makes a backup of a server's directory, or loses the directory. Only one server at a time is without its data. */
+  private loseData(): void {
+    const position = below(this.random, this.servers.length);
+    const dice = this.random();
+    if (dice < 0.3) {
+      this.backups[position] = this.directories[position]?.disk.copy();
+      return;
     }
-    if (fieldOf(answer, 'idx') !== operation.idx)
-      throw new Error(`client ${id} got the answer to another request`);
-    user.pending = undefined;
-    operation.answered = {
-      at: this.step,
-      value: fieldOf(answer, 'value') as string,
-      ok: fieldOf(answer, 'ok') as boolean,
+    if (!serversOf(this.monitor.members).has(position + 1)) return;
+    if ([...this.enlisted].some((id) => id !== position + 1 && this.isUnaccepted(id))) return;
+    this.crash(position);
+    this.dataLosses += 1;
+    this.monitor.forgetful.add(position + 1);
+    const backup = dice < 0.7 ? this.backups[position]?.copy() : undefined;
+    this.directories[position] = {
+      disk: backup ?? new SimulatedDisk(),
+      incarnation: `later${this.dataLosses}`,
+      isInherited: false,
     };
-  }
-
-  private restartClient(): void {
-    const user = this.users[below(this.random, this.users.length)];
-    if (user === undefined) return;
-    user.client.crash();
-    user.client = this.newClient(user.id, user.client.session + 1);
-    user.nextIdx = 1;
-    user.pending = undefined;
+    this.restart(position);
   }
 
   // --- faults ---
@@ -255,12 +299,11 @@ export class Simulation {
     const isMended = this.random() < 0.4;
     const nodes = [...this.servers.keys()]
       .map((position) => position + 1)
-      .concat(this.users.map(({ id }) => id));
+      .concat(this.users.clients.map(({ id }) => id));
     this.network.partition(new Set(isMended ? [] : nodes.filter(() => this.random() < 0.5)));
   }
 
-  private crashAny(): void {
-    const position = below(this.random, this.servers.length);
+  private crash(position: number): void {
     const server = this.servers[position];
     if (server === undefined) return;
     this.crashes += 1;
@@ -275,13 +318,13 @@ export class Simulation {
   }
 
   private restart(position: number): void {
-    const server = new Server(position + 1, this.disks[position] as SimulatedDisk, this.around);
+    const server = new Server(position + 1, this.directories[position] as Directory, this.around);
     this.servers[position] = server;
     this.check(server);
   }
 
   private changeAMind(): void {
-    const observers = [...this.alive(), ...this.users.map((user) => user.client)];
+    const observers = [...this.alive(), ...this.users.clients];
     const { detector } = observers[below(this.random, observers.length)] as Server | Client;
     const node = 1 + below(this.random, this.servers.length);
     detector.set(node, !detector.has(node));
@@ -290,14 +333,19 @@ export class Simulation {
   /** From now on a majority runs, nothing is lost, and detectors are right. */
   private makePeace(): void {
     this.network.partition(new Set());
-    const mayBeDown = Math.ceil(this.servers.length / 2) - 1;
+    const hasLearner = this.directories.some(isUnaccepted);
+    const { leavesLeaderDeaf = false, events } = this.options;
+    if (leavesLeaderDeaf && !hasLearner)
+      this.network.deaf = this.alive().find(({ state }) => state === 'leader')?.id;
+    const needsAll = hasLearner || leavesLeaderDeaf || events.serverChange > 0;
+    const mayBeDown = needsAll ? 0 : Math.ceil(this.servers.length / 2) - 1;
     let down = this.servers.length - this.alive().length;
     for (const [position, server] of this.servers.entries()) {
       if (server !== undefined || (down <= mayBeDown && this.random() < 0.5)) continue;
       this.restart(position);
       down -= 1;
     }
-    for (const { detector } of [...this.alive(), ...this.users.map((user) => user.client)]) {
+    for (const { detector } of [...this.alive(), ...this.users.clients]) {
       for (const [position, server] of this.servers.entries())
         detector.set(position + 1, server === undefined);
     }

@@ -1,6 +1,5 @@
 import {
   asFunction,
-  asInteger,
   asTuple,
   emptyTuple,
   fieldOf,
@@ -8,10 +7,8 @@ import {
   makeFunctionFromEntries,
   makeRecordFromObject,
   makeTuple,
-  makeTupleFrom,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { asSet } from '../../../runtime/tla/index.ts';
 
 /** The constants that divide what is sent, so small that everything takes many messages. */
 
@@ -37,13 +34,4 @@ export function oneElement(stateMachine: Value, after: Value): Value {
     last: makeTuple(sent + 1),
     isLast: sent + 1 >= data.size + sessions.size,
   });
-}
-
-/** `KeysIn`, by looking at every key. */
-export function keysByLooking(keys: Value, prefix: Value, from: Value, limit: Value): Value {
-  const found = [...asSet(keys).toArray()]
-    .map(String)
-    .filter((key) => key.startsWith(String(prefix)) && key >= String(from))
-    .sort();
-  return makeTupleFrom(found.slice(0, asInteger(limit)));
 }

@@ -3,17 +3,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Interpose } from '../../../systems/raftkvs/bind-server.ts';
 import { startServer } from '../../../systems/raftkvs/bootstrap.ts';
-import type { RunningServer } from '../../../systems/raftkvs/bootstrap.ts';
+import type { RunningServer, ServerOptions } from '../../../systems/raftkvs/bootstrap.ts';
 import { parseConfig } from '../../../systems/raftkvs/config.ts';
 import type { RaftkvsConfig } from '../../../systems/raftkvs/config.ts';
 import { connect } from '../../../systems/raftkvs/connect.ts';
-import type { RaftkvsClient } from '../../../systems/raftkvs/connect.ts';
+import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/connect.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
 import { silentLogger } from '../../../systems/raftkvs/log.ts';
+import type { ServerStatus } from '../../../systems/raftkvs/status.ts';
 
 export interface TestClusterOptions {
   readonly servers: number;
   readonly clients: number;
+  /** The servers to start; all unless given. */
+  readonly running?: readonly number[];
   readonly interpose?: Interpose;
   /** Lines of the configuration about time; such as suit a busy machine unless given. */
   readonly settings?: string;
@@ -37,12 +40,20 @@ export class TestCluster {
     const directory = mkdtempSync(join(tmpdir(), 'raftkvs-test-'));
     const config = await testConfig(options, directory);
     const cluster = new TestCluster(directory, config, options.interpose);
-    await Promise.all([...config.servers.keys()].map((id) => cluster.startServer(id)));
+    await Promise.all([...(options.running ?? config.servers.keys())].map((id) => cluster.startServer(id)));
     return cluster;
   }
 
-  async startServer(id: number): Promise<RunningServer> {
-    const server = await startServer(this.config, id, { logger: silentLogger(), ...this.interposition });
+  async startServer(
+    id: number,
+    options: Partial<ServerOptions> = {},
+    config = this.config,
+  ): Promise<RunningServer> {
+    const server = await startServer(config, id, {
+      logger: silentLogger(),
+      ...this.interposition,
+      ...options,
+    });
     this.servers.set(id, server);
     return server;
   }
@@ -53,13 +64,33 @@ export class TestCluster {
     await server?.stop();
   }
 
-  async connect(): Promise<RaftkvsClient> {
+  async connect(options: ConnectOptions = {}): Promise<RaftkvsClient> {
     const connection = await connect(this.config, {
       requestTimeoutMilliseconds: 60_000,
       ...this.interposition,
+      ...options,
     });
     this.connections.push(connection);
     return connection;
+  }
+
+  statusOf(id: number): ServerStatus {
+    return (this.servers.get(id) as RunningServer).status();
+  }
+
+  directoryOf(id: number): string {
+    return join(this.config.dataDir, `server-${id}`);
+  }
+
+  /** Waits until all running servers know their cluster, count, and have applied the same entries. */
+  async settled(): Promise<void> {
+    await until('agreement', () => {
+      const statuses = [...this.servers.values()].map((server) => server.status());
+      const last = Math.max(...statuses.map(({ logLength }) => logLength));
+      return statuses.every(
+        ({ cluster, isLearner, commitIndex }) => cluster !== null && !isLearner && commitIndex === last,
+      );
+    });
   }
 
   /** The server that most of those running follow. */
@@ -85,6 +116,10 @@ export class TestCluster {
 /** The test shares its machine with others: no elections for want of a core. */
 const sharedMachineSettings =
   'leaderElection: { timeout: 400ms, timeoutOffset: 400ms }\nappendEntriesSendInterval: 100ms';
+
+/** For tests that wait for many elections and do not mind one more. */
+export const quickSettings =
+  'leaderElection: { timeout: 150ms, timeoutOffset: 150ms }\nappendEntriesSendInterval: 30ms\nclientRequestTimeout: 300ms\nsnapshotEntries: 40';
 
 /** A configuration on free ports. */
 export async function testConfig(options: TestClusterOptions, directory: string): Promise<RaftkvsConfig> {

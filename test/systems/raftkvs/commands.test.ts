@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { newDummy } from '../../../runtime/index.ts';
 import type { RaftkvsClient } from '../../../systems/raftkvs/connect.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster } from './cluster.ts';
@@ -14,7 +13,6 @@ beforeAll(async () => {
   cluster = await TestCluster.start({
     servers: 3,
     clients,
-    interpose: (name, resource) => (name === 'allAreNew' ? newDummy(true) : resource),
   });
   store = await cluster.connect();
 });

@@ -132,7 +132,7 @@ const badInputs: readonly (readonly [string, string, string, string])[] = [
     'a server beyond the count',
     'numServers: 2',
     'numServers: 1',
-    'c.yaml:7:3: servers.2: expected a server id from 1 to numServers (1), but found {"mailboxAddr":"127.0.0.1:8002","monitorAddr":"127.0.0.1:9002"}',
+    'c.yaml:7:3: servers.2: expected a server id from 1 to numServers (1), but found {"mailboxAddr":"127.0.0.1:8002","monitorAddr":"127.0.0.1:9002"} (a server that joins a running cluster belongs under addedServers)',
   ],
   [
     'a missing client',

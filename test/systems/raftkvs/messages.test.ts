@@ -22,9 +22,10 @@ const between = 'mterm |-> 3, msource |-> 2, mdest |-> 1';
 
 const otherCommand = (type: string, more = ''): string =>
   `[session |-> -1, idx |-> 2, type |-> "${type}", key |-> "k", value |-> ""${more}]`;
-const members = '[index |-> 1, servers |-> <<"", "">>, incarnations |-> <<"", "a">>, voters |-> {1, 2}]';
+const members =
+  '[index |-> 1, cluster |-> "c", servers |-> <<"">>, incarnations |-> <<[name |-> "a", index |-> 1]>>, voters |-> {1}, leaving |-> {}]';
 const ownEntry = `[term |-> 1, client |-> 0, cmd |-> ${otherCommand('members', `, members |-> ${members}`)}]`;
-const sessions = '(13 :> [session |-> 5, idx |-> 1, value |-> "v", ok |-> TRUE])';
+const sessions = '(13 :> [session |-> 5, idx |-> 1, nonce |-> 7, ok |-> TRUE])';
 const content = `[data |-> [k |-> "v"], sessions |-> ${sessions}, last |-> <<"sessions", 13>>, isLast |-> TRUE]`;
 
 const serverMessages = [
@@ -42,7 +43,7 @@ const serverMessages = [
   `[mtype |-> "ccq", mcmd |-> ${otherCommand('list', ', from |-> "", limit |-> 10')}, msource |-> 15, mdest |-> 1]`,
   `[mtype |-> "apq", mprevLogIndex |-> 0, mprevLogTerm |-> 0, mentries |-> <<${ownEntry}>>, mcommitIndex |-> 0, ${between}]`,
   `[mtype |-> "isq", mindex |-> 5, mindexTerm |-> 2, mmembers |-> ${members}, mopened |-> 0, mpart |-> 1, mcontent |-> <<${content}>>, ${between}]`,
-  `[mtype |-> "jnq", mincarnation |-> "a", ${between}]`,
+  `[mtype |-> "jnq", mcluster |-> "", mlearner |-> "a", ${between}]`,
 ];
 
 const answer = '[session |-> 5, idx |-> 1, key |-> "k", value |-> "v", ok |-> TRUE]';
@@ -60,6 +61,7 @@ describe('a message to a server', () => {
 
   it.each([
     ['no record', '5'],
+    ['with a voter that is no member', appendEntries.replace(entry, ownEntry.replace('{1}', '{2}'))],
     ['a record without type', '[term |-> 1]'],
     ['of an unknown type', vote.replace('"rvp"', '"rvx"')],
     ['of a type that is no string', vote.replace('"rvp"', '7')],

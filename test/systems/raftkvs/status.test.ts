@@ -14,6 +14,12 @@ const status: ServerStatus = {
   leader: 2,
   commitIndex: 5,
   logLength: 6,
+  snapshotIndex: 0,
+  cluster: 'c',
+  incarnation: 'i',
+  isLearner: false,
+  servers: [1],
+  voters: [1],
   keys: 3,
 };
 

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { makeRecordFromObject, makeTuple, makeTupleFrom } from '../../../runtime/index.ts';
+import type { Value } from '../../../runtime/index.ts';
+import { CompactionPolicy } from '../../../systems/raftkvs/compaction-policy.ts';
+import { VirtualClock } from '../../specs/simulated-kernel.ts';
+
+class Policy extends CompactionPolicy {
+  /** The index up to which a log of `length` entries behind `index` is to be replaced. */
+  upTo(index: number, length: number, value = ''): Value | undefined {
+    const entry = makeRecordFromObject({ cmd: makeRecordFromObject({ key: '', value }) });
+    this.observeLog(
+      makeRecordFromObject({ index, entries: makeTupleFrom(new Array<Value>(length).fill(entry)) }),
+    );
+    return this.readValue();
+  }
+}
+
+it('a long log is cut to a quarter, again and again', () => {
+  const policy = new Policy(100, new VirtualClock());
+  expect([policy.upTo(0, 99), policy.upTo(0, 100), policy.upTo(75, 25), policy.upTo(75, 100)]).toEqual([
+    undefined,
+    75,
+    undefined,
+    150,
+  ]);
+});
+
+it('a log of few large entries is cut by its bytes', () => {
+  const policy = new Policy(1_000, new VirtualClock());
+  const value = 'x'.repeat(1024 * 1024);
+  expect([policy.upTo(0, 63, value), policy.upTo(0, 64, value)]).toEqual([undefined, 49]);
+});
+
+it('the log is held for a follower only while it makes progress', () => {
+  const clock = new VirtualClock();
+  const policy = new Policy(100, clock);
+  policy.observeMatches(makeTuple(10), makeTuple(0));
+  expect(policy.upTo(0, 200)).toBeUndefined();
+  clock.advance(6_000);
+  expect(policy.upTo(0, 201)).toBe(176);
+});

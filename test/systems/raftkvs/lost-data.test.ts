@@ -1,0 +1,98 @@
+import { cpSync, renameSync, rmSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
+import { silentLogger } from '../../../systems/raftkvs/log.ts';
+import { quickSettings, TestCluster, until } from './cluster.ts';
+
+async function started({ onTestFinished }: TestContext, running = [1, 2, 3]): Promise<TestCluster> {
+  const cluster = await TestCluster.start({ servers: 3, clients: 1, settings: quickSettings, running });
+  onTestFinished(() => cluster.stop());
+  await cluster.settled();
+  return cluster;
+}
+
+/** Servers 1 and 2 acknowledge a write. Then server 2 loses it and server 1 stays away, while server 3 returns. */
+async function afterLoss(context: TestContext, isRestored: boolean): Promise<TestCluster> {
+  const cluster = await started(context);
+  const [directory, backup] = [cluster.directoryOf(2), cluster.directoryOf(99)];
+  const store = await cluster.connect();
+  await store.put('order', 'placed');
+  await cluster.settled();
+  await Promise.all([cluster.stopServer(2), cluster.stopServer(3)]);
+  cpSync(directory, backup, { recursive: true });
+  await cluster.startServer(2);
+  await store.put('order', 'paid');
+  await Promise.all([store.close(), cluster.stopServer(1), cluster.stopServer(2)]);
+  rmSync(directory, { recursive: true });
+  if (isRestored) renameSync(backup, directory);
+  await Promise.all([cluster.startServer(2), cluster.startServer(3)]);
+  return cluster;
+}
+
+describe.concurrent('data directories', () => {
+  it.for(['emptied', 'outdated'])(
+    'an %s server elects no leader that lacks a write',
+    async (loss, context) => {
+      const cluster = await afterLoss(context, loss === 'outdated');
+      const impatient = await cluster.connect({ clientIds: [], requestTimeoutMilliseconds: 2_500 });
+      await expect(impatient.get('order')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
+      expect(cluster.statusOf(2).isLearner).toBe(true);
+      await cluster.startServer(1);
+      await cluster.settled();
+      await cluster.stopServer(1);
+      expect(await (await cluster.connect()).get('order')).toBe('paid');
+    },
+  );
+
+  it('an operator can trust a directory by its name, and accept the loss', async (context) => {
+    const cluster = await afterLoss(context, true);
+    const { incarnation } = cluster.statusOf(2);
+    await cluster.stopServer(2);
+    await expect(cluster.startServer(2, { trustData: 'another' })).rejects.toThrow(incarnation);
+    await cluster.startServer(2, { trustData: incarnation });
+    expect(await (await cluster.connect()).get('order')).toBe('placed');
+  });
+
+  it('a whole cluster is restored from the copy of one directory', async (context) => {
+    const cluster = await started(context);
+    const store = await cluster.connect();
+    await store.put('key', 'kept');
+    await cluster.settled();
+    for (const id of [1, 2, 3]) await cluster.stopServer(id);
+    cpSync(cluster.directoryOf(1), cluster.directoryOf(99), { recursive: true });
+    for (const id of [1, 2, 3]) rmSync(cluster.directoryOf(id), { recursive: true });
+    renameSync(cluster.directoryOf(99), cluster.directoryOf(1));
+    for (const id of [1, 2, 3]) await cluster.startServer(id);
+    expect(await store.get('key')).toBe('kept');
+    await cluster.settled();
+  });
+
+  it('two of three servers found a cluster, and the third gets a snapshot in parts', async (context) => {
+    const cluster = await started(context, [1, 2]);
+    const store = await cluster.connect({ clientIds: [] });
+    const value = 'x'.repeat(30_000);
+    await Promise.all(Array.from({ length: 100 }, (_, index) => store.put(`key${index}`, value)));
+    await cluster.startServer(3);
+    await cluster.settled();
+    expect(cluster.statusOf(3).snapshotIndex).toBeGreaterThan(0);
+    // Only the disk of server 3 is left to tell.
+    for (const id of [1, 2, 3]) await cluster.stopServer(id);
+    for (const id of [1, 2]) rmSync(cluster.directoryOf(id), { recursive: true });
+    for (const id of [3, 2, 1]) await cluster.startServer(id);
+    expect((await store.list()).filter(([, found]) => found === value)).toHaveLength(100);
+  });
+
+  it('a directory of another cluster is reported and left as it is', async (context) => {
+    const [ours, theirs] = await Promise.all([started(context), started(context)]);
+    await Promise.all([ours.stopServer(3), theirs.stopServer(3)]);
+    rmSync(ours.directoryOf(3), { recursive: true });
+    renameSync(theirs.directoryOf(3), ours.directoryOf(3));
+    await (await ours.connect()).put('key', 'ours');
+    const errors: unknown[] = [];
+    const logger = Object.assign(silentLogger(), { error: (fields: unknown) => void errors.push(fields) });
+    await ours.startServer(3, { logger });
+    await until('a report', () => errors.length > 0);
+    expect(errors[0]).toMatchObject({ event: 'foreignCluster' });
+    expect(ours.statusOf(3)).toMatchObject({ leader: null, keys: 0, cluster: theirs.statusOf(1).cluster });
+  });
+});
