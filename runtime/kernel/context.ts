@@ -72,7 +72,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private touchMark = 0;
   protected readonly touched: Resource[] = [];
   /** What the blocked attempts of the present evaluation touched; while parked, what the context is parked on. */
-  private readonly parkedOn = new Set<Resource>();
+  private readonly parkedOn: Resource[] = [];
 
   private readonly effects: Effect[] = [];
   private vetoes = 0;
@@ -216,16 +216,20 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private evaluate(): void {
     const section = this.sections[this.label] as MPCalCriticalSection;
     this.chooser.beginEvaluation(this.label);
+    const parkMark = lastTouchMark + 1;
     for (;;) {
       const saved = this.savesFrame ? copyOf(this.frame) : undefined;
       const next = this.attempt(section);
       if (next === undefined) return;
       if (next !== BLOCKED) {
-        this.parkedOn.clear();
+        clear(this.parkedOn);
         this.commitAttempt(next, saved);
         return;
       }
-      for (const resource of this.touched) this.parkedOn.add(resource);
+      for (const resource of this.touched) {
+        if (resource.parkMark !== parkMark) this.parkedOn.push(resource);
+        resource.parkMark = parkMark;
+      }
       this.abortTouched();
       if (!this.chooser.advance()) {
         this.park();
@@ -271,7 +275,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   private unparkAll(): void {
     for (const resource of this.parkedOn) resource.unpark(this);
-    this.parkedOn.clear();
+    clear(this.parkedOn);
   }
 
   private abortTouched(): void {

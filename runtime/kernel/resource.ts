@@ -77,6 +77,10 @@ export abstract class Resource {
    * be set in `commit`, from the scope, by resources whose writes other sections read.
    */
   dependsOnStores: readonly DurableStore[] | undefined = undefined;
+  /** Kernel's: the evaluation that last noted this resource as one to park on. */
+  parkMark = 0;
+  /** Most resources have at most one waiter, which then needs no set. */
+  private firstWaiter: Waiter | undefined = undefined;
   private waiters: Set<Waiter> | undefined = undefined;
 
   /** True if `preCommit` may veto or answers asynchronously; the kernel then keeps what it needs to undo. Constant over a resource's life. */
@@ -182,24 +186,27 @@ export abstract class Resource {
 
   /** Wakes every section parked on this resource; to be called after any change that could make a blocked section go on. */
   wake(): void {
-    if (this.waiters === undefined || this.waiters.size === 0) return;
-    for (const waiter of [...this.waiters]) waiter.wake();
+    const others = this.waiters === undefined || this.waiters.size === 0 ? undefined : [...this.waiters];
+    this.firstWaiter?.wake();
+    if (others !== undefined) for (const waiter of others) waiter.wake();
   }
 
   /** Kernel's. */
   park(waiter: Waiter): void {
-    (this.waiters ??= new Set()).add(waiter);
+    if (!this.hasParked) this.firstWaiter = waiter;
+    else if (this.firstWaiter !== waiter) (this.waiters ??= new Set()).add(waiter);
     this.onParked();
   }
 
   /** Kernel's. */
   unpark(waiter: Waiter): void {
-    this.waiters?.delete(waiter);
+    if (this.firstWaiter === waiter) this.firstWaiter = undefined;
+    else this.waiters?.delete(waiter);
   }
 
   /** True while some section is parked here. */
   protected get hasParked(): boolean {
-    return this.waiters !== undefined && this.waiters.size > 0;
+    return this.firstWaiter !== undefined || (this.waiters !== undefined && this.waiters.size > 0);
   }
 
   private descend(attempt: Attempt, indices: readonly Value[]): Resource | undefined {

@@ -41,9 +41,9 @@ const headerBytes = 5;
 /** A value as it is stored: format version, checksum over key and value, value. */
 export function sealRecord(key: string, value: Value): Uint8Array {
   const payload = encodeValue(value);
-  const record = new Uint8Array(headerBytes + payload.length);
+  const record = Buffer.allocUnsafe(headerBytes + payload.length);
   record[0] = formatVersion;
-  new DataView(record.buffer).setUint32(1, checksumOf(key, payload));
+  record.writeUInt32BE(checksumOf(key, payload), 1);
   record.set(payload, headerBytes);
   return record;
 }

@@ -31,7 +31,9 @@ export class Fifo<T> {
       this.first += 1;
     }
     if (this.first === this.items.length) {
-      this.items = [];
+      // A queue that mostly holds one item keeps its array.
+      if (this.first === 1) this.items.pop();
+      else this.items = [];
       this.first = 0;
     } else if (this.first >= 256 && this.first * 2 >= this.items.length) {
       this.items = this.items.slice(this.first);

@@ -10,6 +10,9 @@ export class HashMap extends ResourceMap {
   private readonly map = new ValueMap<Resource>();
   private readonly keys: Value[] = [];
   private readonly vetoes: boolean;
+  /** Many maps have a single resource: the process's own element of a variable. */
+  private readonly firstIndex: Value | undefined;
+  private readonly first: Resource | undefined;
 
   constructor(entries: Iterable<readonly [Value, Resource]>) {
     super();
@@ -26,6 +29,8 @@ export class HashMap extends ResourceMap {
       vetoes ||= resource.mayVeto;
     }
     this.vetoes = vetoes;
+    [this.firstIndex] = this.keys;
+    this.first = this.firstIndex === undefined ? undefined : this.map.get(this.firstIndex);
   }
 
   override get mayVeto(): boolean {
@@ -33,7 +38,7 @@ export class HashMap extends ResourceMap {
   }
 
   override index(index: Value, _attempt: Attempt): Resource {
-    return this.map.get(index) ?? this.missing(index);
+    return (index === this.firstIndex ? this.first : this.map.get(index)) ?? this.missing(index);
   }
 
   protected override elements(): Iterable<Resource> {

@@ -73,7 +73,9 @@ function changed(commands: LogCommands, tag: Value, command: TlaRecord, log: Log
 
 function appended(log: LogState, entries: Value): LogState {
   // Leaders send empty entries all the time.
-  return asTuple(entries).length === 0 ? log : { ...log, entries: asTuple(concat(log.entries, entries)) };
+  return asTuple(entries).length === 0
+    ? log
+    : { entries: asTuple(concat(log.entries, entries)), dropped: log.dropped, unchanged: log.unchanged };
 }
 
 function popped(log: LogState, count: Value): LogState {

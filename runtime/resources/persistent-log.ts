@@ -84,7 +84,8 @@ export class PersistentLog extends Resource implements DurableParticipant {
   override commit(scope: CommitScope): void {
     if (this.current === this.committed) return;
     this.records.keep(this.current.unchanged);
-    this.committed = this.current = { ...this.current, unchanged: Infinity };
+    const { entries, dropped } = this.current;
+    this.committed = this.current = { entries, dropped, unchanged: Infinity };
     this.dependsOnStores = scope.dependsOnStores;
     scope.durable(this);
     this.wake();

@@ -7,6 +7,7 @@ import {
   Tag,
   TlaCodecError,
 } from './codec-format.ts';
+import { recognisedShape, rememberShape } from './decoded-shapes.ts';
 import { EnumeratedSet, makeSet } from './enumerated-set.ts';
 import { equals } from './equality.ts';
 import { TlaEvaluationError } from './errors.ts';
@@ -204,12 +205,19 @@ class Decoder {
   #values(count: number): Value[] {
     const values: Value[] = [];
     for (let i = 0; i < count; i++) values.push(this.#value());
-    return values;
+    // An array that has grown has room for 16 more, which a stored record would keep.
+    return count < 16 ? values.slice() : values;
   }
 
   #newShape(): RecordShape {
-    const shape =
-      shapeOfKey(this.#text(this.#count(1))) ?? this.#fail('field names out of order or too many');
+    const length = this.#count(1);
+    const start = this.#position;
+    let shape = recognisedShape(this.#bytes, start, length);
+    if (shape === undefined) {
+      shape = shapeOfKey(this.#text(length)) ?? this.#fail('field names out of order or too many');
+      rememberShape(this.#bytes, start, length, shape);
+    }
+    this.#position = start + length;
     if (this.#shapes.length < MAX_NUMBERED_SHAPES) this.#shapes.push(shape);
     return shape;
   }

@@ -57,7 +57,7 @@ function overwriteKeys(base: TlaFunctionLike, pairs: TlaFunctionLike, at?: Site)
     } else if (result instanceof TlaRecord && result.get(key) !== undefined) {
       result = result.with(result.shape.indexOf(key as string), value);
     } else if (result instanceof TlaFunction) {
-      result = result.get(key) === undefined ? result.extended(key, value, at) : result.with(key, value);
+      result = result.replaced(key, value) ?? result.extended(key, value, at);
     } else {
       return undefined;
     }

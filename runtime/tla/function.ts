@@ -1,7 +1,7 @@
 import { TlaFunctionLike } from './function-like.ts';
 import { hashInLane, hashPair, mix } from './hash.ts';
 import type { RecordShape } from './record.ts';
-import { MAX_RECORD_FIELDS, TlaRecord, shapeOfSorted, showFunction } from './record.ts';
+import { MAX_RECORD_FIELDS, TlaRecord, shapeOfOne, shapeOfSorted, showFunction } from './record.ts';
 import type { Site } from './site.ts';
 import { checkNeighbours, searchSorted } from './sorted-array.ts';
 import type { Tree } from './sorted-tree.ts';
@@ -11,6 +11,7 @@ import {
   insertNode,
   nodeAt,
   removeNode,
+  replaceValue,
   treeFromSorted,
   treeKeys,
   treeValues,
@@ -108,6 +109,15 @@ export class TlaFunction extends TlaFunctionLike {
     return result;
   }
 
+  /** As `with`, for any key; undefined if it is not in the domain. A large function without a hash is searched only once. */
+  replaced(key: Value, value: Value): TlaFunction | undefined {
+    if (this.#size <= ARRAY_LIMIT || this.lane0 !== 0 || this.lane1 !== 0) {
+      return this.get(key) === undefined ? undefined : this.with(key, value);
+    }
+    const tree = replaceValue(this.tree, key, value);
+    return tree === null ? undefined : new TlaFunction(this.#size, this.#keys, null, tree);
+  }
+
   /** The function with a key added or replaced; a tuple if that makes its domain 1..n. */
   extended(key: Value, value: Value, at?: Site): TlaFunctionLike {
     const tree = this.tree;
@@ -169,7 +179,7 @@ export function canonicalFunction(keys: readonly Value[], values: readonly Value
   // Values of one type are adjacent in the canonical order, so the ends tell what is between them.
   if (first === 1 && last === size) return TlaTuple.of(values);
   if (typeof first === 'string' && typeof last === 'string' && size <= MAX_RECORD_FIELDS) {
-    return new TlaRecord(shapeOfSorted(keys as readonly string[]), values);
+    return new TlaRecord(size === 1 ? shapeOfOne(first) : shapeOfSorted(keys as readonly string[]), values);
   }
   return TlaFunction.of(keys, values);
 }

@@ -42,7 +42,7 @@ export function applyFunction(f: Value, x: Value, at?: Site): Value {
 /** `r.name`. */
 export function fieldOf(r: Value, name: string, at?: Site): Value {
   if (r instanceof TlaRecord) {
-    const value = r.fields[r.shape.indexOf(name)];
+    const value = r.fields[r.shape.indexOfField(name)];
     if (value !== undefined) return value;
   } else if (r instanceof TlaFunctionLike) {
     const value = r.get(name);

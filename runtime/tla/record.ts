@@ -18,22 +18,40 @@ const MAX_INTERNED_SHAPES = 4096;
 /** The field names of records, distinct and in code point order. Usually, not always, one object per set of names. */
 export class RecordShape {
   readonly names: readonly string[];
-  /** The names joined by the separator; undefined if that would be ambiguous or is not well-formed Unicode. */
-  readonly key: string | undefined;
+  /** Null until it is asked for. */
+  #key: string | undefined | null = null;
   readonly #positions: Map<string, number> | null;
   readonly #nameHashes: [Int32Array | null, Int32Array | null];
 
   /** Use `recordShape`, which sorts, checks and interns. */
   constructor(names: readonly string[]) {
     this.names = names;
-    this.key = names.some((name) => UNFIT_FOR_KEY.test(name)) ? undefined : names.join(NAME_SEPARATOR);
     this.#positions =
       names.length <= LINEAR_SEARCH_LIMIT ? null : new Map(names.map((name, index) => [name, index]));
     this.#nameHashes = [null, null];
   }
 
+  /** The names joined by the separator; undefined if that would be ambiguous or is not well-formed Unicode. */
+  get key(): string | undefined {
+    const { names } = this;
+    if (this.#key === null)
+      this.#key = names.some((name) => UNFIT_FOR_KEY.test(name)) ? undefined : names.join(NAME_SEPARATOR);
+    return this.#key;
+  }
+
   /** Position of a field, or -1. */
   indexOf(name: string): number {
+    if (this.#positions !== null) return this.#positions.get(name) ?? -1;
+    const names = this.names;
+    for (let i = 0; i < names.length; i++) if (names[i] === name) return i;
+    return -1;
+  }
+
+  /**
+   * As `indexOf`, for a name that is written in the program. The loop stands here again so that V8 sees only such names in it, and compares
+   * pointers. `indexOf` also sees the keys of data, and compares characters.
+   */
+  indexOfField(name: string): number {
     if (this.#positions !== null) return this.#positions.get(name) ?? -1;
     const names = this.names;
     for (let i = 0; i < names.length; i++) if (names[i] === name) return i;
@@ -74,6 +92,11 @@ export function shapeOfSorted(names: readonly string[]): RecordShape {
   // Names may contain the separator.
   const same = found.names.length === names.length && found.names.every((name, i) => name === names[i]);
   return same ? found : new RecordShape(names.slice());
+}
+
+/** The shape of `name :> value`. A program that updates a large map makes one for every key: these must not push out the shapes of its records. */
+export function shapeOfOne(name: string): RecordShape {
+  return shapes.size < MAX_INTERNED_SHAPES / 8 ? shapeOfSorted([name]) : new RecordShape([name]);
 }
 
 /**
@@ -118,7 +141,9 @@ export class TlaRecord extends TlaFunctionLike {
   }
 
   override get(name: Value): Value | undefined {
-    return typeof name === 'string' ? this.fields[this.shape.indexOf(name)] : undefined;
+    const position = typeof name === 'string' ? this.shape.indexOf(name) : -1;
+    // V8 takes a negative index for the name of a property, which is slow.
+    return position < 0 ? undefined : this.fields[position];
   }
 
   override keyAt(position: number): Value {

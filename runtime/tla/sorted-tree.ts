@@ -66,10 +66,23 @@ function rebalance(key: Value, value: Value, left: Tree, right: Tree): TreeNode 
   return node(key, value, left, right);
 }
 
+/** Without these code units in one of two strings, JavaScript orders them by code point, and much faster than a loop does. */
+const HIGH_UNITS = /[\ud800-\uffff]/;
+
+function isPlainString(key: Value): boolean {
+  return typeof key === 'string' && !HIGH_UNITS.test(key);
+}
+
+function orderOf(key: Value, isPlain: boolean, other: Value): number {
+  if (!isPlain || typeof other !== 'string') return compare(key, other);
+  return (key as string) < other ? -1 : key === other ? 0 : 1;
+}
+
 export function findNode(tree: Tree, key: Value): TreeNode | undefined {
+  const isPlain = isPlainString(key);
   let at = tree;
   while (at !== null) {
-    const order = compare(key, at.key);
+    const order = orderOf(key, isPlain, at.key);
     if (order === 0) return at;
     at = order < 0 ? at.left : at.right;
   }
@@ -96,6 +109,23 @@ export function insertNode(tree: Tree, key: Value, value: Value): TreeNode {
   return order < 0
     ? rebalance(tree.key, tree.value, insertNode(tree.left, key, value), tree.right)
     : rebalance(tree.key, tree.value, tree.left, insertNode(tree.right, key, value));
+}
+
+/** The tree with another value at a key that it has; null if it lacks the key. Sizes stay, so only the nodes on the path are looked at. */
+export function replaceValue(tree: Tree, key: Value, value: Value, isPlain = isPlainString(key)): Tree {
+  if (tree === null) return null;
+  const order = orderOf(key, isPlain, tree.key);
+  const { left, right, size } = tree;
+  if (order === 0) return { key: tree.key, value, left, right, size };
+  const child = replaceValue(order < 0 ? left : right, key, value, isPlain);
+  if (child === null) return null;
+  return {
+    key: tree.key,
+    value: tree.value,
+    left: order < 0 ? child : left,
+    right: order < 0 ? right : child,
+    size,
+  };
 }
 
 function removeFirst(tree: TreeNode): Tree {

@@ -112,7 +112,13 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
   slice(from: number, to: number): TlaTuple {
     if (from === 0 && to === this.length) return this;
     if (from >= to) return emptyTuple;
-    if (this.#items === null) return TlaTuple.#ofList((this.#list as List<Value>).slice(from, to));
+    if (this.#items === null) {
+      const list = this.#list as List<Value>;
+      if (to - from > ARRAY_LIMIT) return TlaTuple.#ofList(list.slice(from, to));
+      const items: Value[] = [];
+      for (let position = from; position < to; position++) items.push(list.get(position) as Value);
+      return TlaTuple.of(items);
+    }
     const result = TlaTuple.of(this.#items.slice(from, to));
     if (from === 1 && to === this.length) {
       if (this.lane0 !== 0) result.lane0 = this.#hashOfTail(0);
@@ -133,6 +139,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     if (other.length === 0) return this;
     if (this.length === 0) return other;
     if (this.#items !== null && other.#items !== null) return TlaTuple.of(this.#items.concat(other.#items));
+    if (other.length === 1) return this.append(other.valueAt(0));
     // Between the limits either form occurs, so that the longer operand need not be the tree.
     if (this.#list !== null && (other.#list === null || this.length >= other.length)) {
       return TlaTuple.#ofList(this.#list.concat(other.toArray()));

@@ -67,7 +67,6 @@ export function rankOf(v: Value): number {
 
 /** Order by Unicode code points (JavaScript's own order is by UTF-16 units, which differs for surrogates). */
 export function compareStrings(a: string, b: string): number {
-  if (a === b) return 0;
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
     const x = a.charCodeAt(i);
@@ -90,9 +89,9 @@ export function compareStrings(a: string, b: string): number {
  * first, then by elements). Negative, 0 or positive; 0 exactly for equal values; never throws.
  */
 export function compare(a: Value, b: Value): number {
+  if (typeof a === 'number' && typeof b === 'number') return a < b ? -1 : a > b ? 1 : 0;
+  if (typeof a === 'string' && typeof b === 'string') return a === b ? 0 : compareStrings(a, b);
   if (a === b) return 0;
-  if (typeof a === 'number' && typeof b === 'number') return a < b ? -1 : 1;
-  if (typeof a === 'string' && typeof b === 'string') return compareStrings(a, b);
   if (typeof a === 'object' && typeof b === 'object') {
     const difference = (a.kind >> 4) - (b.kind >> 4);
     return difference !== 0 ? difference : a.compareTo(b);
