@@ -23,6 +23,7 @@ export const mpcalModule: MPCalModule = {
     'MaxSessions',
     'AddedServers',
     'SendPulses',
+    'Thrifty',
     'Debug',
     'LeaderTimeoutReset',
     'LogConcat',
@@ -57,7 +58,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 24,
+  memoSize: 27,
 };
 
 const literal$1 = recordMaker(['index', 'term', 'entries'])([0, 0, emptyTuple]);
@@ -365,44 +366,49 @@ function sendPulses(iface: ArchetypeInterface): Value {
   return iface.constants[6] as Value;
 }
 
+/** The constant Thrifty. */
+function thrifty(iface: ArchetypeInterface): Value {
+  return iface.constants[7] as Value;
+}
+
 /** The constant Debug. */
 function debug(iface: ArchetypeInterface): Value {
-  return iface.constants[7] as Value;
+  return iface.constants[8] as Value;
 }
 
 /** The constant LeaderTimeoutReset. */
 function leaderTimeoutReset(iface: ArchetypeInterface): Value {
-  return iface.constants[8] as Value;
+  return iface.constants[9] as Value;
 }
 
 /** The constant LogConcat. */
 function logConcat(iface: ArchetypeInterface): Value {
-  return iface.constants[9] as Value;
+  return iface.constants[10] as Value;
 }
 
 /** The constant LogPop. */
 function logPop(iface: ArchetypeInterface): Value {
-  return iface.constants[10] as Value;
+  return iface.constants[11] as Value;
 }
 
 /** The constant LogDrop. */
 function logDrop(iface: ArchetypeInterface): Value {
-  return iface.constants[11] as Value;
+  return iface.constants[12] as Value;
 }
 
 /** The constant LogReset. */
 function logReset(iface: ArchetypeInterface): Value {
-  return iface.constants[12] as Value;
+  return iface.constants[13] as Value;
 }
 
 /** The constant ExploreFail. */
 function exploreFail(iface: ArchetypeInterface): Value {
-  return iface.constants[13] as Value;
+  return iface.constants[14] as Value;
 }
 
 /** The constant NumGuests. */
 function numGuests(iface: ArchetypeInterface): Value {
-  return iface.constants[15] ?? fail('no-value', 'the constant NumGuests has no value');
+  return iface.constants[16] ?? fail('no-value', 'the constant NumGuests has no value');
 }
 
 /** The constant Fitting. */
@@ -425,106 +431,106 @@ function withoutKey(iface: ArchetypeInterface, ...args: Value[]): Value {
   return (iface.constantOperators[3] as (...args: Value[]) => Value)(...args);
 }
 
-/** Nil, raftkvs.tla:67 */
+/** Nil, raftkvs.tla:68 */
 export function nil(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** ServerSet, raftkvs.tla:71 */
+/** ServerSet, raftkvs.tla:72 */
 export function serverSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[0] ??= interval(1, numServers(iface), $71_32));
+  return (iface.memo[0] ??= interval(1, numServers(iface), $72_32));
 }
 
-/** ServerRequestVoteSet, raftkvs.tla:72 */
+/** ServerRequestVoteSet, raftkvs.tla:73 */
 export function serverRequestVoteSet(iface: ArchetypeInterface): Value {
   return (iface.memo[1] ??= interval(
-    add(multiply(1, numServers(iface), $72_33), 1, $72_33b),
-    multiply(2, numServers(iface), $72_55),
-    $72_32
-  ));
-}
-
-/** ServerAppendEntriesSet, raftkvs.tla:73 */
-export function serverAppendEntriesSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[2] ??= interval(
-    add(multiply(2, numServers(iface), $73_33), 1, $73_33b),
-    multiply(3, numServers(iface), $73_55),
+    add(multiply(1, numServers(iface), $73_33), 1, $73_33b),
+    multiply(2, numServers(iface), $73_55),
     $73_32
   ));
 }
 
-/** ServerAdvanceCommitIndexSet, raftkvs.tla:74 */
-export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[3] ??= interval(
-    add(multiply(3, numServers(iface), $74_33), 1, $74_33b),
-    multiply(4, numServers(iface), $74_55),
+/** ServerAppendEntriesSet, raftkvs.tla:74 */
+export function serverAppendEntriesSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[2] ??= interval(
+    add(multiply(2, numServers(iface), $74_33), 1, $74_33b),
+    multiply(3, numServers(iface), $74_55),
     $74_32
   ));
 }
 
-/** ServerBecomeLeaderSet, raftkvs.tla:75 */
-export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[4] ??= interval(
-    add(multiply(4, numServers(iface), $75_33), 1, $75_33b),
-    multiply(5, numServers(iface), $75_55),
+/** ServerAdvanceCommitIndexSet, raftkvs.tla:75 */
+export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[3] ??= interval(
+    add(multiply(3, numServers(iface), $75_33), 1, $75_33b),
+    multiply(4, numServers(iface), $75_55),
     $75_32
   ));
 }
 
-/** ServerCrasherSet, raftkvs.tla:76 */
+/** ServerBecomeLeaderSet, raftkvs.tla:76 */
+export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[4] ??= interval(
+    add(multiply(4, numServers(iface), $76_33), 1, $76_33b),
+    multiply(5, numServers(iface), $76_55),
+    $76_32
+  ));
+}
+
+/** ServerCrasherSet, raftkvs.tla:77 */
 export function serverCrasherSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $76_35)
+  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $77_35)
     ? interval(
-      add(multiply(5, numServers(iface), $76_53), 1, $76_53b),
-      multiply(6, numServers(iface), $76_75),
-      $76_52
+      add(multiply(5, numServers(iface), $77_53), 1, $77_53b),
+      multiply(6, numServers(iface), $77_75),
+      $77_52
     )
     : emptySet);
 }
 
-/** ClientSet, raftkvs.tla:77 */
+/** ClientSet, raftkvs.tla:78 */
 export function clientSet(iface: ArchetypeInterface): Value {
   return (iface.memo[6] ??= interval(
-    add(multiply(6, numServers(iface), $77_33), 1, $77_33b),
-    add(multiply(6, numServers(iface), $77_55), numClients(iface), $77_55b),
-    $77_32
-  ));
-}
-
-/** GuestSet, raftkvs.tla:78 */
-export function guestSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[7] ??= interval(
-    add(add(multiply(6, numServers(iface), $78_33), numClients(iface), $78_33b), 1, $78_33c),
-    add(add(multiply(6, numServers(iface), $78_68), numClients(iface), $78_68b), numGuests(iface), $78_68c),
+    add(multiply(6, numServers(iface), $78_33), 1, $78_33b),
+    add(multiply(6, numServers(iface), $78_55), numClients(iface), $78_55b),
     $78_32
   ));
 }
 
-/** ServerReconfigureSet, raftkvs.tla:79 */
-export function serverReconfigureSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[8] ??= interval(negate(numServers(iface), $79_33), -1, $79_32));
-}
-
-/** ServerTakeSnapshotSet, raftkvs.tla:80 */
-export function serverTakeSnapshotSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[9] ??= interval(
-    negate(multiply(2, numServers(iface), $80_34), $80_33),
-    subtract(negate(numServers(iface), $80_52), 1, $80_52b),
-    $80_32
+/** GuestSet, raftkvs.tla:79 */
+export function guestSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[7] ??= interval(
+    add(add(multiply(6, numServers(iface), $79_33), numClients(iface), $79_33b), 1, $79_33c),
+    add(add(multiply(6, numServers(iface), $79_68), numClients(iface), $79_68b), numGuests(iface), $79_68c),
+    $79_32
   ));
 }
 
-/** ServerJoinSet, raftkvs.tla:81 */
-export function serverJoinSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[10] ??= interval(
-    negate(multiply(3, numServers(iface), $81_34), $81_33),
-    subtract(negate(multiply(2, numServers(iface), $81_53), $81_52), 1, $81_52b),
+/** ServerReconfigureSet, raftkvs.tla:80 */
+export function serverReconfigureSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[8] ??= interval(negate(numServers(iface), $80_33), -1, $80_32));
+}
+
+/** ServerTakeSnapshotSet, raftkvs.tla:81 */
+export function serverTakeSnapshotSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[9] ??= interval(
+    negate(multiply(2, numServers(iface), $81_34), $81_33),
+    subtract(negate(numServers(iface), $81_52), 1, $81_52b),
     $81_32
   ));
 }
 
+/** ServerJoinSet, raftkvs.tla:82 */
+export function serverJoinSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[10] ??= interval(
+    negate(multiply(3, numServers(iface), $82_34), $82_33),
+    subtract(negate(multiply(2, numServers(iface), $82_53), $82_52), 1, $82_52b),
+    $82_32
+  ));
+}
+
 /**
- * Founders, raftkvs.tla:84
+ * Founders, raftkvs.tla:85
  * The servers that found the cluster. Models may leave some to be added later.
  */
 export function founders(iface: ArchetypeInterface): Value {
@@ -532,366 +538,402 @@ export function founders(iface: ArchetypeInterface): Value {
 }
 
 /**
- * Contacts, raftkvs.tla:87
+ * Contacts, raftkvs.tla:88
  * The servers whose addresses a process knows when it starts.
  */
 export function contacts(iface: ArchetypeInterface): Value {
-  return (iface.memo[12] ??= union(founders(iface), addedServers(iface), $87_13));
+  return (iface.memo[12] ??= union(founders(iface), addedServers(iface), $88_13));
 }
 
 /**
- * MaxServerId, raftkvs.tla:90
+ * MaxServerId, raftkvs.tla:91
  * Larger ids belong to clients.
  */
 export function maxServerId(iface: ArchetypeInterface): Value {
-  return (iface.memo[13] ??= multiply(6, numServers(iface), $90_16));
+  return (iface.memo[13] ??= multiply(6, numServers(iface), $91_16));
 }
 
 /**
- * NodeSet, raftkvs.tla:93
+ * NodeSet, raftkvs.tla:94
  * Who has a mailbox.
  */
 export function nodeSet(iface: ArchetypeInterface): Value {
   return (iface.memo[14] ??= union(
-    union(serverSet(iface), clientSet(iface), $93_12),
+    union(serverSet(iface), clientSet(iface), $94_12),
     guestSet(iface),
-    $93_12b
+    $94_12b
   ));
 }
 
-/** Follower, raftkvs.tla:97 */
+/** Follower, raftkvs.tla:98 */
 export function follower(_iface: ArchetypeInterface): Value {
   return 'follower';
 }
 
-/** Candidate, raftkvs.tla:98 */
+/** Candidate, raftkvs.tla:99 */
 export function candidate(_iface: ArchetypeInterface): Value {
   return 'candidate';
 }
 
-/** Leader, raftkvs.tla:99 */
+/** Leader, raftkvs.tla:100 */
 export function leader(_iface: ArchetypeInterface): Value {
   return 'leader';
 }
 
-/** RequestVoteRequest, raftkvs.tla:103 */
+/** RequestVoteRequest, raftkvs.tla:104 */
 export function requestVoteRequest(_iface: ArchetypeInterface): Value {
   return 'rvq';
 }
 
-/** RequestVoteResponse, raftkvs.tla:104 */
+/** RequestVoteResponse, raftkvs.tla:105 */
 export function requestVoteResponse(_iface: ArchetypeInterface): Value {
   return 'rvp';
 }
 
-/** AppendEntriesRequest, raftkvs.tla:105 */
+/** AppendEntriesRequest, raftkvs.tla:106 */
 export function appendEntriesRequest(_iface: ArchetypeInterface): Value {
   return 'apq';
 }
 
-/** AppendEntriesResponse, raftkvs.tla:106 */
+/** AppendEntriesResponse, raftkvs.tla:107 */
 export function appendEntriesResponse(_iface: ArchetypeInterface): Value {
   return 'app';
 }
 
-/** ClientPutRequest, raftkvs.tla:107 */
+/** ClientPutRequest, raftkvs.tla:108 */
 export function clientPutRequest(_iface: ArchetypeInterface): Value {
   return 'cpq';
 }
 
-/** ClientPutResponse, raftkvs.tla:108 */
+/** ClientPutResponse, raftkvs.tla:109 */
 export function clientPutResponse(_iface: ArchetypeInterface): Value {
   return 'cpp';
 }
 
-/** ClientGetRequest, raftkvs.tla:109 */
+/** ClientGetRequest, raftkvs.tla:110 */
 export function clientGetRequest(_iface: ArchetypeInterface): Value {
   return 'cgq';
 }
 
-/** ClientGetResponse, raftkvs.tla:110 */
+/** ClientGetResponse, raftkvs.tla:111 */
 export function clientGetResponse(_iface: ArchetypeInterface): Value {
   return 'cgp';
 }
 
-/** ReadIndexRequest, raftkvs.tla:111 */
+/** ReadIndexRequest, raftkvs.tla:112 */
 export function readIndexRequest(_iface: ArchetypeInterface): Value {
   return 'riq';
 }
 
-/** ReadIndexResponse, raftkvs.tla:112 */
+/** ReadIndexResponse, raftkvs.tla:113 */
 export function readIndexResponse(_iface: ArchetypeInterface): Value {
   return 'rip';
 }
 
 /**
- * ClientCommandRequest, raftkvs.tla:115
+ * ClientCommandRequest, raftkvs.tla:116
  * Servers of the first version do not know these, and are never sent them.
  */
 export function clientCommandRequest(_iface: ArchetypeInterface): Value {
   return 'ccq';
 }
 
-/** ClientCommandResponse, raftkvs.tla:116 */
+/** ClientCommandResponse, raftkvs.tla:117 */
 export function clientCommandResponse(_iface: ArchetypeInterface): Value {
   return 'ccp';
 }
 
-/** PreVoteRequest, raftkvs.tla:117 */
+/** PreVoteRequest, raftkvs.tla:118 */
 export function preVoteRequest(_iface: ArchetypeInterface): Value {
   return 'pvq';
 }
 
-/** PreVoteResponse, raftkvs.tla:118 */
+/** PreVoteResponse, raftkvs.tla:119 */
 export function preVoteResponse(_iface: ArchetypeInterface): Value {
   return 'pvp';
 }
 
-/** InstallSnapshotRequest, raftkvs.tla:119 */
+/** InstallSnapshotRequest, raftkvs.tla:120 */
 export function installSnapshotRequest(_iface: ArchetypeInterface): Value {
   return 'isq';
 }
 
-/** InstallSnapshotResponse, raftkvs.tla:120 */
+/** InstallSnapshotResponse, raftkvs.tla:121 */
 export function installSnapshotResponse(_iface: ArchetypeInterface): Value {
   return 'isp';
 }
 
-/** JoinRequest, raftkvs.tla:121 */
+/** JoinRequest, raftkvs.tla:122 */
 export function joinRequest(_iface: ArchetypeInterface): Value {
   return 'jnq';
 }
 
-/** JoinResponse, raftkvs.tla:122 */
+/** JoinResponse, raftkvs.tla:123 */
 export function joinResponse(_iface: ArchetypeInterface): Value {
   return 'jnp';
 }
 
-/** Get, raftkvs.tla:126 */
+/** ClientRequests, raftkvs.tla:125 */
+export function clientRequests(iface: ArchetypeInterface): Value {
+  return (iface.memo[15] ??= makeSet(
+    [clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)],
+    $125_20
+  ));
+}
+
+/** LeaderRequests, raftkvs.tla:126 */
+export function leaderRequests(iface: ArchetypeInterface): Value {
+  return (iface.memo[16] ??= makeSet(
+    [appendEntriesRequest(iface), readIndexRequest(iface), installSnapshotRequest(iface)],
+    $126_20
+  ));
+}
+
+/** LeaderResponses, raftkvs.tla:127 */
+export function leaderResponses(iface: ArchetypeInterface): Value {
+  return (iface.memo[17] ??= makeSet(
+    [appendEntriesResponse(iface), readIndexResponse(iface), installSnapshotResponse(iface)],
+    $127_20
+  ));
+}
+
+/** Get, raftkvs.tla:131 */
 export function get_(_iface: ArchetypeInterface): Value {
   return 'get';
 }
 
-/** Put, raftkvs.tla:127 */
+/** Put, raftkvs.tla:132 */
 export function put(_iface: ArchetypeInterface): Value {
   return 'put';
 }
 
-/** Delete, raftkvs.tla:129 */
+/** Delete, raftkvs.tla:134 */
 export function delete_(_iface: ArchetypeInterface): Value {
   return 'delete';
 }
 
-/** CompareAndSet, raftkvs.tla:130 */
+/** CompareAndSet, raftkvs.tla:135 */
 export function compareAndSet(_iface: ArchetypeInterface): Value {
   return 'cas';
 }
 
-/** List, raftkvs.tla:131 */
+/** List, raftkvs.tla:136 */
 export function list(_iface: ArchetypeInterface): Value {
   return 'list';
 }
 
-/** OpenSession, raftkvs.tla:132 */
+/** OpenSession, raftkvs.tla:137 */
 export function openSession(_iface: ArchetypeInterface): Value {
   return 'open';
 }
 
-/** ChangeServer, raftkvs.tla:133 */
+/** ChangeServer, raftkvs.tla:138 */
 export function changeServer(_iface: ArchetypeInterface): Value {
   return 'server';
 }
 
-/** Members, raftkvs.tla:134 */
+/** Members, raftkvs.tla:139 */
 export function members(_iface: ArchetypeInterface): Value {
   return 'members';
 }
 
-/** NoOperation, raftkvs.tla:135 */
+/** NoOperation, raftkvs.tla:140 */
 export function noOperation(_iface: ArchetypeInterface): Value {
   return 'noop';
 }
 
-/** EndSessions, raftkvs.tla:136 */
+/** EndSessions, raftkvs.tla:141 */
 export function endSessions(_iface: ArchetypeInterface): Value {
   return 'end';
 }
 
-/** Key1, raftkvs.tla:138 */
+/** IsRead, raftkvs.tla:143 */
+export function isRead(iface: ArchetypeInterface, cmd: Value): boolean {
+  return equals(fieldOf(cmd, 'type', $143_26), get_(iface), $143_26b) ||
+    equals(fieldOf(cmd, 'type', $143_44), list(iface), $143_44b);
+}
+
+/** IsOfFirstVersion, raftkvs.tla:144 */
+export function isOfFirstVersion(iface: ArchetypeInterface, cmd: Value): boolean {
+  return equals(fieldOf(cmd, 'type', $144_26), get_(iface), $144_26b) ||
+    equals(fieldOf(cmd, 'type', $144_44), put(iface), $144_44b);
+}
+
+/** Key1, raftkvs.tla:146 */
 export function key1(_iface: ArchetypeInterface): Value {
   return 'key1';
 }
 
-/** Key2, raftkvs.tla:139 */
+/** Key2, raftkvs.tla:147 */
 export function key2(_iface: ArchetypeInterface): Value {
   return 'key2';
 }
 
-/** KeySet, raftkvs.tla:140 */
+/** KeySet, raftkvs.tla:148 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[15] ??= makeSet([key1(iface), key2(iface)], $140_11));
+  return (iface.memo[18] ??= makeSet([key1(iface), key2(iface)], $148_11));
 }
 
-/** Value1, raftkvs.tla:141 */
+/** Value1, raftkvs.tla:149 */
 export function value1(_iface: ArchetypeInterface): Value {
   return 'value1';
 }
 
-/** NoValue, raftkvs.tla:143 */
+/** NoValue, raftkvs.tla:151 */
 export function noValue(_iface: ArchetypeInterface): Value {
   return '';
 }
 
-/** Lesser, raftkvs.tla:147 */
+/** Lesser, raftkvs.tla:155 */
 export function lesser(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return lessThan(a, b, $147_21) ? a : b;
+  return lessThan(a, b, $155_21) ? a : b;
 }
 
-/** Greater, raftkvs.tla:148 */
+/** Greater, raftkvs.tla:156 */
 export function greater(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return greaterThan(a, b, $148_21) ? a : b;
+  return greaterThan(a, b, $156_21) ? a : b;
 }
 
-/** MinAcc, raftkvs.tla:151 */
+/** MinAcc, raftkvs.tla:159 */
 export function minAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $152_8)) {
+    if (equals(s, emptySet, $160_8)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $153_20);
-    next_s = differenceWith(s, e2, $153_52);
+    const e2 = choose(s, () => true, $161_20);
+    next_s = differenceWith(s, e2, $161_52);
     next_e1 = lesser(iface, e1, e2);
     continue;
   }
 }
 
-/** MaxAcc, raftkvs.tla:156 */
+/** MaxAcc, raftkvs.tla:164 */
 export function maxAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $157_8)) {
+    if (equals(s, emptySet, $165_8)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $158_20);
-    next_s = differenceWith(s, e2, $158_52);
+    const e2 = choose(s, () => true, $166_20);
+    next_s = differenceWith(s, e2, $166_52);
     next_e1 = greater(iface, e1, e2);
     continue;
   }
 }
 
 /**
- * Min, raftkvs.tla:161
+ * Min, raftkvs.tla:169
  * Of a set that is not empty.
  */
 export function min(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $161_20);
-  return minAcc(iface, differenceWith(s, e, $161_52), e);
+  const e = choose(s, () => true, $169_20);
+  return minAcc(iface, differenceWith(s, e, $169_52), e);
 }
 
-/** Max, raftkvs.tla:162 */
+/** Max, raftkvs.tla:170 */
 export function max(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $162_20);
-  return maxAcc(iface, differenceWith(s, e, $162_52), e);
+  const e = choose(s, () => true, $170_20);
+  return maxAcc(iface, differenceWith(s, e, $170_52), e);
 }
 
-/** Without, raftkvs.tla:164 */
+/** Without, raftkvs.tla:172 */
 export function without(_iface: ArchetypeInterface, f: Value, key: Value): Value {
   return makeFunction(
-    differenceWith(domain(f, $164_27), key, $164_27b),
-    (k) => applyFunction(f, k, $164_48),
-    $164_20
+    differenceWith(domain(f, $172_27), key, $172_27b),
+    (k) => applyFunction(f, k, $172_48),
+    $172_20
   );
 }
 
 /**
- * Padded, raftkvs.tla:167
+ * Padded, raftkvs.tla:175
  * A sequence, made as long as n with a filler.
  */
 export function padded(iface: ArchetypeInterface, s: Value, n: Value, filler: Value): Value {
   return makeFunction(
-    interval(1, greater(iface, n, len(s, $167_46)), $167_32),
-    (k) => lessOrEqual(k, len(s, $167_66), $167_61) ? applyFunction(s, k, $167_78) : filler,
-    $167_25
+    interval(1, greater(iface, n, len(s, $175_46)), $175_32),
+    (k) => lessOrEqual(k, len(s, $175_66), $175_61) ? applyFunction(s, k, $175_78) : filler,
+    $175_25
   );
 }
 
 /**
- * IsQuorum, raftkvs.tla:170
+ * IsQuorum, raftkvs.tla:178
  * A majority of the domain of s agrees: s[k] says whether k does.
  */
 export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(domain(s, $170_35), (k) => applyFunction(s, k, $170_46), $170_28, $170_16),
+      countWhere(domain(s, $178_35), (k) => applyFunction(s, k, $178_46), $178_28, $178_16),
       2,
-      $170_16b
+      $178_16b
     ),
-    cardinality(domain(s, $170_71), $170_59),
-    $170_16c
+    cardinality(domain(s, $178_71), $178_59),
+    $178_16c
   );
 }
 
-/** EmptyLog, raftkvs.tla:178 */
+/** EmptyLog, raftkvs.tla:186 */
 export function emptyLog(_iface: ArchetypeInterface): Value {
   return literal$1;
 }
 
-/** LastIndex, raftkvs.tla:180 */
+/** LastIndex, raftkvs.tla:188 */
 export function lastIndex(_iface: ArchetypeInterface, xlog: Value): Value {
-  return add(fieldOf(xlog, 'index', $180_20), len(fieldOf(xlog, 'entries', $180_37), $180_33), $180_20b);
+  return add(fieldOf(xlog, 'index', $188_20), len(fieldOf(xlog, 'entries', $188_37), $188_33), $188_20b);
 }
 
-/** EntryAt, raftkvs.tla:182 */
+/** EntryAt, raftkvs.tla:190 */
 export function entryAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return applyFunction(
-    fieldOf(xlog, 'entries', $182_25),
-    subtract(index, fieldOf(xlog, 'index', $182_46), $182_38),
-    $182_25b
+    fieldOf(xlog, 'entries', $190_25),
+    subtract(index, fieldOf(xlog, 'index', $190_46), $190_38),
+    $190_25b
   );
 }
 
-/** TermAt, raftkvs.tla:184 */
+/** TermAt, raftkvs.tla:192 */
 export function termAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return equals(index, fieldOf(xlog, 'index', $184_35), $184_27)
-    ? fieldOf(xlog, 'term', $184_51)
+  return equals(index, fieldOf(xlog, 'index', $192_35), $192_27)
+    ? fieldOf(xlog, 'term', $192_51)
     : fieldOf(
       applyFunction(
-        fieldOf(xlog, 'entries', $184_66),
-        subtract(index, fieldOf(xlog, 'index', $184_87), $184_79),
-        $184_66b
+        fieldOf(xlog, 'entries', $192_66),
+        subtract(index, fieldOf(xlog, 'index', $192_87), $192_79),
+        $192_66b
       ),
       'term',
-      $184_66c
+      $192_66c
     );
 }
 
-/** LastTerm, raftkvs.tla:186 */
+/** LastTerm, raftkvs.tla:194 */
 export function lastTerm(iface: ArchetypeInterface, xlog: Value): Value {
   return termAt(iface, xlog, lastIndex(iface, xlog));
 }
 
 /**
- * EntriesFrom, raftkvs.tla:189
+ * EntriesFrom, raftkvs.tla:197
  * The entries of a log from one index to another.
  */
 export function entriesFrom(_iface: ArchetypeInterface, xlog: Value, first: Value, last: Value): Value {
   return subSeq(
-    fieldOf(xlog, 'entries', $189_42),
-    subtract(first, fieldOf(xlog, 'index', $189_64), $189_56),
-    subtract(last, fieldOf(xlog, 'index', $189_83), $189_76),
-    $189_35
+    fieldOf(xlog, 'entries', $197_42),
+    subtract(first, fieldOf(xlog, 'index', $197_64), $197_56),
+    subtract(last, fieldOf(xlog, 'index', $197_83), $197_76),
+    $197_35
   );
 }
 
 /**
- * LogWith, raftkvs.tla:192
+ * LogWith, raftkvs.tla:200
  * The log up to an index, and then other entries.
  */
 export function logWith(_iface: ArchetypeInterface, xlog: Value, last: Value, entries: Value): Value {
@@ -899,24 +941,24 @@ export function logWith(_iface: ArchetypeInterface, xlog: Value, last: Value, en
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $193_50), $193_43), $193_30),
+      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $201_50), $201_43), $201_30),
       entries,
-      $193_30b
+      $201_30b
     ),
-    $193_5
+    $201_5
   );
 }
 
 /**
- * LogAnd, raftkvs.tla:196
+ * LogAnd, raftkvs.tla:204
  * The log with one more entry.
  */
 export function logAnd(_iface: ArchetypeInterface, xlog: Value, entry: Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry, $196_49), $196_24);
+  return except(xlog, 'entries', (old) => append(old, entry, $204_49), $204_24);
 }
 
 /**
- * OwnEntry, raftkvs.tla:199
+ * OwnEntry, raftkvs.tla:207
  * An entry of the cluster's own.
  */
 export function ownEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Value {
@@ -924,106 +966,106 @@ export function ownEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Va
 }
 
 /**
- * LogBehind, raftkvs.tla:202
+ * LogBehind, raftkvs.tla:210
  * The log without what it has up to an index.
  */
 export function logBehind(iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return record$2(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $203_83), lastIndex(iface, xlog))
+    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $211_83), lastIndex(iface, xlog))
   );
 }
 
 /**
- * EntriesAfter, raftkvs.tla:206
+ * EntriesAfter, raftkvs.tla:214
  * What a leader sends to a follower whose log it believes to agree up to prev.
  */
 export function entriesAfter(iface: ArchetypeInterface, xlog: Value, prev: Value): Value {
   const next = entriesFrom(
     iface,
     xlog,
-    add(prev, 1, $207_35),
-    lesser(iface, lastIndex(iface, xlog), add(prev, maxAppendEntries(iface), $207_69))
+    add(prev, 1, $215_35),
+    lesser(iface, lastIndex(iface, xlog), add(prev, maxAppendEntries(iface), $215_69))
   );
   const fit = fitting(iface, next);
-  return equals(fit, len(next, $209_17), $209_11) ? next : subSeq(next, 1, fit, $209_42);
+  return equals(fit, len(next, $217_17), $217_11) ? next : subSeq(next, 1, fit, $217_42);
 }
 
 /**
- * Agrees, raftkvs.tla:213
+ * Agrees, raftkvs.tla:221
  * Whether a log agrees with a leader's that has an entry of the given term at an index. What is not in the log any
  * more is committed, and so the same everywhere.
  */
 export function agrees(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $214_5) &&
-    (lessThan(index, fieldOf(xlog, 'index', $214_42), $214_34) ||
-      equals(termAt(iface, xlog, index), term, $214_56));
+  return lessOrEqual(index, lastIndex(iface, xlog), $222_5) &&
+    (lessThan(index, fieldOf(xlog, 'index', $222_42), $222_34) ||
+      equals(termAt(iface, xlog, index), term, $222_56));
 }
 
 /**
- * IsUpToDate, raftkvs.tla:217
+ * IsUpToDate, raftkvs.tla:225
  * Section 5.4.1: a voter's log must not be ahead of the candidate's.
  */
 export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
-  return greaterThan(fieldOf(request, 'mlastLogTerm', $218_8), lastTerm(iface, xlog), $218_8b) ||
-    (equals(fieldOf(request, 'mlastLogTerm', $219_8), lastTerm(iface, xlog), $219_8b) &&
-      greaterOrEqual(fieldOf(request, 'mlastLogIndex', $219_49), lastIndex(iface, xlog), $219_49b));
+  return greaterThan(fieldOf(request, 'mlastLogTerm', $226_8), lastTerm(iface, xlog), $226_8b) ||
+    (equals(fieldOf(request, 'mlastLogTerm', $227_8), lastTerm(iface, xlog), $227_8b) &&
+      greaterOrEqual(fieldOf(request, 'mlastLogIndex', $227_49), lastIndex(iface, xlog), $227_49b));
 }
 
-/** LastAgreed, raftkvs.tla:224 */
+/** LastAgreed, raftkvs.tla:232 */
 export function lastAgreed(iface: ArchetypeInterface, xlog: Value, prev: Value, entries: Value, known: Value): Value {
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $225_16), $225_8)) {
-      return add(prev, known, $225_34);
+    if (equals(known, len(entries, $233_16), $233_8)) {
+      return add(prev, known, $233_34);
     }
-    if (equals(add(prev, known, $226_13), lastIndex(iface, xlog), $226_13b)) {
-      return add(prev, known, $226_49);
+    if (equals(add(prev, known, $234_13), lastIndex(iface, xlog), $234_13b)) {
+      return add(prev, known, $234_49);
     }
-    if (greaterOrEqual(add(prev, known, $227_13), fieldOf(xlog, 'index', $227_29), $227_13b) &&
+    if (greaterOrEqual(add(prev, known, $235_13), fieldOf(xlog, 'index', $235_29), $235_13b) &&
       notEquals(
-        fieldOf(entryAt(iface, xlog, add(add(prev, known, $227_57), 1, $227_57b)), 'term', $227_43),
-        fieldOf(applyFunction(entries, add(known, 1, $227_90), $227_82), 'term', $227_82b),
-        $227_43b
+        fieldOf(entryAt(iface, xlog, add(add(prev, known, $235_57), 1, $235_57b)), 'term', $235_43),
+        fieldOf(applyFunction(entries, add(known, 1, $235_90), $235_82), 'term', $235_82b),
+        $235_43b
       )) {
-      return add(prev, known, $228_10);
+      return add(prev, known, $236_10);
     }
-    next_known = add(known, 1, $229_42);
+    next_known = add(known, 1, $237_42);
     continue;
   }
 }
 
-/** LastOfOtherTerm, raftkvs.tla:233 */
+/** LastOfOtherTerm, raftkvs.tla:241 */
 export function lastOfOtherTerm(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value, low: Value): Value {
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $234_8)) {
+    if (lessOrEqual(index, low, $242_8)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog, index), term, $235_13)) {
+    if (notEquals(termAt(iface, xlog, index), term, $243_13)) {
       return index;
     }
-    next_index = subtract(index, 1, $236_32);
+    next_index = subtract(index, 1, $244_32);
     continue;
   }
 }
 
 /**
- * AgreementHint, raftkvs.tla:241
+ * AgreementHint, raftkvs.tla:249
  * How far a log without the leader's entry at prev may agree with the leader's log: not in what
  * it does not have, and not in the term of the entry it has there instead (end of section 5.3).
  * What is committed, up to low, agrees.
  */
 export function agreementHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, lastIndex(iface, xlog), $242_8)
+  return greaterThan(prev, lastIndex(iface, xlog), $250_8)
     ? lastIndex(iface, xlog)
     : lastOfOtherTerm$lazy(iface, () => xlog, prev, lazy(() => termAt(iface, xlog, prev)), low);
 }
 
-/** FindMaxAgreeIndexRec, raftkvs.tla:250 */
+/** FindMaxAgreeIndexRec, raftkvs.tla:258 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -1034,193 +1076,196 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $251_8)) {
+    if (equals(index, 0, $259_8)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $252_29),
-        (k) => greaterOrEqual(applyFunction(matchIndex, k, $252_51), index, $252_51b),
-        $252_22
+        domain(matchIndex, $260_29),
+        (k) => greaterOrEqual(applyFunction(matchIndex, k, $260_51), index, $260_51b),
+        $260_22
       )
     )) {
       return index;
     }
-    const ends = setMap(domain(matchIndex, $253_45), (k) => applyFunction(matchIndex, k, $253_23), $253_22);
+    const ends = setMap(domain(matchIndex, $261_45), (k) => applyFunction(matchIndex, k, $261_23), $261_22);
     next_index = max(
       iface,
-      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $254_86), $254_72), $254_63)
+      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $262_86), $262_72), $262_63)
     );
     continue;
   }
 }
 
-/** FindMaxAgreeIndex, raftkvs.tla:256 */
+/** FindMaxAgreeIndex, raftkvs.tla:264 */
 export function findMaxAgreeIndex(iface: ArchetypeInterface, logLocal: Value, i: Value, matchIndex: Value): Value {
   return findMaxAgreeIndexRec(iface, logLocal, i, matchIndex, lastIndex(iface, logLocal));
 }
 
-/** Removed, raftkvs.tla:272 */
+/** Removed, raftkvs.tla:280 */
 export function removed(_iface: ArchetypeInterface): Value {
   return 'removed';
 }
 
-/** Unknown, raftkvs.tla:273 */
+/** Unknown, raftkvs.tla:281 */
 export function unknown_(_iface: ArchetypeInterface): Value {
   return '';
 }
 
 /**
- * NoIncarnation, raftkvs.tla:276
+ * NoIncarnation, raftkvs.tla:284
  * An incarnation, and the index of the entry that accepted it.
  */
 export function noIncarnation(iface: ArchetypeInterface): Value {
-  return (iface.memo[16] ??= record$3(/* name: */ unknown_(iface), /* index: */ 0));
+  return (iface.memo[19] ??= record$3(/* name: */ unknown_(iface), /* index: */ 0));
 }
 
-/** InitialMembers, raftkvs.tla:278 */
+/** InitialMembers, raftkvs.tla:286 */
 export function initialMembers(iface: ArchetypeInterface): Value {
-  return (iface.memo[17] ??= record$4(
+  return (iface.memo[20] ??= record$4(
     /* index: */ 0,
     /* cluster: */ unknown_(iface),
-    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $281_23),
-    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $282_23),
+    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $289_23),
+    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $290_23),
     /* voters: */ founders(iface),
     /* leaving: */ emptySet
   ));
 }
 
-/** IsMembersEntry, raftkvs.tla:286 */
+/** IsMembersEntry, raftkvs.tla:294 */
 export function isMembersEntry(iface: ArchetypeInterface, entry: Value): boolean {
-  return equals(fieldOf(fieldOf(entry, 'cmd', $286_26), 'type', $286_26b), members(iface), $286_26c) ||
-    equals(fieldOf(fieldOf(entry, 'cmd', $286_54), 'type', $286_54b), changeServer(iface), $286_54c);
+  return equals(fieldOf(fieldOf(entry, 'cmd', $294_26), 'type', $294_26b), members(iface), $294_26c) ||
+    equals(fieldOf(fieldOf(entry, 'cmd', $294_54), 'type', $294_54b), changeServer(iface), $294_54c);
 }
 
-/** HasMembers, raftkvs.tla:288 */
+/** HasMembers, raftkvs.tla:296 */
 export function hasMembers(iface: ArchetypeInterface, entries: Value): boolean {
   return exists(
-    interval(1, len(entries, $288_36), $288_33),
-    (k) => isMembersEntry(iface, applyFunction(entries, k, $288_66)),
-    $288_24
+    interval(1, len(entries, $296_36), $296_33),
+    (k) => isMembersEntry(iface, applyFunction(entries, k, $296_66)),
+    $296_24
   );
 }
 
 /**
- * LastMembers, raftkvs.tla:292
+ * LastMembers, raftkvs.tla:300
  * The last configuration in a log; `known` if there is none. A server uses it as soon as it has the entry,
  * committed or not.
  */
 export function lastMembers(iface: ArchetypeInterface, xlog: Value, known: Value): Value {
-  const found = selectSeq(fieldOf(xlog, 'entries', $293_28), (a) => isMembersEntry(iface, a), $293_18);
-  return equals(found, emptyTuple, $294_11)
+  const found = selectSeq(fieldOf(xlog, 'entries', $301_28), (a) => isMembersEntry(iface, a), $301_18);
+  return equals(found, emptyTuple, $302_11)
     ? known
     : fieldOf(
-      fieldOf(applyFunction(found, len(found, $294_46), $294_40), 'cmd', $294_40b),
+      fieldOf(applyFunction(found, len(found, $302_46), $302_40), 'cmd', $302_40b),
       'members',
-      $294_40c
+      $302_40c
     );
 }
 
-/** IsMember, raftkvs.tla:296 */
+/** IsMember, raftkvs.tla:304 */
 export function isMember(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
-  return inDomain(server, fieldOf(members_2, 'servers', $296_49), $296_42, $296_31) &&
+  return inDomain(server, fieldOf(members_2, 'servers', $304_49), $304_42, $304_31) &&
     notEquals(
-      applyFunction(fieldOf(members_2, 'servers', $296_68), server, $296_68b),
+      applyFunction(fieldOf(members_2, 'servers', $304_68), server, $304_68b),
       removed(iface),
-      $296_68c
+      $304_68c
     );
 }
 
-/** IsRemoved, raftkvs.tla:297 */
+/** IsRemoved, raftkvs.tla:305 */
 export function isRemoved(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
-  return inDomain(server, fieldOf(members_2, 'servers', $297_49), $297_42, $297_31) &&
-    equals(applyFunction(fieldOf(members_2, 'servers', $297_68), server, $297_68b), removed(iface), $297_68c);
+  return inDomain(server, fieldOf(members_2, 'servers', $305_49), $305_42, $305_31) &&
+    equals(applyFunction(fieldOf(members_2, 'servers', $305_68), server, $305_68b), removed(iface), $305_68c);
 }
 
 /**
- * HasQuorum, raftkvs.tla:300
+ * HasQuorum, raftkvs.tla:308
  * A majority of the voters is in a set.
  */
 export function hasQuorum(_iface: ArchetypeInterface, members_2: Value, s: Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(fieldOf(members_2, 'voters', $300_45), (k) => memberOf(k, s, $300_62), $300_38, $300_26),
+      countWhere(fieldOf(members_2, 'voters', $308_45), (k) => memberOf(k, s, $308_62), $308_38, $308_26),
       2,
-      $300_26b
+      $308_26b
     ),
-    cardinality(fieldOf(members_2, 'voters', $300_90), $300_78),
-    $300_26c
+    cardinality(fieldOf(members_2, 'voters', $308_90), $308_78),
+    $308_26c
   );
 }
 
 /**
- * Everybody, raftkvs.tla:303
+ * Everybody, raftkvs.tla:311
  * Every server that may hold data, as far as one with this configuration can tell.
  */
 export function everybody(iface: ArchetypeInterface, members_2: Value): Value {
   return union(
-    fieldOf(members_2, 'voters', $303_23),
-    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $303_43),
-    $303_23b
+    fieldOf(members_2, 'voters', $311_23),
+    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $311_43),
+    $311_23b
   );
 }
 
 /**
- * WinsElection, raftkvs.tla:306
+ * WinsElection, raftkvs.tla:314
  * Votes of learners count only in a unanimous election: its winner has the best log that is left anywhere.
  */
 export function winsElection(iface: ArchetypeInterface, members_2: Value, granted: Value, learners: Value): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $307_24))) ||
-    subsetOf(everybody(iface, members_2), granted, $307_47);
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $315_24))) ||
+    subsetOf(everybody(iface, members_2), granted, $315_47);
 }
 
 /**
- * Counted, raftkvs.tla:310
+ * Counted, raftkvs.tla:318
  * The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
  */
 export function counted(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
-  return makeFunction(
-    voters,
-    (k) => inDomain(k, joining, $311_32, $311_26)
-      ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $311_57), $311_56))
-      : applyFunction(matched, k, $311_90),
-    $311_5
-  );
+  return equals(len(matched, $319_8), cardinality(voters, $319_23), $319_8b) &&
+    equals(joining, emptyTuple, $319_46)
+    ? matched
+    : makeFunction(
+      voters,
+      (k) => inDomain(k, joining, $320_37, $320_31)
+        ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $320_62), $320_61))
+        : applyFunction(matched, k, $320_95),
+      $320_10
+    );
 }
 
 /**
- * WithServer, raftkvs.tla:314
+ * WithServer, raftkvs.tla:323
  * The configuration after an operator's change. A new server votes once it has the log.
  */
 export function withServer(iface: ArchetypeInterface, members_2: Value, server: Value, address: Value): Value {
-  return equals(address, removed(iface), $315_8)
+  return equals(address, removed(iface), $324_8)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server], removed(iface), $316_10),
+        exceptPath(members_2, ['servers', server], removed(iface), $325_10),
         'voters',
-        (old) => differenceWith(old, server, $316_66),
-        $316_10
+        (old) => differenceWith(old, server, $325_66),
+        $325_10
       ),
       'leaving',
-      () => makeSet([server], $316_92),
-      $316_10
+      () => makeSet([server], $325_92),
+      $325_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server, removed(iface)), server, address, $317_43),
-        $317_10
+        (old) => except(padded(iface, old, server, removed(iface)), server, address, $326_43),
+        $326_10
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server, lazy(() => noIncarnation(iface))),
-      $317_10
+      $326_10
     );
 }
 
 /**
- * Refusal, raftkvs.tla:321
+ * Refusal, raftkvs.tla:330
  * Why an operator's change is refused; NoValue if it is not. `working` are the servers that run and count.
  */
 export function refusal(
@@ -1230,9 +1275,9 @@ export function refusal(
   address: Value,
   working: Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $322_22, $322_8)
+  return !inInterval(server, 1, maxServerId(iface), $331_22, $331_8)
     ? 'id'
-    : notEquals(address, removed(iface), $323_13)
+    : notEquals(address, removed(iface), $332_13)
       ? isMember(iface, members_2, server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2, server)
         ? 'stranger'
@@ -1242,45 +1287,45 @@ export function refusal(
 }
 
 /**
- * IsNew, raftkvs.tla:329
+ * IsNew, raftkvs.tla:338
  * versions.old are the founders known to be of the first version, versions.new those known not to be.
  */
 export function isNew(iface: ArchetypeInterface, versions: Value, server: Value): boolean {
-  return memberOf(server, fieldOf(versions, 'new', $329_39), $329_28) ||
-    notMemberOf(server, founders(iface), $329_55);
+  return memberOf(server, fieldOf(versions, 'new', $338_39), $338_28) ||
+    notMemberOf(server, founders(iface), $338_55);
 }
 
-/** EmptyStateMachine, raftkvs.tla:342 */
+/** EmptyStateMachine, raftkvs.tla:351 */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
   return literal$3;
 }
 
-/** IsNewRequest, raftkvs.tla:344 */
+/** IsNewRequest, raftkvs.tla:353 */
 export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $345_19, $345_8)) {
-    const last = applyFunction(sessions, client, $346_22);
-    return (equals(fieldOf(cmd, 'session', $347_16), fieldOf(last, 'session', $347_30), $347_16b) &&
-      greaterThan(fieldOf(cmd, 'idx', $347_46), fieldOf(last, 'idx', $347_56), $347_46b)) ||
-      (greaterThan(fieldOf(cmd, 'session', $348_16), fieldOf(last, 'session', $348_30), $348_16b) &&
-        greaterOrEqual(fieldOf(cmd, 'session', $348_46), 0, $348_46b));
+  if (inDomain(client, sessions, $354_19, $354_8)) {
+    const last = applyFunction(sessions, client, $355_22);
+    return (equals(fieldOf(cmd, 'session', $356_16), fieldOf(last, 'session', $356_30), $356_16b) &&
+      greaterThan(fieldOf(cmd, 'idx', $356_46), fieldOf(last, 'idx', $356_56), $356_46b)) ||
+      (greaterThan(fieldOf(cmd, 'session', $357_16), fieldOf(last, 'session', $357_30), $357_16b) &&
+        greaterOrEqual(fieldOf(cmd, 'session', $357_46), 0, $357_46b));
   }
-  return greaterOrEqual(fieldOf(cmd, 'session', $349_10), 0, $349_10b);
+  return greaterOrEqual(fieldOf(cmd, 'session', $358_10), 0, $358_10b);
 }
 
 /**
- * WithSession, raftkvs.tla:352
+ * WithSession, raftkvs.tla:361
  * The state machine after an OpenSession command, whose value says whether the client is a guest.
  */
 export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): Value {
-  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $353_38), $353_31, $353_20);
+  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $362_38), $362_31, $362_20);
   const number_ = lazy(
-    () => equals(fieldOf(cmd, 'value', $354_23), 'guest', $354_23b)
-      ? negate(add(fieldOf(xsm, 'opened', $354_50), 1, $354_50b), $354_48)
+    () => equals(fieldOf(cmd, 'value', $363_23), 'guest', $363_23b)
+      ? negate(add(fieldOf(xsm, 'opened', $363_50), 1, $363_50b), $363_48)
       : isKnown
         ? add(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $355_41), client, $355_41b), 'session', $355_41c),
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $364_41), client, $364_41b), 'session', $364_41c),
           1,
-          $355_41d
+          $364_41d
         )
         : 1
   );
@@ -1289,59 +1334,59 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
-      /* nonce: */ fieldOf(cmd, 'idx', $356_75)
+      /* nonce: */ fieldOf(cmd, 'idx', $365_75)
     )
   );
   return isKnown &&
     equals(
-      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $357_22), client, $357_22b), 'nonce', $357_22c),
-      fieldOf(cmd, 'idx', $357_51),
-      $357_22d
+      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $366_22), client, $366_22b), 'nonce', $366_22c),
+      fieldOf(cmd, 'idx', $366_51),
+      $366_22d
     )
     ? xsm
     : except(
       except(
         xsm,
         'sessions',
-        (old) => mergeFunctions(singletonFunction(client, session()), old, $358_38),
-        $358_13
+        (old) => mergeFunctions(singletonFunction(client, session()), old, $367_38),
+        $367_13
       ),
       'opened',
-      (old) => add(old, 1, $358_75),
-      $358_13
+      (old) => add(old, 1, $367_75),
+      $367_13
     );
 }
 
-/** WithoutSessions, raftkvs.tla:360 */
+/** WithoutSessions, raftkvs.tla:369 */
 export function withoutSessions(_iface: ArchetypeInterface, unused: Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $361_31), $361_24),
-      (c) => !inDomain(c, unused, $361_52, $361_46) ||
+      domain(fieldOf(xsm, 'sessions', $370_31), $370_24),
+      (c) => !inDomain(c, unused, $370_52, $370_46) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $361_69), c, $361_69b), 'idx', $361_69c),
-          applyFunction(unused, c, $361_91),
-          $361_69d
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $370_69), c, $370_69b), 'idx', $370_69c),
+          applyFunction(unused, c, $370_91),
+          $370_69d
         ),
-      $361_17
+      $370_17
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $362_49), c, $362_49b), $362_33),
-    $362_8
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $371_49), c, $371_49b), $371_33),
+    $371_8
   );
 }
 
 /**
- * AfterRequest, raftkvs.tla:365
+ * AfterRequest, raftkvs.tla:374
  * The state machine after a new request, with the given data and result.
  */
 export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Value, data: Value, ok: Value): Value {
-  const client = fieldOf(xentry, 'client', $366_19);
-  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $367_40), $367_33, $367_22)
-    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $367_58), client, $367_58b), 'nonce', $367_58c)
+  const client = fieldOf(xentry, 'client', $375_19);
+  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $376_40), $376_33, $376_22)
+    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $376_58), client, $376_58b), 'nonce', $376_58c)
     : nil(iface);
   return record$6(
     /* data: */ data,
@@ -1349,90 +1394,92 @@ export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Valu
       singletonFunction(
         client,
         record$5(
-          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $369_46), 'session', $369_46b),
-          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $369_74), 'idx', $369_74b),
+          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $378_46), 'session', $378_46b),
+          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $378_74), 'idx', $378_74b),
           /* ok: */ ok,
           /* nonce: */ nonce
         )
       ),
-      fieldOf(xsm, 'sessions', $370_66),
-      $369_22
+      fieldOf(xsm, 'sessions', $379_66),
+      $378_22
     ),
-    /* opened: */ fieldOf(xsm, 'opened', $371_22)
+    /* opened: */ fieldOf(xsm, 'opened', $380_22)
   );
 }
 
-/** IsAsExpected, raftkvs.tla:373 */
+/** IsAsExpected, raftkvs.tla:382 */
 export function isAsExpected(_iface: ArchetypeInterface, cmd: Value, data: Value): boolean {
   return equals(
-    fieldOf(cmd, 'expected', $373_28),
-    inDomain(fieldOf(cmd, 'key', $373_47), data, $373_59, $373_47b)
-      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $373_83), $373_78))
+    fieldOf(cmd, 'expected', $382_28),
+    inDomain(fieldOf(cmd, 'key', $382_47), data, $382_59, $382_47b)
+      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $382_83), $382_78))
       : emptyTuple,
-    $373_28b
+    $382_28b
   );
 }
 
 /**
- * ApplyLogEntry, raftkvs.tla:376
+ * ApplyLogEntry, raftkvs.tla:385
  * The pair of the new state machine and the new domain.
  */
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $377_16);
-  return equals(fieldOf(xentry, 'client', $378_11), nil(iface), $378_11b)
+  const cmd = fieldOf(xentry, 'cmd', $386_16);
+  return equals(fieldOf(xentry, 'client', $387_11), nil(iface), $387_11b)
     ? makeTuple(
-      equals(fieldOf(cmd, 'type', $379_18), endSessions(iface), $379_18b)
-        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $379_62)), xsm)
+      equals(fieldOf(cmd, 'type', $388_18), endSessions(iface), $388_18b)
+        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $388_62)), xsm)
         : xsm,
       xsmDomain
     )
-    : equals(fieldOf(cmd, 'type', $380_16), openSession(iface), $380_16b)
-      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $381_32), xsm), xsmDomain)
-      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $382_35), fieldOf(xsm, 'sessions', $382_50))
+    : equals(fieldOf(cmd, 'type', $389_16), openSession(iface), $389_16b)
+      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $390_32), xsm), xsmDomain)
+      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $391_35), fieldOf(xsm, 'sessions', $391_50))
         ? makeTuple(xsm, xsmDomain)
-        : equals(fieldOf(cmd, 'type', $384_16), put(iface), $384_16b) ||
-          (equals(fieldOf(cmd, 'type', $384_35), compareAndSet(iface), $384_35b) &&
-            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $384_81)))
+        : equals(fieldOf(cmd, 'type', $393_16), put(iface), $393_16b) ||
+          (equals(fieldOf(cmd, 'type', $393_35), compareAndSet(iface), $393_35b) &&
+            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $393_81)))
           ? makeTuple(
             afterRequest(
               iface,
               xentry,
               xsm,
               mergeFunctions(
-                singletonFunction(fieldOf(cmd, 'key', $385_42), fieldOf(cmd, 'value', $385_53)),
-                fieldOf(xsm, 'data', $385_67),
-                $385_41
+                singletonFunction(fieldOf(cmd, 'key', $394_42), fieldOf(cmd, 'value', $394_53)),
+                fieldOf(xsm, 'data', $394_67),
+                $394_41
               ),
               true
             ),
-            unionWith(xsmDomain, fieldOf(cmd, 'key', $385_100), $385_84)
+            inDomain(fieldOf(cmd, 'key', $395_18), fieldOf(xsm, 'data', $395_37), $395_30, $395_18b)
+              ? xsmDomain
+              : unionWith(xsmDomain, fieldOf(cmd, 'key', $395_82), $395_66)
           )
-          : equals(fieldOf(cmd, 'type', $386_16), delete_(iface), $386_16b) &&
-            memberOf(fieldOf(cmd, 'key', $386_37), xsmDomain, $386_37b)
+          : equals(fieldOf(cmd, 'type', $396_16), delete_(iface), $396_16b) &&
+            memberOf(fieldOf(cmd, 'key', $396_37), xsmDomain, $396_37b)
             ? makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                withoutKey(iface, fieldOf(xsm, 'data', $387_52), fieldOf(cmd, 'key', $387_62)),
+                withoutKey(iface, fieldOf(xsm, 'data', $397_52), fieldOf(cmd, 'key', $397_62)),
                 true
               ),
-              differenceWith(xsmDomain, fieldOf(cmd, 'key', $387_92), $387_79)
+              differenceWith(xsmDomain, fieldOf(cmd, 'key', $397_92), $397_79)
             )
             : makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                fieldOf(xsm, 'data', $388_41),
-                equals(fieldOf(cmd, 'type', $388_51), changeServer(iface), $388_51b) &&
-                  equals(fieldOf(cmd, 'refusal', $388_78), noValue(iface), $388_78b)
+                fieldOf(xsm, 'data', $398_41),
+                equals(fieldOf(cmd, 'type', $398_51), changeServer(iface), $398_51b) &&
+                  equals(fieldOf(cmd, 'refusal', $398_78), noValue(iface), $398_78b)
               ),
               xsmDomain
             );
 }
 
-/** ApplyLog, raftkvs.tla:391 */
+/** ApplyLog, raftkvs.tla:401 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -1448,30 +1495,30 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $392_8)) {
+    if (greaterThan(start, end, $402_8)) {
       return makeTuple(xsm, xsmDomain);
     }
     const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-    next_start = add(start, 1, $394_28);
-    next_xsm = applyFunction(applied, 1, $394_44);
-    next_xsmDomain = applyFunction(applied, 2, $394_56);
+    next_start = add(start, 1, $404_28);
+    next_xsm = applyFunction(applied, 1, $404_44);
+    next_xsmDomain = applyFunction(applied, 2, $404_56);
     continue;
   }
 }
 
 /**
- * ValueOf, raftkvs.tla:397
+ * ValueOf, raftkvs.tla:407
  * The value of a key, as a read finds it.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $397_36)
-    ? applyFunction(fieldOf(xsm, 'data', $397_59), key, $397_59b)
+  return memberOf(key, xsmDomain, $407_36)
+    ? applyFunction(fieldOf(xsm, 'data', $407_59), key, $407_59b)
     : noValue(iface);
 }
 
-/** EmptySnapshot, raftkvs.tla:406 */
+/** EmptySnapshot, raftkvs.tla:416 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
-  return (iface.memo[18] ??= record$7(
+  return (iface.memo[21] ??= record$7(
     /* index: */ 0,
     /* term: */ 0,
     /* start: */ literal$4,
@@ -1481,7 +1528,7 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 }
 
 /**
- * NewTransfer, raftkvs.tla:411
+ * NewTransfer, raftkvs.tla:421
  * A snapshot on its way to a follower. Part number `part`, which begins behind `from` and ends at `to`, was sent last.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
@@ -1495,24 +1542,24 @@ export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value 
 }
 
 /**
- * InitialTerm, raftkvs.tla:414
+ * InitialTerm, raftkvs.tla:424
  * What servers start with. Models may have them start anew with what they wrote before, some with a new data directory.
  */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, raftkvs.tla:415 */
+/** InitialLogs, raftkvs.tla:425 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[19] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $415_19));
+  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $425_19));
 }
 
-/** EmptiedServers, raftkvs.tla:416 */
+/** EmptiedServers, raftkvs.tla:426 */
 export function emptiedServers(_iface: ArchetypeInterface): Value {
   return emptySet;
 }
 
-/** Command, raftkvs.tla:420 */
+/** Command, raftkvs.tla:430 */
 export function command(iface: ArchetypeInterface, type_: Value): Value {
   return record$9(
     /* session: */ 0,
@@ -1523,59 +1570,59 @@ export function command(iface: ArchetypeInterface, type_: Value): Value {
   );
 }
 
-/** NoOperationCommand, raftkvs.tla:422 */
+/** NoOperationCommand, raftkvs.tla:432 */
 export function noOperationCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[20] ??= command(iface, noOperation(iface)));
+  return (iface.memo[23] ??= command(iface, noOperation(iface)));
 }
 
-/** OpenSessionCommand, raftkvs.tla:424 */
+/** OpenSessionCommand, raftkvs.tla:434 */
 export function openSessionCommand(iface: ArchetypeInterface, req: Value): Value {
   return except(
     command(iface, openSession(iface)),
     'value',
-    () => equals(fieldOf(req, 'session', $424_70), nil(iface), $424_70b) ? 'guest' : noValue(iface),
-    $424_28
+    () => equals(fieldOf(req, 'session', $434_70), nil(iface), $434_70b) ? 'guest' : noValue(iface),
+    $434_28
   );
 }
 
 /**
- * EndSessionsCommand, raftkvs.tla:427
+ * EndSessionsCommand, raftkvs.tla:437
  * Ends the sessions that the cluster opened and nobody used between two states.
  */
 export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now: Value): Value {
   const unused = setFilter(
     intersection(
-      domain(fieldOf(before, 'sessions', $428_33), $428_26),
-      domain(fieldOf(now, 'sessions', $428_61), $428_54),
-      $428_26b
+      domain(fieldOf(before, 'sessions', $438_33), $438_26),
+      domain(fieldOf(now, 'sessions', $438_61), $438_54),
+      $438_26b
     ),
     (c) => lessThan(
-      fieldOf(applyFunction(fieldOf(now, 'sessions', $429_23), c, $429_23b), 'session', $429_23c),
+      fieldOf(applyFunction(fieldOf(now, 'sessions', $439_23), c, $439_23b), 'session', $439_23c),
       0,
-      $429_23d
+      $439_23d
     ) &&
       equals(
-        applyFunction(fieldOf(now, 'sessions', $429_54), c, $429_54b),
-        applyFunction(fieldOf(before, 'sessions', $429_72), c, $429_72b),
-        $429_54c
+        applyFunction(fieldOf(now, 'sessions', $439_54), c, $439_54b),
+        applyFunction(fieldOf(before, 'sessions', $439_72), c, $439_72b),
+        $439_54c
       ),
-    $428_19
+    $438_19
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
     record$10(
       /* unused: */ makeFunction(
         unused,
-        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $430_62), c, $430_62b), 'idx', $430_62c),
-        $430_44
+        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $440_62), c, $440_62b), 'idx', $440_62c),
+        $440_44
       )
     ),
-    $430_8
+    $440_8
   );
 }
 
 /**
- * NothingOf, raftkvs.tla:433
+ * NothingOf, raftkvs.tla:443
  * What a follower has of a snapshot that a leader sends: parts up to number `part`.
  */
 export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value): Value {
@@ -1589,30 +1636,30 @@ export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value)
 }
 
 /**
- * Signed, raftkvs.tla:438
+ * Signed, raftkvs.tla:448
  * A message between servers names the sender's cluster once that is known, and its incarnation while it is a learner.
  */
 export function signed(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
-  return equals(cluster, unknown_(iface), $439_8) && equals(learner, unknown_(iface), $439_29)
+  return equals(cluster, unknown_(iface), $449_8) && equals(learner, unknown_(iface), $449_29)
     ? message
-    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $440_10);
+    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $450_10);
 }
 
-/** LearnerOf, raftkvs.tla:442 */
+/** LearnerOf, raftkvs.tla:452 */
 export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mlearner', message, $442_41, $442_26)
-    ? fieldOf(message, 'mlearner', $442_61)
+  return inDomain('mlearner', message, $452_41, $452_26)
+    ? fieldOf(message, 'mlearner', $452_61)
     : unknown_(iface);
 }
 
-/** IsForeign, raftkvs.tla:444 */
+/** IsForeign, raftkvs.tla:454 */
 export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
-  return inDomain('mcluster', message, $445_20, $445_5) &&
-    notEquals(fieldOf(message, 'mcluster', $445_38), cluster, $445_38b) &&
-    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $445_84), cluster], $445_83), $445_68);
+  return inDomain('mcluster', message, $455_20, $455_5) &&
+    notEquals(fieldOf(message, 'mcluster', $455_38), cluster, $455_38b) &&
+    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $455_84), cluster], $455_83), $455_68);
 }
 
-/** RequestVote, raftkvs.tla:447 */
+/** RequestVote, raftkvs.tla:457 */
 export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
   return record$13(
     /* mtype: */ requestVoteRequest(iface),
@@ -1624,7 +1671,7 @@ export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value,
   );
 }
 
-/** Vote, raftkvs.tla:452 */
+/** Vote, raftkvs.tla:462 */
 export function vote(iface: ArchetypeInterface, term: Value, granted: Value, source: Value, dest: Value): Value {
   return record$14(
     /* mtype: */ requestVoteResponse(iface),
@@ -1636,7 +1683,7 @@ export function vote(iface: ArchetypeInterface, term: Value, granted: Value, sou
 }
 
 /**
- * PreVote, raftkvs.tla:457
+ * PreVote, raftkvs.tla:467
  * Asks whether an election in the given term would be won (thesis, section 9.6).
  */
 export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
@@ -1651,7 +1698,7 @@ export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, sou
 }
 
 /**
- * PreVoteAnswer, raftkvs.tla:463
+ * PreVoteAnswer, raftkvs.tla:473
  * masked: the term that was asked about.
  */
 export function preVoteAnswer(
@@ -1673,7 +1720,7 @@ export function preVoteAnswer(
 }
 
 /**
- * AppendEntries, raftkvs.tla:468
+ * AppendEntries, raftkvs.tla:478
  * entries follow prev in the leader's log.
  */
 export function appendEntries(
@@ -1699,7 +1746,7 @@ export function appendEntries(
 }
 
 /**
- * AppendEntriesAnswer, raftkvs.tla:476
+ * AppendEntriesAnswer, raftkvs.tla:486
  * mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
  * mprevLogIndex: where the logs were compared.
  */
@@ -1724,7 +1771,7 @@ export function appendEntriesAnswer(
 }
 
 /**
- * InstallSnapshot, raftkvs.tla:482
+ * InstallSnapshot, raftkvs.tla:492
  * content: <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
  */
 export function installSnapshot(
@@ -1739,10 +1786,10 @@ export function installSnapshot(
   return record$18(
     /* mtype: */ installSnapshotRequest(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(snapshot, 'index', $484_17),
-    /* mindexTerm: */ fieldOf(snapshot, 'term', $484_48),
-    /* mmembers: */ fieldOf(snapshot, 'members', $484_76),
-    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $485_18), 'opened', $485_18b),
+    /* mindex: */ fieldOf(snapshot, 'index', $494_17),
+    /* mindexTerm: */ fieldOf(snapshot, 'term', $494_48),
+    /* mmembers: */ fieldOf(snapshot, 'members', $494_76),
+    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $495_18), 'opened', $495_18b),
     /* mpart: */ part,
     /* mcontent: */ content,
     /* msource: */ source,
@@ -1751,23 +1798,23 @@ export function installSnapshot(
 }
 
 /**
- * InstallSnapshotAnswer, raftkvs.tla:489
+ * InstallSnapshotAnswer, raftkvs.tla:499
  * The parts up to `part` have arrived. masked: the part that the request was about.
  */
 export function installSnapshotAnswer(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
   return record$19(
     /* mtype: */ installSnapshotResponse(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(request, 'mindex', $490_68),
+    /* mindex: */ fieldOf(request, 'mindex', $500_68),
     /* mpart: */ part,
-    /* masked: */ fieldOf(request, 'mpart', $491_33),
-    /* msource: */ fieldOf(request, 'mdest', $491_60),
-    /* mdest: */ fieldOf(request, 'msource', $491_85)
+    /* masked: */ fieldOf(request, 'mpart', $501_33),
+    /* msource: */ fieldOf(request, 'mdest', $501_60),
+    /* mdest: */ fieldOf(request, 'msource', $501_85)
   );
 }
 
 /**
- * Join, raftkvs.tla:494
+ * Join, raftkvs.tla:504
  * A learner without a log asks whether the cluster is new.
  */
 export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
@@ -1775,7 +1822,7 @@ export function join(iface: ArchetypeInterface, source: Value, dest: Value): Val
 }
 
 /**
- * JoinAnswer, raftkvs.tla:497
+ * JoinAnswer, raftkvs.tla:507
  * incarnation: that of the server which asked. isEmpty: the sender has no log either.
  */
 export function joinAnswer(
@@ -1797,7 +1844,7 @@ export function joinAnswer(
 }
 
 /**
- * ReadIndex, raftkvs.tla:503
+ * ReadIndex, raftkvs.tla:513
  * Asks whether the sender is still the leader. Round 0 is a pulse: it says only that the sender is alive, so it
  * need wait neither behind entries nor for the disk.
  */
@@ -1811,7 +1858,7 @@ export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, 
   );
 }
 
-/** ReadIndexAnswer, raftkvs.tla:507 */
+/** ReadIndexAnswer, raftkvs.tla:517 */
 export function readIndexAnswer(
   iface: ArchetypeInterface,
   term: Value,
@@ -1828,7 +1875,7 @@ export function readIndexAnswer(
   );
 }
 
-/** ClientRequest, raftkvs.tla:511 */
+/** ClientRequest, raftkvs.tla:521 */
 export function clientRequest(
   iface: ArchetypeInterface,
   req: Value,
@@ -1840,33 +1887,33 @@ export function clientRequest(
   const common = record$9(
     /* session: */ session,
     /* idx: */ idx,
-    /* type: */ fieldOf(req, 'type', $512_63),
-    /* key: */ fieldOf(req, 'key', $512_81),
-    /* value: */ fieldOf(req, 'value', $512_100)
+    /* type: */ fieldOf(req, 'type', $522_63),
+    /* key: */ fieldOf(req, 'key', $522_81),
+    /* value: */ fieldOf(req, 'value', $522_100)
   );
   return record$23(
-    /* mtype: */ equals(fieldOf(req, 'type', $513_24), put(iface), $513_24b)
+    /* mtype: */ equals(fieldOf(req, 'type', $523_24), put(iface), $523_24b)
       ? clientPutRequest(iface)
-      : equals(fieldOf(req, 'type', $514_24), get_(iface), $514_24b)
+      : equals(fieldOf(req, 'type', $524_24), get_(iface), $524_24b)
         ? clientGetRequest(iface)
         : clientCommandRequest(iface),
-    /* mcmd: */ memberOf(fieldOf(req, 'type', $516_22), makeSet([put(iface), get_(iface)], $516_35), $516_22b)
+    /* mcmd: */ isOfFirstVersion(iface, req)
       ? common
-      : mergeFunctions(common, without(iface, req, 'nonce'), $516_63),
+      : mergeFunctions(common, without(iface, req, 'nonce'), $526_61),
     /* msource: */ source,
     /* mdest: */ dest
   );
 }
 
-/** ResponseTag, raftkvs.tla:519 */
+/** ResponseTag, raftkvs.tla:529 */
 export function responseTag(iface: ArchetypeInterface, type_: Value): Value {
-  return equals(type_, put(iface), $520_10)
+  return equals(type_, put(iface), $530_10)
     ? clientPutResponse(iface)
-    : equals(type_, get_(iface), $520_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
+    : equals(type_, get_(iface), $530_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
 }
 
 /**
- * ClientResponse, raftkvs.tla:523
+ * ClientResponse, raftkvs.tla:533
  * Without success, the client should try the server mleaderHint.
  */
 export function clientResponse(
@@ -1880,12 +1927,12 @@ export function clientResponse(
   dest: Value
 ): Value {
   return record$24(
-    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $524_28)),
+    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $534_28)),
     /* msuccess: */ success,
     /* mresponse: */ record$25(
-      /* session: */ fieldOf(cmd, 'session', $526_33),
-      /* idx: */ fieldOf(cmd, 'idx', $526_54),
-      /* key: */ fieldOf(cmd, 'key', $527_29),
+      /* session: */ fieldOf(cmd, 'session', $536_33),
+      /* idx: */ fieldOf(cmd, 'idx', $536_54),
+      /* key: */ fieldOf(cmd, 'key', $537_29),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -1896,31 +1943,31 @@ export function clientResponse(
 }
 
 /**
- * Answer, raftkvs.tla:532
+ * Answer, raftkvs.tla:542
  * What a client tells its user. ended: the session was not open any more; the request may have taken effect or not.
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $533_19);
+  const result = fieldOf(response, 'mresponse', $543_19);
   const common = record$27(
     /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $534_51),
-    /* idx: */ fieldOf(result, 'idx', $534_75),
-    /* type: */ fieldOf(req, 'type', $535_29),
-    /* key: */ fieldOf(req, 'key', $535_47),
-    /* ok: */ fieldOf(result, 'ok', $535_63),
-    /* value: */ equals(fieldOf(req, 'type', $536_33), put(iface), $536_33b)
-      ? fieldOf(req, 'value', $536_53)
-      : fieldOf(result, 'value', $536_68)
+    /* session: */ fieldOf(result, 'session', $544_51),
+    /* idx: */ fieldOf(result, 'idx', $544_75),
+    /* type: */ fieldOf(req, 'type', $545_29),
+    /* key: */ fieldOf(req, 'key', $545_47),
+    /* ok: */ fieldOf(result, 'ok', $545_63),
+    /* value: */ equals(fieldOf(req, 'type', $546_33), put(iface), $546_33b)
+      ? fieldOf(req, 'value', $546_53)
+      : fieldOf(result, 'value', $546_68)
   );
-  return !asBoolean(fieldOf(response, 'msuccess', $537_12), $537_12)
-    ? mergeFunctions(common, literal$5, $537_35)
-    : equals(fieldOf(req, 'type', $538_16), list(iface), $538_16b)
-      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $538_58)), $538_37)
+  return !asBoolean(fieldOf(response, 'msuccess', $547_12), $547_12)
+    ? mergeFunctions(common, literal$5, $547_35)
+    : equals(fieldOf(req, 'type', $548_16), list(iface), $548_16b)
+      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $548_58)), $548_37)
       : common;
 }
 
 /**
- * ReadResponse, raftkvs.tla:542
+ * ReadResponse, raftkvs.tla:552
  * The answer to a request that reads.
  */
 export function readResponse(
@@ -1931,72 +1978,74 @@ export function readResponse(
   source: Value,
   dest: Value
 ): Value {
+  const found = equals(fieldOf(cmd, 'type', $553_21), get_(iface), $553_21b) &&
+    inDomain(fieldOf(cmd, 'key', $553_39), fieldOf(xsm, 'data', $553_58), $553_51, $553_39b);
   const response = clientResponse(
     iface,
     cmd,
     true,
-    equals(fieldOf(cmd, 'type', $543_50), list(iface), $543_50b)
-      ? noValue(iface)
-      : valueOf(iface, fieldOf(cmd, 'key', $543_92), xsm, xsmDomain),
-    memberOf(fieldOf(cmd, 'key', $544_36), xsmDomain, $544_36b),
+    found
+      ? applyFunction(fieldOf(xsm, 'data', $554_61), fieldOf(cmd, 'key', $554_70), $554_61b)
+      : noValue(iface),
+    found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $545_11), list(iface), $545_11b)
+  return equals(fieldOf(cmd, 'type', $556_11), list(iface), $556_11b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $546_73), xsmDomain)),
-        $546_44
+        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $557_73), xsmDomain)),
+        $557_44
       ),
-      $546_13
+      $557_13
     )
     : response;
 }
 
 /**
- * WithServers, raftkvs.tla:550
+ * WithServers, raftkvs.tla:561
  * Adds the addresses of the servers to a response, if there are some that the client's file may lack.
  */
 export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
-  return equals(domain(fieldOf(members_2, 'servers', $551_15), $551_8), founders(iface), $551_8b)
+  return equals(domain(fieldOf(members_2, 'servers', $562_15), $562_8), founders(iface), $562_8b)
     ? response
-    : mergeFunctions(response, record$28(/* mservers: */ fieldOf(members_2, 'servers', $551_87)), $551_61);
+    : mergeFunctions(response, record$28(/* mservers: */ fieldOf(members_2, 'servers', $562_87)), $562_61);
 }
 
 /**
- * Hints, raftkvs.tla:554
+ * Hints, raftkvs.tla:565
  * The servers that a server may send clients to. One that was removed hears of no leader any more.
  */
 export function hints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
   return isRemoved(iface, members_2, server)
-    ? fieldOf(members_2, 'voters', $554_69)
-    : differenceWith(makeSet([known], $554_89), nil(iface), $554_89b);
+    ? fieldOf(members_2, 'voters', $565_69)
+    : differenceWith(makeSet([known], $565_89), nil(iface), $565_89b);
 }
 
 /**
- * Redirection, raftkvs.tla:557
+ * Redirection, raftkvs.tla:568
  * Sends a client to another server.
  */
 export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
   const response = clientResponse(
     iface,
-    fieldOf(request, 'mcmd', $558_36),
+    fieldOf(request, 'mcmd', $569_36),
     false,
     noValue(iface),
     false,
     hint,
-    fieldOf(request, 'mdest', $558_79),
-    fieldOf(request, 'msource', $558_94)
+    fieldOf(request, 'mdest', $569_79),
+    fieldOf(request, 'msource', $569_94)
   );
-  return memberOf(hint, founders(iface), $559_11) ? response : withServers(iface, response, members_2);
+  return memberOf(hint, founders(iface), $570_11) ? response : withServers(iface, response, members_2);
 }
 
 /**
- * OpenedResponse, raftkvs.tla:562
+ * OpenedResponse, raftkvs.tla:573
  * The answer to OpenSession. session is Nil if the cluster cannot open sessions yet.
  */
 export function openedResponse(
@@ -2009,13 +2058,13 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$29(/* opened: */ session), $563_90),
-    $563_5
+    (old) => mergeFunctions(old, record$29(/* opened: */ session), $574_90),
+    $574_5
   );
 }
 
 /**
- * AppliedResponse, raftkvs.tla:566
+ * AppliedResponse, raftkvs.tla:577
  * The answer to a request whose entry has been applied, <<message>>; <<>> if nobody waits for it any more.
  */
 export function appliedResponse(
@@ -2025,45 +2074,44 @@ export function appliedResponse(
   xsmDomain: Value,
   source: Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $567_19));
-  const client = fieldOf(entry, 'client', $568_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $578_19));
+  const client = fieldOf(entry, 'client', $579_19);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source, client))
   );
-  if (equals(client, nil(iface), $570_11)) {
+  if (equals(client, nil(iface), $581_11)) {
     return emptyTuple;
   }
-  if (equals(fieldOf(cmd(), 'type', $571_16), get_(iface), $571_16b) ||
-    equals(fieldOf(cmd(), 'type', $571_34), list(iface), $571_34b)) {
+  if (isRead(iface, cmd())) {
     return makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client));
   }
-  if (!inDomain(client, fieldOf(xsm, 'sessions', $572_37), $572_30, $572_16)) {
+  if (!inDomain(client, fieldOf(xsm, 'sessions', $583_37), $583_30, $583_16)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $573_26), client, $573_26b));
+  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $584_26), client, $584_26b));
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $575_29), changeServer(iface), $575_29b)
-      ? fieldOf(cmd(), 'refusal', $575_58)
-      : equals(fieldOf(last(), 'nonce', $576_34), nil(iface), $576_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $576_54), fieldOf(xsm, 'opened', $576_68), $576_54b)
-        ? fieldOf(cmd(), 'value', $576_84)
+    () => equals(fieldOf(cmd(), 'type', $586_29), changeServer(iface), $586_29b)
+      ? fieldOf(cmd(), 'refusal', $586_58)
+      : equals(fieldOf(last(), 'nonce', $587_34), nil(iface), $587_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $587_54), fieldOf(xsm, 'opened', $587_68), $587_54b)
+        ? fieldOf(cmd(), 'value', $587_84)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $577_19), openSession(iface), $577_19b)
+  return equals(fieldOf(cmd(), 'type', $588_19), openSession(iface), $588_19b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $577_69)), source, client)
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $588_69)), source, client)
     )
-    : notEquals(fieldOf(last(), 'session', $578_24), fieldOf(cmd(), 'session', $578_39), $578_24b)
-      ? greaterThan(fieldOf(xsm, 'opened', $578_60), 0, $578_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $579_24), fieldOf(cmd(), 'idx', $579_35), $579_24b)
+    : notEquals(fieldOf(last(), 'session', $589_24), fieldOf(cmd(), 'session', $589_39), $589_24b)
+      ? greaterThan(fieldOf(xsm, 'opened', $589_60), 0, $589_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $590_24), fieldOf(cmd(), 'idx', $590_35), $590_24b)
         ? makeTuple(
-          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $579_83), source, source, client)
+          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $590_83), source, source, client)
         )
         : emptyTuple;
 }
 
 /**
- * AllAreNew, raftkvs.tla:587
+ * AllAreNew, raftkvs.tla:598
  * TRUE: no server is of the first version.
  */
 export function allAreNew(_iface: ArchetypeInterface): boolean {
@@ -2071,7 +2119,7 @@ export function allAreNew(_iface: ArchetypeInterface): boolean {
 }
 
 /**
- * CompactUpTo, raftkvs.tla:590
+ * CompactUpTo, raftkvs.tla:601
  * The last index up to which a log may be replaced by a snapshot; 0: there are no snapshots.
  */
 export function compactUpTo(_iface: ArchetypeInterface): Value {
@@ -2079,81 +2127,81 @@ export function compactUpTo(_iface: ArchetypeInterface): Value {
 }
 
 /**
- * Always, raftkvs.tla:593
+ * Always, raftkvs.tla:604
  * For these and for sets of servers.
  */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** FirstServer, raftkvs.tla:594 */
+/** FirstServer, raftkvs.tla:605 */
 export function firstServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** SecondServer, raftkvs.tla:595 */
+/** SecondServer, raftkvs.tla:606 */
 export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$7;
 }
 
-/** AllServers, raftkvs.tla:596 */
+/** AllServers, raftkvs.tla:607 */
 export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[21] ??= serverSet(iface));
+  return (iface.memo[24] ??= serverSet(iface));
 }
 
-/** ModelFitting, raftkvs.tla:598 */
+/** ModelFitting, raftkvs.tla:609 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $598_26);
+  return len(entries, $609_26);
 }
 
 /**
- * ModelPart, raftkvs.tla:601
+ * ModelPart, raftkvs.tla:612
  * The data in one message, the sessions in another.
  */
 export function modelPart(_iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $602_8)
+  return equals(after, emptyTuple, $613_8)
     ? record$30(
-      /* data: */ fieldOf(xsm, 'data', $603_20),
+      /* data: */ fieldOf(xsm, 'data', $614_20),
       /* sessions: */ emptyTuple,
       /* last: */ literal$8,
       /* isLast: */ false
     )
     : record$30(
       /* data: */ emptyTuple,
-      /* sessions: */ fieldOf(xsm, 'sessions', $604_39),
+      /* sessions: */ fieldOf(xsm, 'sessions', $615_39),
       /* last: */ literal$9,
       /* isLast: */ true
     );
 }
 
 /**
- * ModelListing, raftkvs.tla:607
+ * ModelListing, raftkvs.tla:618
  * All keys begin with the only prefix there is, NoValue.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $608_54) &&
-      (!equals(k, key1(iface), $608_74) || notEquals(fieldOf(cmd, 'from', $608_86), key2(iface), $608_86b)),
-    $608_17
+    (k) => memberOf(k, xsmDomain, $619_54) &&
+      (!equals(k, key1(iface), $619_74) || notEquals(fieldOf(cmd, 'from', $619_86), key2(iface), $619_86b)),
+    $619_17
   );
   return makeFunction(
-    interval(1, lesser(iface, fieldOf(cmd, 'limit', $609_25), len(keys, $609_36)), $609_15),
+    interval(1, lesser(iface, fieldOf(cmd, 'limit', $620_25), len(keys, $620_36)), $620_15),
     (k) => makeTuple(
-      applyFunction(keys, k, $609_53),
-      applyFunction(data, applyFunction(keys, k, $609_67), $609_62)
+      applyFunction(keys, k, $620_53),
+      applyFunction(data, applyFunction(keys, k, $620_67), $620_62)
     ),
-    $609_8
+    $620_8
   );
 }
 
-/** ModelWithoutKey, raftkvs.tla:611 */
+/** ModelWithoutKey, raftkvs.tla:622 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
 /**
- * ModelRequest, raftkvs.tla:614
+ * ModelRequest, raftkvs.tla:625
  * Request number n of the users. One that changes a server adds the last one, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
@@ -2162,31 +2210,31 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
     /* nonce: */ 1,
     /* type: */ type_,
     /* key: */ key,
-    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $616_43), $616_34)
-      ? concat(value1(iface), toStringOf(n), $616_69)
+    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $627_43), $627_34)
+      ? concat(value1(iface), toStringOf(n), $627_69)
       : noValue(iface)
   );
-  return equals(type_, compareAndSet(iface), $617_13)
-    ? mergeFunctions(request, literal$10, $617_37)
-    : equals(type_, list(iface), $618_13)
+  return equals(type_, compareAndSet(iface), $628_13)
+    ? mergeFunctions(request, literal$10, $628_37)
+    : equals(type_, list(iface), $629_13)
       ? mergeFunctions(
-        except(request, 'key', noValue(iface), $618_28),
+        except(request, 'key', noValue(iface), $629_28),
         record$32(/* from: */ noValue(iface), /* limit: */ 2),
-        $618_28b
+        $629_28b
       )
-      : equals(type_, changeServer(iface), $619_13)
-        ? equals(n, 1, $619_39) && notMemberOf(numServers(iface), founders(iface), $619_48)
+      : equals(type_, changeServer(iface), $630_13)
+        ? equals(n, 1, $630_39) && notMemberOf(numServers(iface), founders(iface), $630_48)
           ? mergeFunctions(
             record$31(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
-            $620_41
+            $631_41
           )
-          : mergeFunctions(record$31(/* value: */ removed(iface), /* server: */ 1), request, $621_41)
+          : mergeFunctions(record$31(/* value: */ removed(iface), /* server: */ 1), request, $632_41)
         : request;
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2340
+ * DivergedTerm, raftkvs.tla:2370
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2194,40 +2242,40 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2341 */
+/** DivergedLogs, raftkvs.tla:2371 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[22] !== undefined) return iface.memo[22];
+  if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2343_40), 1, $2343_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2373_40), 1, $2373_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2345_33)
+      /* value: */ concat('old', toStringOf(number_), $2375_33)
     )
   );
-  return (iface.memo[22] ??= makeFunction(
+  return (iface.memo[25] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2347_45)
+      () => equals(i, 1, $2377_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2348_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2347_13
+        : equals(i, 2, $2378_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2377_13
     ),
-    $2346_8
+    $2376_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2352
+ * LogsAfterLoss, raftkvs.tla:2382
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[23] ??= makeFunction(
+  return (iface.memo[26] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -2239,13 +2287,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2355_67)),
-              $2355_34
+              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2385_67)),
+              $2385_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2356_46), 1, $2356_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2386_46), 1, $2386_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2256,12 +2304,12 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2358_26) ? 2 : equals(i, 2, $2358_47) ? 0 : 1,
-        $2355_13
+        equals(i, 1, $2388_26) ? 2 : equals(i, 2, $2388_47) ? 0 : 1,
+        $2385_13
       ),
-      $2354_9
+      $2384_9
     ),
-    $2353_5
+    $2383_5
   ));
 }
 
@@ -2276,13 +2324,13 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $234_8)) {
+    if (lessOrEqual(index, low, $242_8)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog(), index), term(), $235_13)) {
+    if (notEquals(termAt(iface, xlog(), index), term(), $243_13)) {
       return index;
     }
-    next_index = subtract(index, 1, $236_32);
+    next_index = subtract(index, 1, $244_32);
     continue;
   }
 }
@@ -2291,21 +2339,21 @@ function lastOfOtherTerm$lazy(
 function hasQuorum$lazy(_iface: ArchetypeInterface, members_2: Value, s: () => Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(fieldOf(members_2, 'voters', $300_45), (k) => memberOf(k, s(), $300_62), $300_38, $300_26),
+      countWhere(fieldOf(members_2, 'voters', $308_45), (k) => memberOf(k, s(), $308_62), $308_38, $308_26),
       2,
-      $300_26b
+      $308_26b
     ),
-    cardinality(fieldOf(members_2, 'voters', $300_90), $300_78),
-    $300_26c
+    cardinality(fieldOf(members_2, 'voters', $308_90), $308_78),
+    $308_26c
   );
 }
 
 /** Padded, with arguments that are evaluated only when needed. */
 function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () => Value): Value {
   return makeFunction(
-    interval(1, greater(iface, n, len(s, $167_46)), $167_32),
-    (k) => lessOrEqual(k, len(s, $167_66), $167_61) ? applyFunction(s, k, $167_78) : filler(),
-    $167_25
+    interval(1, greater(iface, n, len(s, $175_46)), $175_32),
+    (k) => lessOrEqual(k, len(s, $175_66), $175_61) ? applyFunction(s, k, $175_78) : filler(),
+    $175_25
   );
 }
 
@@ -2313,21 +2361,21 @@ function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () =
 function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $361_31), $361_24),
-      (c) => !inDomain(c, unused(), $361_52, $361_46) ||
+      domain(fieldOf(xsm, 'sessions', $370_31), $370_24),
+      (c) => !inDomain(c, unused(), $370_52, $370_46) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $361_69), c, $361_69b), 'idx', $361_69c),
-          applyFunction(unused(), c, $361_91),
-          $361_69d
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $370_69), c, $370_69b), 'idx', $370_69c),
+          applyFunction(unused(), c, $370_91),
+          $370_69d
         ),
-      $361_17
+      $370_17
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $362_49), c, $362_49b), $362_33),
-    $362_8
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $371_49), c, $371_49b), $371_33),
+    $371_8
   );
 }
 
@@ -2342,21 +2390,21 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$29(/* opened: */ session()), $563_90),
-    $563_5
+    (old) => mergeFunctions(old, record$29(/* opened: */ session()), $574_90),
+    $574_5
   );
 }
 
 /** LogAnd, with arguments that are evaluated only when needed. */
 function logAnd$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry(), $196_49), $196_24);
+  return except(xlog, 'entries', (old) => append(old, entry(), $204_49), $204_24);
 }
 
 /** Agrees, with arguments that are evaluated only when needed. */
 function agrees$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, term: () => Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $214_5) &&
-    (lessThan(index, fieldOf(xlog, 'index', $214_42), $214_34) ||
-      equals(termAt(iface, xlog, index), term(), $214_56));
+  return lessOrEqual(index, lastIndex(iface, xlog), $222_5) &&
+    (lessThan(index, fieldOf(xlog, 'index', $222_42), $222_34) ||
+      equals(termAt(iface, xlog, index), term(), $222_56));
 }
 
 /** LogWith, with arguments that are evaluated only when needed. */
@@ -2365,23 +2413,23 @@ function logWith$lazy(_iface: ArchetypeInterface, xlog: Value, last: () => Value
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $193_50), $193_43), $193_30),
+      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $201_50), $201_43), $201_30),
       entries(),
-      $193_30b
+      $201_30b
     ),
-    $193_5
+    $201_5
   );
 }
 
 /** LastMembers, with arguments that are evaluated only when needed. */
 function lastMembers$lazy(iface: ArchetypeInterface, xlog: Value, known: () => Value): Value {
-  const found = selectSeq(fieldOf(xlog, 'entries', $293_28), (a) => isMembersEntry(iface, a), $293_18);
-  return equals(found, emptyTuple, $294_11)
+  const found = selectSeq(fieldOf(xlog, 'entries', $301_28), (a) => isMembersEntry(iface, a), $301_18);
+  return equals(found, emptyTuple, $302_11)
     ? known()
     : fieldOf(
-      fieldOf(applyFunction(found, len(found, $294_46), $294_40), 'cmd', $294_40b),
+      fieldOf(applyFunction(found, len(found, $302_46), $302_40), 'cmd', $302_40b),
       'members',
-      $294_40c
+      $302_40c
     );
 }
 
@@ -2392,8 +2440,8 @@ function winsElection$lazy(
   granted: () => Value,
   learners: () => Value
 ): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted(), learners(), $307_24))) ||
-    subsetOf(everybody(iface, members_2), granted(), $307_47);
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted(), learners(), $315_24))) ||
+    subsetOf(everybody(iface, members_2), granted(), $315_47);
 }
 
 /** AppliedResponse, with arguments that are evaluated only when needed. */
@@ -2404,44 +2452,43 @@ function appliedResponse$lazy(
   xsmDomain: () => Value,
   source: () => Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $567_19));
-  const client = fieldOf(entry, 'client', $568_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $578_19));
+  const client = fieldOf(entry, 'client', $579_19);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source(), client))
   );
-  if (equals(client, nil(iface), $570_11)) {
+  if (equals(client, nil(iface), $581_11)) {
     return emptyTuple;
   }
-  if (equals(fieldOf(cmd(), 'type', $571_16), get_(iface), $571_16b) ||
-    equals(fieldOf(cmd(), 'type', $571_34), list(iface), $571_34b)) {
-    return makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain(), source(), client));
+  if (isRead(iface, cmd())) {
+    return makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain, source(), client));
   }
-  if (!inDomain(client, fieldOf(xsm(), 'sessions', $572_37), $572_30, $572_16)) {
+  if (!inDomain(client, fieldOf(xsm(), 'sessions', $583_37), $583_30, $583_16)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $573_26), client, $573_26b));
+  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $584_26), client, $584_26b));
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $575_29), changeServer(iface), $575_29b)
-      ? fieldOf(cmd(), 'refusal', $575_58)
-      : equals(fieldOf(last(), 'nonce', $576_34), nil(iface), $576_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $576_54), fieldOf(xsm(), 'opened', $576_68), $576_54b)
-        ? fieldOf(cmd(), 'value', $576_84)
+    () => equals(fieldOf(cmd(), 'type', $586_29), changeServer(iface), $586_29b)
+      ? fieldOf(cmd(), 'refusal', $586_58)
+      : equals(fieldOf(last(), 'nonce', $587_34), nil(iface), $587_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $587_54), fieldOf(xsm(), 'opened', $587_68), $587_54b)
+        ? fieldOf(cmd(), 'value', $587_84)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $577_19), openSession(iface), $577_19b)
+  return equals(fieldOf(cmd(), 'type', $588_19), openSession(iface), $588_19b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $577_69)), source(), client)
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $588_69)), source(), client)
     )
-    : notEquals(fieldOf(last(), 'session', $578_24), fieldOf(cmd(), 'session', $578_39), $578_24b)
-      ? greaterThan(fieldOf(xsm(), 'opened', $578_60), 0, $578_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $579_24), fieldOf(cmd(), 'idx', $579_35), $579_24b)
+    : notEquals(fieldOf(last(), 'session', $589_24), fieldOf(cmd(), 'session', $589_39), $589_24b)
+      ? greaterThan(fieldOf(xsm(), 'opened', $589_60), 0, $589_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $590_24), fieldOf(cmd(), 'idx', $590_35), $590_24b)
         ? makeTuple(
           clientResponse(
             iface,
             cmd(),
             true,
             value(),
-            fieldOf(last(), 'ok', $579_83),
+            fieldOf(last(), 'ok', $590_83),
             source(),
             source(),
             client
@@ -2458,9 +2505,9 @@ function refusal$lazy(
   address: () => Value,
   working: () => Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $322_22, $322_8)
+  return !inInterval(server, 1, maxServerId(iface), $331_22, $331_8)
     ? 'id'
-    : notEquals(address(), removed(iface), $323_13)
+    : notEquals(address(), removed(iface), $332_13)
       ? isMember(iface, members_2(), server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2(), server)
         ? 'stranger'
@@ -2471,28 +2518,28 @@ function refusal$lazy(
 
 /** WithServer, with arguments that are evaluated only when needed. */
 function withServer$lazy(iface: ArchetypeInterface, members_2: Value, server: () => Value, address: Value): Value {
-  return equals(address, removed(iface), $315_8)
+  return equals(address, removed(iface), $324_8)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server()], removed(iface), $316_10),
+        exceptPath(members_2, ['servers', server()], removed(iface), $325_10),
         'voters',
-        (old) => differenceWith(old, server(), $316_66),
-        $316_10
+        (old) => differenceWith(old, server(), $325_66),
+        $325_10
       ),
       'leaving',
-      () => makeSet([server()], $316_92),
-      $316_10
+      () => makeSet([server()], $325_92),
+      $325_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $317_43),
-        $317_10
+        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $326_43),
+        $326_10
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server(), lazy(() => noIncarnation(iface))),
-      $317_10
+      $326_10
     );
 }
 
@@ -2501,41 +2548,36 @@ function readResponse$lazy(
   iface: ArchetypeInterface,
   cmd: Value,
   xsm: () => Value,
-  xsmDomain: Value,
+  xsmDomain: () => Value,
   source: Value,
   dest: Value
 ): Value {
+  const found = equals(fieldOf(cmd, 'type', $553_21), get_(iface), $553_21b) &&
+    inDomain(fieldOf(cmd, 'key', $553_39), fieldOf(xsm(), 'data', $553_58), $553_51, $553_39b);
   const response = clientResponse(
     iface,
     cmd,
     true,
-    equals(fieldOf(cmd, 'type', $543_50), list(iface), $543_50b)
-      ? noValue(iface)
-      : valueOf$lazy(iface, fieldOf(cmd, 'key', $543_92), xsm, xsmDomain),
-    memberOf(fieldOf(cmd, 'key', $544_36), xsmDomain, $544_36b),
+    found
+      ? applyFunction(fieldOf(xsm(), 'data', $554_61), fieldOf(cmd, 'key', $554_70), $554_61b)
+      : noValue(iface),
+    found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $545_11), list(iface), $545_11b)
+  return equals(fieldOf(cmd, 'type', $556_11), list(iface), $556_11b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $546_73), xsmDomain)),
-        $546_44
+        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $557_73), xsmDomain())),
+        $557_44
       ),
-      $546_13
+      $557_13
     )
     : response;
-}
-
-/** ValueOf, with arguments that are evaluated only when needed. */
-function valueOf$lazy(iface: ArchetypeInterface, key: Value, xsm: () => Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $397_36)
-    ? applyFunction(fieldOf(xsm(), 'data', $397_59), key, $397_59b)
-    : noValue(iface);
 }
 
 // -------- archetype AServer --------
@@ -2590,21 +2632,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1191
+  // raftkvs.tla:1205
   frame.idx = 1;
-  // raftkvs.tla:1193
+  // raftkvs.tla:1207
   frame.reply = emptyTuple;
-  // raftkvs.tla:1194
+  // raftkvs.tla:1208
   frame.waiting = emptySet;
-  // raftkvs.tla:1195
+  // raftkvs.tla:1209
   frame.reads = emptyTuple;
-  // raftkvs.tla:1196
+  // raftkvs.tla:1210
   frame.asked = emptyTuple;
-  // raftkvs.tla:1197
+  // raftkvs.tla:1211
   frame.round = 0;
-  // raftkvs.tla:1198
+  // raftkvs.tla:1212
   frame.confirmed = emptySet;
-  // raftkvs.tla:1200
+  // raftkvs.tla:1214
   frame.incoming = nothingOf(iface, 0, 0);
 }
 
@@ -2620,96 +2662,88 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let confirmed = frame.confirmed;
   let next = frame.next;
   let incoming = frame.incoming;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1206
+  // raftkvs.tla:1220
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1207
+      // raftkvs.tla:1221
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1209
-      if (memberOf(
-        fieldOf(m, 'mtype', $1209_21),
-        makeSet([clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)], $1209_33),
-        $1209_21b
-      )) {
-        // raftkvs.tla:733
+      // raftkvs.tla:1223
+      if (memberOf(fieldOf(m, 'mtype', $1223_21), clientRequests(iface), $1223_21b)) {
+        // raftkvs.tla:744
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $733_13)) {
-          // raftkvs.tla:735
-          if (lessOrEqual(cardinality(waiting, $735_17), maxSessions(iface), $735_17b)) {
-            // raftkvs.tla:735
-            waiting = unionWith(waiting, m, $735_67);
+        if (notEquals(state, leader(iface), $744_13)) {
+          // raftkvs.tla:746
+          if (lessOrEqual(cardinality(waiting, $746_17), maxSessions(iface), $746_17b)) {
+            // raftkvs.tla:746
+            waiting = unionWith(waiting, m, $746_67);
           }
         } else {
-          // raftkvs.tla:736
+          // raftkvs.tla:747
           const members_2 = iface.readAt(frame.members, srvId);
           if (members_2 === undefined) return BLOCKED;
-          if (equals(fieldOf(m, 'mtype', $736_20), clientCommandRequest(iface), $736_20b) &&
-            equals(fieldOf(members_2, 'index', $736_54), 0, $736_54b)) {
-            // raftkvs.tla:739
+          if (equals(fieldOf(m, 'mtype', $747_20), clientCommandRequest(iface), $747_20b) &&
+            equals(fieldOf(members_2, 'index', $747_54), 0, $747_54b)) {
+            // raftkvs.tla:750
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:740
-            if (equals(fieldOf(fieldOf(m, 'mcmd', $740_21), 'type', $740_21b), openSession(iface), $740_21c) &&
-              notEquals(fieldOf(fieldOf(m, 'mcmd', $740_50), 'value', $740_50b), 'guest', $740_50c) &&
-              notEquals(fieldOf(known, 'new', $740_76), founders(iface), $740_76b)) {
-              // raftkvs.tla:741
+            // raftkvs.tla:751
+            if (equals(fieldOf(fieldOf(m, 'mcmd', $751_21), 'type', $751_21b), openSession(iface), $751_21c) &&
+              notEquals(fieldOf(fieldOf(m, 'mcmd', $751_50), 'value', $751_50b), 'guest', $751_50c) &&
+              notEquals(fieldOf(known, 'new', $751_76), founders(iface), $751_76b)) {
+              // raftkvs.tla:752
               if (!iface.writeAt(
                 frame.net,
-                fieldOf(m, 'msource', $741_25),
+                fieldOf(m, 'msource', $752_25),
                 openedResponse(
                   iface,
-                  fieldOf(m, 'mcmd', $741_54),
+                  fieldOf(m, 'mcmd', $752_54),
                   nil(iface),
                   srvId,
-                  fieldOf(m, 'msource', $741_74)
+                  fieldOf(m, 'msource', $752_74)
                 )
               ))
                 return BLOCKED;
             }
           } else if (equals(
-            fieldOf(fieldOf(m, 'mcmd', $744_20), 'type', $744_20b),
+            fieldOf(fieldOf(m, 'mcmd', $755_20), 'type', $755_20b),
             changeServer(iface),
-            $744_20c
+            $755_20c
           )) {
-            // raftkvs.tla:744
-            // raftkvs.tla:745
+            // raftkvs.tla:755
+            // raftkvs.tla:756
             if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
           } else {
-            // raftkvs.tla:747
+            // raftkvs.tla:758
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             const committed = iface.readAt(frame.commitIndex, srvId);
             if (committed === undefined) return BLOCKED;
-            // raftkvs.tla:748
+            // raftkvs.tla:759
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (memberOf(
-              fieldOf(fieldOf(m, 'mcmd', $748_21), 'type', $748_21b),
-              makeSet([get_(iface), list(iface)], $748_37),
-              $748_21c
-            ) &&
-              equals(termAt(iface, xlog, committed), currentTerm, $748_52)) {
-              // raftkvs.tla:751
-              reads = append(reads, m, $751_30);
+            if (isRead(iface, fieldOf(m, 'mcmd', $759_28)) &&
+              equals(termAt(iface, xlog, committed), currentTerm, $759_39)) {
+              // raftkvs.tla:762
+              reads = append(reads, m, $762_30);
             } else {
-              // raftkvs.tla:754
+              // raftkvs.tla:765
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               const entry = lazy(
                 () => record$1(
                   /* term: */ currentTerm_2,
-                  /* client: */ fieldOf(m, 'msource', $755_74),
-                  /* cmd: */ fieldOf(m, 'mcmd', $755_93)
+                  /* client: */ fieldOf(m, 'msource', $766_74),
+                  /* cmd: */ fieldOf(m, 'mcmd', $766_93)
                 )
               );
               const matched = iface.readAt(frame.matchIndex, srvId);
@@ -2717,50 +2751,50 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               const members_3 = iface.readAt(frame.members, srvId);
               if (members_3 === undefined) return BLOCKED;
               const isOnlyVoter = lazy(
-                () => equals(cardinality(fieldOf(members_3, 'voters', $757_51), $757_39), 1, $757_39b)
+                () => equals(cardinality(fieldOf(members_3, 'voters', $768_51), $768_39), 1, $768_39b)
               );
-              // raftkvs.tla:759
+              // raftkvs.tla:770
               if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
-              // raftkvs.tla:760
+              // raftkvs.tla:771
               if (exists(
-                interval(1, len(matched, $760_41), $760_38),
-                (j) => equals(applyFunction(matched, j, $760_56), lastIndex(iface, xlog), $760_56b) &&
-                  (notEquals(j, srvId, $760_89) || isOnlyVoter()),
-                $760_29
+                interval(1, len(matched, $771_41), $771_38),
+                (j) => equals(applyFunction(matched, j, $771_56), lastIndex(iface, xlog), $771_56b) &&
+                  (notEquals(j, srvId, $771_89) || isOnlyVoter()),
+                $771_29
               )) {
-                // raftkvs.tla:762
+                // raftkvs.tla:773
                 if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:1211
+        // raftkvs.tla:1225
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (!isForeign(iface, m, cluster)) {
-          // raftkvs.tla:1212
-          if (notEquals(fieldOf(m, 'mtype', $1212_25), preVoteRequest(iface), $1212_25b)) {
-            // raftkvs.tla:676
+          // raftkvs.tla:1226
+          if (notEquals(fieldOf(m, 'mtype', $1226_25), preVoteRequest(iface), $1226_25b)) {
+            // raftkvs.tla:687
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1212_64), currentTerm, $676_13)) {
-              // raftkvs.tla:677
+            if (greaterThan(fieldOf(m, 'mterm', $1226_64), currentTerm, $687_13)) {
+              // raftkvs.tla:688
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (equals(state, leader(iface), $677_17)) {
-                // raftkvs.tla:679
+              if (equals(state, leader(iface), $688_17)) {
+                // raftkvs.tla:690
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                // raftkvs.tla:681
+                // raftkvs.tla:692
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
                 {
                   const matchIndex = iface.readAt(frame.matchIndex, srvId);
                   if (matchIndex === undefined) return BLOCKED;
-                  const written = applyFunction(matchIndex, srvId, $681_52);
-                  // raftkvs.tla:682
-                  if (lessThan(written, lastIndex(iface, xlog), $682_25)) {
-                    // raftkvs.tla:683
+                  const written = applyFunction(matchIndex, srvId, $692_52);
+                  // raftkvs.tla:693
+                  if (lessThan(written, lastIndex(iface, xlog), $693_25)) {
+                    // raftkvs.tla:694
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
@@ -2769,7 +2803,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         /* entries: */ entriesFrom(
                           iface,
                           xlog,
-                          add(written, 1, $684_71),
+                          add(written, 1, $695_71),
                           lastIndex(iface, xlog)
                         )
                       )
@@ -2777,92 +2811,85 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 }
-                // raftkvs.tla:688
+                // raftkvs.tla:699
                 const reads_2 = reads;
                 const asked_2 = asked;
                 waiting = union(
                   union(
                     waiting,
                     setMap(
-                      interval(1, len(reads_2, $688_62), $688_59),
-                      (k) => applyFunction(reads_2, k, $688_42),
-                      $688_41
+                      interval(1, len(reads_2, $699_62), $699_59),
+                      (k) => applyFunction(reads_2, k, $699_42),
+                      $699_41
                     ),
-                    $688_28
+                    $699_28
                   ),
                   setMap(
-                    interval(1, len(asked_2, $689_62), $689_59),
-                    (k) => applyFunction(asked_2, k, $689_42),
-                    $689_41
+                    interval(1, len(asked_2, $700_62), $700_59),
+                    (k) => applyFunction(asked_2, k, $700_42),
+                    $700_41
                   ),
-                  $688_28b
+                  $699_28b
                 );
-                // raftkvs.tla:690
+                // raftkvs.tla:701
                 reads = emptyTuple;
-                // raftkvs.tla:691
+                // raftkvs.tla:702
                 asked = emptyTuple;
-                // raftkvs.tla:692
+                // raftkvs.tla:703
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-                // raftkvs.tla:628
-                if (asBoolean(debug(iface), $628_13)) {
-                  // raftkvs.tla:628
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1212_64)));
+                // raftkvs.tla:639
+                if (asBoolean(debug(iface), $639_13)) {
+                  // raftkvs.tla:639
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1226_64)));
                 }
               }
-              // raftkvs.tla:695
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1212_64))) return BLOCKED;
-              // raftkvs.tla:696
+              // raftkvs.tla:706
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1226_64))) return BLOCKED;
+              // raftkvs.tla:707
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-              // raftkvs.tla:697
+              // raftkvs.tla:708
               if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-              // raftkvs.tla:698
+              // raftkvs.tla:709
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1214
-          if (memberOf(
-            fieldOf(m, 'mtype', $1214_25),
-            makeSet(
-              [appendEntriesResponse(iface), readIndexResponse(iface), installSnapshotResponse(iface)],
-              $1214_37
-            ),
-            $1214_25b
-          )) {
-            // raftkvs.tla:1215
+          // raftkvs.tla:1228
+          if (memberOf(fieldOf(m, 'mtype', $1228_25), leaderResponses(iface), $1228_25b)) {
+            // raftkvs.tla:1229
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1215_32), currentTerm, $1215_32b) &&
-              equals(state, leader(iface), $1216_32) &&
-              inDomain(fieldOf(m, 'msource', $1217_32), matchIndex, $1217_46, $1217_32b)) {
-              // raftkvs.tla:1218
-              if (equals(fieldOf(m, 'mtype', $1218_33), appendEntriesResponse(iface), $1218_33b)) {
-                // raftkvs.tla:1219
+            if (equals(fieldOf(m, 'mterm', $1229_32), currentTerm, $1229_32b) &&
+              equals(state, leader(iface), $1230_32) &&
+              inDomain(fieldOf(m, 'msource', $1231_32), matchIndex, $1231_46, $1231_32b)) {
+              // raftkvs.tla:1232
+              if (equals(fieldOf(m, 'mtype', $1232_33), appendEntriesResponse(iface), $1232_33b)) {
+                // raftkvs.tla:1233
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1219_37), lastIndex(iface, log), $1219_37b)) {
-                  // raftkvs.tla:817
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1233_37), lastIndex(iface, log), $1233_37b)) {
+                  // raftkvs.tla:831
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:818
-                    if (notEquals(name(), unknown_(iface), $818_17)) {
-                      // raftkvs.tla:819
-                      if (!inDomain(fieldOf(m, 'msource', $830_21), learners, $819_27, $819_21) ||
+                    // raftkvs.tla:832
+                    if (notEquals(name(), unknown_(iface), $832_17)) {
+                      // raftkvs.tla:833
+                      if (!inDomain(fieldOf(m, 'msource', $844_21), learners, $833_27, $833_21) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $830_21), $819_46),
+                            applyFunction(learners, fieldOf(m, 'msource', $844_21), $833_46),
                             'name',
-                            $819_46b
+                            $833_46b
                           ),
                           name(),
-                          $819_46c
+                          $833_46c
                         )) {
-                        // raftkvs.tla:820
+                        // raftkvs.tla:834
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -2870,171 +2897,171 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $830_21),
+                              fieldOf(m, 'msource', $844_21),
                               record$36(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $820_39
+                            $834_39
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:821
+                        // raftkvs.tla:835
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $830_21), 0, $821_42)
+                          except(matchIndex_2, fieldOf(m, 'msource', $844_21), 0, $835_42)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $830_21), learners, $823_30, $823_24) &&
-                      asBoolean(fieldOf(m, 'msuccess', $823_49), $823_49) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $844_21), learners, $837_30, $837_24) &&
+                      asBoolean(fieldOf(m, 'msuccess', $837_49), $837_49) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $823_63),
+                        fieldOf(m, 'mmatchIndex', $837_63),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $830_21), $823_79),
+                          applyFunction(learners, fieldOf(m, 'msource', $844_21), $837_79),
                           'since',
-                          $823_79b
+                          $837_79b
                         ),
-                        $823_63b
+                        $837_63b
                       )) {
-                      // raftkvs.tla:823
-                      // raftkvs.tla:824
+                      // raftkvs.tla:837
+                      // raftkvs.tla:838
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $830_21))
+                        without(iface, learners, fieldOf(m, 'msource', $844_21))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:831
-                  const j = lazy(() => fieldOf(m, 'msource', $831_19));
+                  // raftkvs.tla:845
+                  const j = lazy(() => fieldOf(m, 'msource', $845_19));
                   const xlog = iface.readAt(frame.log, srvId);
                   if (xlog === undefined) return BLOCKED;
                   const nexts = iface.readAt(frame.nextIndex, srvId);
                   if (nexts === undefined) return BLOCKED;
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
-                  // raftkvs.tla:832
-                  if (asBoolean(fieldOf(m, 'msuccess', $832_17), $832_17)) {
-                    // raftkvs.tla:833
+                  // raftkvs.tla:846
+                  if (asBoolean(fieldOf(m, 'msuccess', $846_17), $846_17)) {
+                    // raftkvs.tla:847
                     const under = iface.readAt(frame.transfers, srvId);
                     if (under === undefined) return BLOCKED;
                     {
-                      // raftkvs.tla:834
-                      if (inDomain(j(), under, $834_31, $834_25) &&
+                      // raftkvs.tla:848
+                      if (inDomain(j(), under, $848_31, $848_25) &&
                         greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $834_47),
+                          fieldOf(m, 'mmatchIndex', $848_47),
                           lesser(
                             iface,
                             fieldOf(
-                              fieldOf(applyFunction(under, j(), $834_71), 'snapshot', $834_71b),
+                              fieldOf(applyFunction(under, j(), $848_71), 'snapshot', $848_71b),
                               'index',
-                              $834_71c
+                              $848_71c
                             ),
-                            fieldOf(xlog, 'index', $834_96)
+                            fieldOf(xlog, 'index', $848_96)
                           ),
-                          $834_47b
+                          $848_47b
                         )) {
-                        // raftkvs.tla:835
+                        // raftkvs.tla:849
                         if (!iface.writeAt(frame.transfers, srvId, without(iface, under, j())))
                           return BLOCKED;
                       }
                     }
-                    // raftkvs.tla:839
+                    // raftkvs.tla:853
                     if (greaterThan(
-                      fieldOf(m, 'mmatchIndex', $839_21),
-                      applyFunction(matched, j(), $839_37),
-                      $839_21b
+                      fieldOf(m, 'mmatchIndex', $853_21),
+                      applyFunction(matched, j(), $853_37),
+                      $853_21b
                     )) {
-                      // raftkvs.tla:840
+                      // raftkvs.tla:854
                       if (!iface.writeAt(
                         frame.matchIndex,
                         srvId,
-                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $840_65), $840_42)
+                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $854_65), $854_42)
                       ))
                         return BLOCKED;
-                      // raftkvs.tla:841
+                      // raftkvs.tla:855
                       if (greaterOrEqual(
-                        fieldOf(m, 'mmatchIndex', $841_25),
-                        subtract(applyFunction(nexts, j(), $841_42), 1, $841_42b),
-                        $841_25b
+                        fieldOf(m, 'mmatchIndex', $855_25),
+                        subtract(applyFunction(nexts, j(), $855_42), 1, $855_42b),
+                        $855_25b
                       )) {
-                        // raftkvs.tla:843
+                        // raftkvs.tla:857
                         if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $843_29),
-                          applyFunction(nexts, j(), $843_46),
-                          $843_29b
+                          fieldOf(m, 'mmatchIndex', $857_29),
+                          applyFunction(nexts, j(), $857_46),
+                          $857_29b
                         )) {
-                          // raftkvs.tla:844
+                          // raftkvs.tla:858
                           if (!iface.writeAt(
                             frame.nextIndex,
                             srvId,
                             except(
                               nexts,
                               j(),
-                              () => add(fieldOf(m, 'mmatchIndex', $844_70), 1, $844_70b),
-                              $844_49
+                              () => add(fieldOf(m, 'mmatchIndex', $858_70), 1, $858_70b),
+                              $858_49
                             )
                           ))
                             return BLOCKED;
                         }
-                        // raftkvs.tla:846
-                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $846_47), $846_29)) {
-                          // raftkvs.tla:846
+                        // raftkvs.tla:860
+                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $860_47), $860_29)) {
+                          // raftkvs.tla:860
                           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                         }
                       }
-                    } else if (notEquals(asked, emptyTuple, $848_28) && notMemberOf(j(), confirmed, $848_44)) {
-                      // raftkvs.tla:848
-                      // raftkvs.tla:850
-                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $850_42), round, srvId, j()));
+                    } else if (notEquals(asked, emptyTuple, $862_28) && notMemberOf(j(), confirmed, $862_44)) {
+                      // raftkvs.tla:862
+                      // raftkvs.tla:864
+                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $864_42), round, srvId, j()));
                     }
-                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $852_24), 0, $852_24b)) {
-                    // raftkvs.tla:852
-                    // raftkvs.tla:855
+                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $866_24), 0, $866_24b)) {
+                    // raftkvs.tla:866
+                    // raftkvs.tla:869
                     const known = greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $856_32),
-                      applyFunction(matched, j(), $856_50),
-                      $856_32b
+                      fieldOf(m, 'mprevLogIndex', $870_32),
+                      applyFunction(matched, j(), $870_50),
+                      $870_32b
                     )
-                      ? applyFunction(matched, j(), $856_66)
+                      ? applyFunction(matched, j(), $870_66)
                       : 0;
-                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $857_36), known));
+                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $871_36), known));
                     const entries = lazy(
-                      () => lessThan(prev(), fieldOf(xlog, 'index', $858_41), $858_34)
+                      () => lessThan(prev(), fieldOf(xlog, 'index', $872_41), $872_34)
                         ? emptyTuple
                         : entriesAfter(iface, xlog, prev())
                     );
-                    // raftkvs.tla:860
-                    if (lessThan(known, applyFunction(matched, j(), $860_33), $860_25)) {
-                      // raftkvs.tla:860
-                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $860_68)))
+                    // raftkvs.tla:874
+                    if (lessThan(known, applyFunction(matched, j(), $874_33), $874_25)) {
+                      // raftkvs.tla:874
+                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $874_68)))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:861
+                    // raftkvs.tla:875
                     if (!iface.writeAt(
                       frame.nextIndex,
                       srvId,
                       except(
                         nexts,
                         j(),
-                        () => add(add(prev(), len(entries(), $861_69), $861_62), 1, $861_62b),
-                        $861_41
+                        () => add(add(prev(), len(entries(), $875_69), $875_62), 1, $875_62b),
+                        $875_41
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:862
-                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $862_33), $862_25)) {
-                      // raftkvs.tla:863
+                    // raftkvs.tla:876
+                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $876_33), $876_25)) {
+                      // raftkvs.tla:877
                       const commitIndex = iface.readAt(frame.commitIndex, srvId);
                       if (commitIndex === undefined) return BLOCKED;
                       reply = makeTuple(
                         appendEntries(
                           iface,
-                          fieldOf(m, 'mterm', $863_50),
+                          fieldOf(m, 'mterm', $877_50),
                           xlog,
                           prev(),
                           entries(),
@@ -3044,17 +3071,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         )
                       );
                     } else {
-                      // raftkvs.tla:864
+                      // raftkvs.tla:878
                       const transfers = iface.readAt(frame.transfers, srvId);
                       if (transfers === undefined) return BLOCKED;
-                      if (!inDomain(j(), transfers, $864_41, $864_32)) {
-                        // raftkvs.tla:865
+                      if (!inDomain(j(), transfers, $878_41, $878_32)) {
+                        // raftkvs.tla:879
                         const snapshot = iface.readAt(frame.snapshot, srvId);
                         if (snapshot === undefined) return BLOCKED;
                         reply = makeTuple(
                           installSnapshot(
                             iface,
-                            fieldOf(m, 'mterm', $865_52),
+                            fieldOf(m, 'mterm', $879_52),
                             snapshot,
                             0,
                             emptyTuple,
@@ -3066,130 +3093,123 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1220_40), installSnapshotResponse(iface), $1220_40b)) {
-                // raftkvs.tla:1220
-                // raftkvs.tla:974
-                const j = lazy(() => fieldOf(m, 'msource', $975_17));
+              } else if (equals(fieldOf(m, 'mtype', $1234_40), installSnapshotResponse(iface), $1234_40b)) {
+                // raftkvs.tla:1234
+                // raftkvs.tla:988
+                const j = lazy(() => fieldOf(m, 'msource', $989_17));
                 const under = iface.readAt(frame.transfers, srvId);
                 if (under === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), under, $978_28, $978_22) ? applyFunction(under, j(), $978_46) : fresh()
+                  () => inDomain(j(), under, $992_28, $992_22) ? applyFunction(under, j(), $992_46) : fresh()
                 );
-                // raftkvs.tla:980
+                // raftkvs.tla:994
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $980_17),
-                  fieldOf(log, 'index', $980_40),
-                  $980_17b
+                  applyFunction(nextIndex, j(), $994_17),
+                  fieldOf(log, 'index', $994_40),
+                  $994_17b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $980_60),
-                    fieldOf(fieldOf(was(), 'snapshot', $980_71), 'index', $980_71b),
-                    $980_60b
+                    fieldOf(m, 'mindex', $994_60),
+                    fieldOf(fieldOf(was(), 'snapshot', $994_71), 'index', $994_71b),
+                    $994_60b
                   ) &&
-                  equals(fieldOf(m, 'masked', $980_93), fieldOf(was(), 'part', $980_104), $980_93b)) {
-                  // raftkvs.tla:981
+                  equals(fieldOf(m, 'masked', $994_93), fieldOf(was(), 'part', $994_104), $994_93b)) {
+                  // raftkvs.tla:995
                   const arrived = greaterOrEqual(
-                    fieldOf(m, 'mpart', $983_34),
-                    fieldOf(was(), 'part', $983_45),
-                    $983_34b
+                    fieldOf(m, 'mpart', $997_34),
+                    fieldOf(was(), 'part', $997_45),
+                    $997_34b
                   ) &&
-                    !asBoolean(fieldOf(was(), 'isLast', $983_58), $983_58)
+                    !asBoolean(fieldOf(was(), 'isLast', $997_58), $997_58)
                     ? was()
                     : equals(
-                      fieldOf(m, 'mpart', $984_39),
-                      subtract(fieldOf(was(), 'part', $984_49), 1, $984_49b),
-                      $984_39b
+                      fieldOf(m, 'mpart', $998_39),
+                      subtract(fieldOf(was(), 'part', $998_49), 1, $998_49b),
+                      $998_39b
                     ) &&
-                      greaterThan(fieldOf(m, 'mpart', $984_65), 0, $984_65b)
+                      greaterThan(fieldOf(m, 'mpart', $998_65), 0, $998_65b)
                       ? except(
-                        except(was(), 'part', () => fieldOf(m, 'mpart', $985_57), $985_36),
+                        except(was(), 'part', () => fieldOf(m, 'mpart', $999_57), $999_36),
                         'to',
-                        () => fieldOf(was(), 'from', $985_73),
-                        $985_36
+                        () => fieldOf(was(), 'from', $999_73),
+                        $999_36
                       )
                       : fresh();
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(arrived, 'snapshot', $987_44), 'sm', $987_44b),
-                      fieldOf(arrived, 'to', $987_65)
+                      fieldOf(fieldOf(arrived, 'snapshot', $1001_44), 'sm', $1001_44b),
+                      fieldOf(arrived, 'to', $1001_65)
                     )
                   );
                   const sent = except(
                     except(
                       except(
-                        except(arrived, 'part', (old) => add(old, 1, $988_53), $988_28),
+                        except(arrived, 'part', (old) => add(old, 1, $1002_53), $1002_28),
                         'from',
-                        () => fieldOf(arrived, 'to', $988_69),
-                        $988_28
+                        () => fieldOf(arrived, 'to', $1002_69),
+                        $1002_28
                       ),
                       'to',
-                      () => fieldOf(content(), 'last', $989_51),
-                      $988_28
+                      () => fieldOf(content(), 'last', $1003_51),
+                      $1002_28
                     ),
                     'isLast',
-                    () => fieldOf(content(), 'isLast', $989_76),
-                    $988_28
+                    () => fieldOf(content(), 'isLast', $1003_76),
+                    $1002_28
                   );
-                  // raftkvs.tla:991
+                  // raftkvs.tla:1005
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent), under, $991_41)
+                    mergeFunctions(singletonFunction(j(), sent), under, $1005_41)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:992
+                  // raftkvs.tla:1006
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $992_48),
-                      fieldOf(sent, 'snapshot', $992_57),
-                      fieldOf(sent, 'part', $992_72),
+                      fieldOf(m, 'mterm', $1006_48),
+                      fieldOf(sent, 'snapshot', $1006_57),
+                      fieldOf(sent, 'part', $1006_72),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1222_40), 0, $1222_40b)) {
-                // raftkvs.tla:1222
-                // raftkvs.tla:1223
+              } else if (equals(fieldOf(m, 'mround', $1236_40), 0, $1236_40b)) {
+                // raftkvs.tla:1236
+                // raftkvs.tla:1237
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1223_68), $1223_49)
+                  unionWith(heard, fieldOf(m, 'msource', $1237_68), $1237_49)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1224_40), round, $1224_40b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1224_60)) {
-                // raftkvs.tla:1224
-                // raftkvs.tla:1225
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1225_62), $1225_46);
+              } else if (equals(fieldOf(m, 'mround', $1238_40), round, $1238_40b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1238_60)) {
+                // raftkvs.tla:1238
+                // raftkvs.tla:1239
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1239_62), $1239_46);
               }
             }
-          } else if (memberOf(
-            fieldOf(m, 'mtype', $1228_32),
-            makeSet(
-              [appendEntriesRequest(iface), readIndexRequest(iface), installSnapshotRequest(iface)],
-              $1228_44
-            ),
-            $1228_32b
-          )) {
-            // raftkvs.tla:1228
-            // raftkvs.tla:1229
+          } else if (memberOf(fieldOf(m, 'mtype', $1242_32), leaderRequests(iface), $1242_32b)) {
+            // raftkvs.tla:1242
+            // raftkvs.tla:1243
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1229_29), currentTerm, $1229_29b)) {
-              // raftkvs.tla:1231
+            if (lessThan(fieldOf(m, 'mterm', $1243_29), currentTerm, $1243_29b)) {
+              // raftkvs.tla:1245
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
@@ -3200,272 +3220,283 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   0,
                   0,
                   srvId,
-                  fieldOf(m, 'msource', $1231_100)
+                  fieldOf(m, 'msource', $1245_100)
                 )
               );
             } else {
-              // raftkvs.tla:704
+              // raftkvs.tla:715
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (!notEquals(state, leader(iface), $704_16))
-                failAssertion('assertion failed: state[srvId] # Leader', [state], $704_16);
-              // raftkvs.tla:705
+              if (!notEquals(state, leader(iface), $715_16))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $715_16);
+              // raftkvs.tla:716
               const state_2 = iface.readAt(frame.state, srvId);
               if (state_2 === undefined) return BLOCKED;
-              if (equals(state_2, candidate(iface), $705_13)) {
-                // raftkvs.tla:705
+              if (equals(state_2, candidate(iface), $716_13)) {
+                // raftkvs.tla:716
                 if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               }
-              // raftkvs.tla:706
+              // raftkvs.tla:717
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1233_39), $706_13)) {
-                // raftkvs.tla:706
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1233_39))) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1247_39), $717_13)) {
+                // raftkvs.tla:717
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1247_39))) return BLOCKED;
               }
-              // raftkvs.tla:707
+              // raftkvs.tla:718
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:708
+              // raftkvs.tla:719
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1234
-              if (equals(fieldOf(m, 'mtype', $1234_33), appendEntriesRequest(iface), $1234_33b)) {
-                // raftkvs.tla:771
+              // raftkvs.tla:1248
+              if (equals(fieldOf(m, 'mtype', $1248_33), appendEntriesRequest(iface), $1248_33b)) {
+                // raftkvs.tla:782
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
-                const prev = fieldOf(m, 'mprevLogIndex', $771_41);
-                const entries = lazy(() => fieldOf(m, 'mentries', $771_68));
-                // raftkvs.tla:772
-                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $772_36)))) {
-                  // raftkvs.tla:775
-                  const last = add(prev, len(entries(), $776_35), $776_28);
+                const prev = fieldOf(m, 'mprevLogIndex', $782_41);
+                const entries = lazy(() => fieldOf(m, 'mentries', $782_68));
+                // raftkvs.tla:783
+                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $783_36)))) {
+                  // raftkvs.tla:786
+                  const last = add(prev, len(entries(), $787_35), $787_28);
                   const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
-                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $778_40), last));
-                  // raftkvs.tla:780
-                  if (lessThan(agreed, last, $780_25)) {
-                    // raftkvs.tla:781
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $789_40), last));
+                  // raftkvs.tla:791
+                  if (lessThan(agreed, last, $791_25)) {
+                    // raftkvs.tla:792
                     const new_ = lazy(
                       () => subSeq(
                         entries(),
-                        add(subtract(agreed, prev, $782_51), 1, $782_51b),
-                        len(entries(), $782_70),
-                        $782_35
+                        add(subtract(agreed, prev, $793_51), 1, $793_51b),
+                        len(entries(), $793_70),
+                        $793_35
                       )
                     );
                     const newLog = lazy(() => logWith$lazy(iface, xlog, () => agreed, new_));
-                    // raftkvs.tla:785
-                    if (lessThan(agreed, lastIndex(iface, xlog), $785_33)) {
-                      // raftkvs.tla:786
+                    // raftkvs.tla:796
+                    if (lessThan(agreed, lastIndex(iface, xlog), $796_33)) {
+                      // raftkvs.tla:797
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
                         record$37(
                           /* cmd: */ logPop(iface),
-                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $786_73)
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $797_73)
                         )
                       ))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:788
+                    // raftkvs.tla:799
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
                       record$35(/* cmd: */ logConcat(iface), /* entries: */ new_())
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:789
+                    // raftkvs.tla:800
                     if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-                    // raftkvs.tla:790
+                    // raftkvs.tla:801
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (greaterThan(fieldOf(members_2, 'index', $790_33), agreed, $790_33b) ||
+                    if (greaterThan(fieldOf(members_2, 'index', $801_33), agreed, $801_33b) ||
                       hasMembers(iface, new_())) {
-                      // raftkvs.tla:791
+                      // raftkvs.tla:802
                       const snapshot = iface.readAt(frame.snapshot, srvId);
                       if (snapshot === undefined) return BLOCKED;
                       if (!iface.writeAt(
                         frame.members,
                         srvId,
-                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $791_71)))
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $802_71)))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:795
+                  // raftkvs.tla:807
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
-                  if (greaterOrEqual(committed(), idx, $795_25) &&
-                    greaterThan(committed(), commitIndex, $795_45)) {
-                    // raftkvs.tla:795
-                    idx = add(committed(), 1, $795_86);
+                  if (greaterOrEqual(
+                    committed(),
+                    greater(
+                      iface,
+                      idx,
+                      add(
+                        commitIndex,
+                        equals(len(entries(), $807_75), 0, $807_75b) ? 1 : maxApply(iface),
+                        $807_51
+                      )
+                    ),
+                    $807_25
+                  )) {
+                    // raftkvs.tla:808
+                    idx = add(committed(), 1, $808_32);
                   }
-                  // raftkvs.tla:796
+                  // raftkvs.tla:810
                   const isLearner = iface.readAt(frame.isLearner, srvId);
                   if (isLearner === undefined) return BLOCKED;
-                  if (asBoolean(isLearner, $796_25)) {
-                    // raftkvs.tla:799
+                  if (asBoolean(isLearner, $810_25)) {
+                    // raftkvs.tla:813
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
                     const log = iface.readAt(frame.log, srvId);
                     if (log === undefined) return BLOCKED;
-                    if (notEquals(fieldOf(versions, 'old', $799_32), emptySet, $799_32b) &&
-                      equals(fieldOf(members_2, 'index', $799_53), 0, $799_53b) &&
-                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $800_40), $800_32) &&
-                      (equals(last, 0, $801_32) ||
-                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $801_67), $801_44))) {
-                      // raftkvs.tla:665
+                    if (notEquals(fieldOf(versions, 'old', $813_32), emptySet, $813_32b) &&
+                      equals(fieldOf(members_2, 'index', $813_53), 0, $813_53b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $814_40), $814_32) &&
+                      (equals(last, 0, $815_32) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $815_67), $815_44))) {
+                      // raftkvs.tla:676
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-                      // raftkvs.tla:666
+                      // raftkvs.tla:677
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:805
+                  // raftkvs.tla:819
                   reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $805_52),
+                      fieldOf(m, 'mterm', $819_52),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $805_86)
+                      fieldOf(m, 'msource', $819_86)
                     )
                   );
                 } else {
-                  // raftkvs.tla:808
+                  // raftkvs.tla:822
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $808_48),
+                      fieldOf(m, 'mterm', $822_48),
                       false,
                       agreementHint(iface, xlog, prev, commitIndex),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $809_61)
+                      fieldOf(m, 'msource', $823_61)
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1236_40), readIndexRequest(iface), $1236_40b)) {
-                // raftkvs.tla:1236
-                // raftkvs.tla:1237
+              } else if (equals(fieldOf(m, 'mtype', $1250_40), readIndexRequest(iface), $1250_40b)) {
+                // raftkvs.tla:1250
+                // raftkvs.tla:1251
                 reply = makeTuple(
                   readIndexAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $1237_60),
-                    fieldOf(m, 'mround', $1237_69),
+                    fieldOf(m, 'mterm', $1251_60),
+                    fieldOf(m, 'mround', $1251_69),
                     srvId,
-                    fieldOf(m, 'msource', $1237_86)
+                    fieldOf(m, 'msource', $1251_86)
                   )
                 );
               } else {
-                // raftkvs.tla:936
+                // raftkvs.tla:950
                 const incoming_2 = incoming;
                 const had = lazy(
-                  () => equals(fieldOf(incoming_2, 'index', $937_22), fieldOf(m, 'mindex', $937_39), $937_22b) &&
-                    equals(fieldOf(incoming_2, 'term', $937_51), fieldOf(m, 'mterm', $937_67), $937_51b)
+                  () => equals(fieldOf(incoming_2, 'index', $951_22), fieldOf(m, 'mindex', $951_39), $951_22b) &&
+                    equals(fieldOf(incoming_2, 'term', $951_51), fieldOf(m, 'mterm', $951_67), $951_51b)
                     ? incoming_2
-                    : nothingOf(iface, fieldOf(m, 'mindex', $938_34), fieldOf(m, 'mterm', $938_44))
+                    : nothingOf(iface, fieldOf(m, 'mindex', $952_34), fieldOf(m, 'mterm', $952_44))
                 );
                 const done = lazy(
                   () => appendEntriesAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $939_40),
+                    fieldOf(m, 'mterm', $953_40),
                     true,
-                    fieldOf(m, 'mindex', $939_55),
-                    fieldOf(m, 'mindex', $939_65),
+                    fieldOf(m, 'mindex', $953_55),
+                    fieldOf(m, 'mindex', $953_65),
                     srvId,
-                    fieldOf(m, 'msource', $939_82)
+                    fieldOf(m, 'msource', $953_82)
                   )
                 );
-                // raftkvs.tla:941
+                // raftkvs.tla:955
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (agrees$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $941_36),
-                  lazy(() => fieldOf(m, 'mindexTerm', $941_46))
+                  fieldOf(m, 'mindex', $955_36),
+                  lazy(() => fieldOf(m, 'mindexTerm', $955_46))
                 )) {
-                  // raftkvs.tla:942
+                  // raftkvs.tla:956
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $943_24), emptyTuple, $943_24b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $957_24), emptyTuple, $957_24b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $943_45),
-                    add(fieldOf(had(), 'part', $943_55), 1, $943_55b),
-                    $943_45b
+                    fieldOf(m, 'mpart', $957_45),
+                    add(fieldOf(had(), 'part', $957_55), 1, $957_55b),
+                    $957_45b
                   )) {
-                  // raftkvs.tla:943
-                  // raftkvs.tla:944
+                  // raftkvs.tla:957
+                  // raftkvs.tla:958
                   reply = makeTuple(
                     installSnapshotAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $944_50),
+                      fieldOf(m, 'mterm', $958_50),
                       m,
-                      fieldOf(had(), 'part', $944_62)
+                      fieldOf(had(), 'part', $958_62)
                     )
                   );
                 } else {
-                  // raftkvs.tla:946
-                  const content = applyFunction(fieldOf(m, 'mcontent', $947_31), 1, $947_31b);
+                  // raftkvs.tla:960
+                  const content = applyFunction(fieldOf(m, 'mcontent', $961_31), 1, $961_31b);
                   const new_ = lazy(
                     () => record$6(
                       /* data: */ mergeFunctions(
-                        fieldOf(had(), 'data', $948_37),
-                        fieldOf(content, 'data', $948_49),
-                        $948_37b
+                        fieldOf(had(), 'data', $962_37),
+                        fieldOf(content, 'data', $962_49),
+                        $962_37b
                       ),
                       /* sessions: */ mergeFunctions(
-                        fieldOf(had(), 'sessions', $948_76),
-                        fieldOf(content, 'sessions', $948_92),
-                        $948_76b
+                        fieldOf(had(), 'sessions', $962_76),
+                        fieldOf(content, 'sessions', $962_92),
+                        $962_76b
                       ),
-                      /* opened: */ fieldOf(m, 'mopened', $949_39)
+                      /* opened: */ fieldOf(m, 'mopened', $963_39)
                     )
                   );
                   const start = lazy(
                     () => record$38(
-                      /* index: */ fieldOf(m, 'mindex', $950_40),
-                      /* term: */ fieldOf(m, 'mindexTerm', $950_59)
+                      /* index: */ fieldOf(m, 'mindex', $964_40),
+                      /* term: */ fieldOf(m, 'mindexTerm', $964_59)
                     )
                   );
-                  // raftkvs.tla:952
-                  if (!asBoolean(fieldOf(content, 'isLast', $952_26), $952_26)) {
-                    // raftkvs.tla:953
+                  // raftkvs.tla:966
+                  if (!asBoolean(fieldOf(content, 'isLast', $966_26), $966_26)) {
+                    // raftkvs.tla:967
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $953_58), $953_37),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $967_58), $967_37),
                         'data',
-                        () => fieldOf(new_(), 'data', $953_76),
-                        $953_37
+                        () => fieldOf(new_(), 'data', $967_76),
+                        $967_37
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $953_99),
-                      $953_37
+                      () => fieldOf(new_(), 'sessions', $967_99),
+                      $967_37
                     );
-                    // raftkvs.tla:954
+                    // raftkvs.tla:968
                     reply = makeTuple(
                       installSnapshotAnswer(
                         iface,
-                        fieldOf(m, 'mterm', $954_58),
+                        fieldOf(m, 'mterm', $968_58),
                         m,
-                        fieldOf(m, 'mpart', $954_70)
+                        fieldOf(m, 'mpart', $968_70)
                       )
                     );
                   } else {
-                    // raftkvs.tla:956
+                    // raftkvs.tla:970
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $956_71))
+                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $970_71))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:957
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $957_39)))
+                    // raftkvs.tla:971
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $971_39)))
                       return BLOCKED;
-                    // raftkvs.tla:958
+                    // raftkvs.tla:972
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -3473,40 +3504,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         start(),
                         record$40(
                           /* start: */ start(),
-                          /* members: */ fieldOf(m, 'mmembers', $958_83),
+                          /* members: */ fieldOf(m, 'mmembers', $972_83),
                           /* sm: */ new_()
                         ),
-                        $958_44
+                        $972_44
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:959
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $959_43))) return BLOCKED;
-                    // raftkvs.tla:960
+                    // raftkvs.tla:973
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $973_43))) return BLOCKED;
+                    // raftkvs.tla:974
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:961
+                    // raftkvs.tla:975
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $961_51), $961_44)
+                      domain(fieldOf(new_(), 'data', $975_51), $975_44)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:962
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $962_47)))
+                    // raftkvs.tla:976
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $976_47)))
                       return BLOCKED;
-                    // raftkvs.tla:963
+                    // raftkvs.tla:977
                     idx = 1;
-                    // raftkvs.tla:964
+                    // raftkvs.tla:978
                     incoming = nothingOf(iface, 0, 0);
-                    // raftkvs.tla:965
+                    // raftkvs.tla:979
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1242_32), requestVoteRequest(iface), $1242_32b)) {
-            // raftkvs.tla:1242
-            // raftkvs.tla:881
+          } else if (equals(fieldOf(m, 'mtype', $1256_32), requestVoteRequest(iface), $1256_32b)) {
+            // raftkvs.tla:1256
+            // raftkvs.tla:895
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -3514,39 +3545,39 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $882_24), currentTerm, $882_24b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $883_50)], $883_44), $883_24) &&
+              const grant = equals(fieldOf(m, 'mterm', $896_24), currentTerm, $896_24b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $897_50)], $897_44), $897_24) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:886
+              // raftkvs.tla:900
               if (grant) {
-                // raftkvs.tla:887
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $887_36))) return BLOCKED;
-                // raftkvs.tla:888
+                // raftkvs.tla:901
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $901_36))) return BLOCKED;
+                // raftkvs.tla:902
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:890
+              // raftkvs.tla:904
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
-              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $890_63)));
+              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $904_63)));
             }
-            // raftkvs.tla:892
+            // raftkvs.tla:906
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $892_13)) {
-              // raftkvs.tla:894
+            if (asBoolean(isLearner, $906_13)) {
+              // raftkvs.tla:908
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $894_17), fieldOf(versions, 'old', $894_31), $894_17b)) {
-                // raftkvs.tla:874
+              if (memberOf(fieldOf(m, 'msource', $908_17), fieldOf(versions, 'old', $908_31), $908_17b)) {
+                // raftkvs.tla:888
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $874_13), origins, $874_30, $874_13b) ||
+                if (!inDomain(fieldOf(m, 'msource', $888_13), origins, $888_30, $888_13b) ||
                   equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $894_61), 0, $894_61b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $908_61), 0, $908_61b) ? 'new' : 'data',
                     'data',
-                    $874_55
+                    $888_55
                   )) {
-                  // raftkvs.tla:875
+                  // raftkvs.tla:889
                   const origins_2 = iface.readAt(frame.origins, srvId);
                   if (origins_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -3554,71 +3585,71 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $875_32),
-                        equals(fieldOf(m, 'mlastLogIndex', $894_61), 0, $894_61b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $889_32),
+                        equals(fieldOf(m, 'mlastLogIndex', $908_61), 0, $908_61b) ? 'new' : 'data'
                       ),
                       origins_2,
-                      $875_31
+                      $889_31
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:876
+                  // raftkvs.tla:890
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1244_32), requestVoteResponse(iface), $1244_32b)) {
-            // raftkvs.tla:1244
-            // raftkvs.tla:903
+          } else if (equals(fieldOf(m, 'mtype', $1258_32), requestVoteResponse(iface), $1258_32b)) {
+            // raftkvs.tla:1258
+            // raftkvs.tla:917
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $903_13), currentTerm, $903_13b) &&
-              equals(state, candidate(iface), $903_45)) {
-              // raftkvs.tla:904
+            if (equals(fieldOf(m, 'mterm', $917_13), currentTerm, $917_13b) &&
+              equals(state, candidate(iface), $917_45)) {
+              // raftkvs.tla:918
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $904_66), $904_38)
+                unionWith(votesResponded, fieldOf(m, 'msource', $918_66), $918_38)
               ))
                 return BLOCKED;
-              // raftkvs.tla:905
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $905_17), $905_17)) {
-                // raftkvs.tla:899
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $899_13)) {
-                  // raftkvs.tla:899
+              // raftkvs.tla:919
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $919_17), $919_17)) {
+                // raftkvs.tla:913
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $913_13)) {
+                  // raftkvs.tla:913
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $899_88), $899_62)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $913_88), $913_62)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:907
+                // raftkvs.tla:921
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $907_59), $907_33);
-                // raftkvs.tla:908
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $921_59), $921_33);
+                // raftkvs.tla:922
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:909
+                // raftkvs.tla:923
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:910
+                  // raftkvs.tla:924
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1246_32), preVoteRequest(iface), $1246_32b)) {
-            // raftkvs.tla:1246
-            // raftkvs.tla:919
+          } else if (equals(fieldOf(m, 'mtype', $1260_32), preVoteRequest(iface), $1260_32b)) {
+            // raftkvs.tla:1260
+            // raftkvs.tla:933
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -3626,65 +3657,65 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $920_22) &&
-                (equals(leader_2, nil(iface), $920_48) || asBoolean(leaseTimeout, $920_71))
+              () => notEquals(state, leader(iface), $934_22) &&
+                (equals(leader_2, nil(iface), $934_48) || asBoolean(leaseTimeout, $934_71))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             const grant = lazy(
-              () => isFree() && greaterThan(fieldOf(m, 'mterm', $921_31), currentTerm, $921_31b) &&
+              () => isFree() && greaterThan(fieldOf(m, 'mterm', $935_31), currentTerm, $935_31b) &&
                 isUpToDate(iface, m, log)
             );
-            // raftkvs.tla:923
+            // raftkvs.tla:937
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteAnswer(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $923_58),
+                fieldOf(m, 'mterm', $937_58),
                 grant(),
                 srvId,
-                fieldOf(m, 'msource', $923_81)
+                fieldOf(m, 'msource', $937_81)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1248_32), preVoteResponse(iface), $1248_32b)) {
-            // raftkvs.tla:1248
-            // raftkvs.tla:928
+          } else if (equals(fieldOf(m, 'mtype', $1262_32), preVoteResponse(iface), $1262_32b)) {
+            // raftkvs.tla:1262
+            // raftkvs.tla:942
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $928_13), $928_13) &&
-              equals(fieldOf(m, 'masked', $928_31), add(currentTerm, 1, $928_42), $928_31b) &&
-              notEquals(preVotes, emptySet, $928_68)) {
-              // raftkvs.tla:899
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $899_13)) {
-                // raftkvs.tla:899
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $942_13), $942_13) &&
+              equals(fieldOf(m, 'masked', $942_31), add(currentTerm, 1, $942_42), $942_31b) &&
+              notEquals(preVotes, emptySet, $942_68)) {
+              // raftkvs.tla:913
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $913_13)) {
+                // raftkvs.tla:913
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $899_88), $899_62)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $913_88), $913_62)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:930
+              // raftkvs.tla:944
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $930_54), $930_32)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $944_54), $944_32)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1250_32), joinRequest(iface), $1250_32b)) {
-            // raftkvs.tla:1250
-            // raftkvs.tla:1251
+          } else if (equals(fieldOf(m, 'mtype', $1264_32), joinRequest(iface), $1264_32b)) {
+            // raftkvs.tla:1264
+            // raftkvs.tla:1265
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -3694,31 +3725,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1251_81),
+                equals(lastIndex(iface, log), 0, $1265_81),
                 srvId,
-                fieldOf(m, 'msource', $1252_54)
+                fieldOf(m, 'msource', $1266_54)
               )
             );
           } else {
-            // raftkvs.tla:999
+            // raftkvs.tla:1013
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $999_13) &&
-              equals(fieldOf(m, 'mincarnation', $999_33), incarnation, $999_33b)) {
-              // raftkvs.tla:874
+            if (asBoolean(isLearner, $1013_13) &&
+              equals(fieldOf(m, 'mincarnation', $1013_33), incarnation, $1013_33b)) {
+              // raftkvs.tla:888
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $874_13), origins, $874_30, $874_13b) ||
+              if (!inDomain(fieldOf(m, 'msource', $888_13), origins, $888_30, $888_13b) ||
                 equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1000_28), $1000_28)
+                  !asBoolean(fieldOf(m, 'misEmpty', $1014_28), $1014_28)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1000_59) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $1014_59) ? 'empty' : 'new',
                   'data',
-                  $874_55
+                  $888_55
                 )) {
-                // raftkvs.tla:875
+                // raftkvs.tla:889
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -3726,37 +3757,37 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $875_32),
-                      !asBoolean(fieldOf(m, 'misEmpty', $1000_28), $1000_28)
+                      fieldOf(m, 'msource', $889_32),
+                      !asBoolean(fieldOf(m, 'misEmpty', $1014_28), $1014_28)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $1000_59) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $1014_59) ? 'empty' : 'new'
                     ),
                     origins_2,
-                    $875_31
+                    $889_31
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:876
+                // raftkvs.tla:890
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1257
-          if (greaterThan(len(reply, $1257_25), 0, $1257_25b)) {
-            // raftkvs.tla:648
+          // raftkvs.tla:1271
+          if (greaterThan(len(reply, $1271_25), 0, $1271_25b)) {
+            // raftkvs.tla:659
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1258_30));
-              const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
-              // raftkvs.tla:649
+              const plain = lazy(() => applyFunction(reply, 1, $1272_30));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
+              // raftkvs.tla:660
               const isLearner = iface.readAt(frame.isLearner, srvId);
               if (isLearner === undefined) return BLOCKED;
-              if (!asBoolean(isLearner, $649_18)) {
-                // raftkvs.tla:638
-                if (asBoolean(exploreFail(iface), $638_13)) {
-                  // raftkvs.tla:639
+              if (!asBoolean(isLearner, $660_18)) {
+                // raftkvs.tla:649
+                if (asBoolean(exploreFail(iface), $649_13)) {
+                  // raftkvs.tla:650
                   switch (iface.choose(1, 2)) {
                     case 0: {
-                      // raftkvs.tla:639
+                      // raftkvs.tla:650
                       const cluster_2 = iface.readAt(frame.cluster, srvId);
                       if (cluster_2 === undefined) return BLOCKED;
                       if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
@@ -3764,31 +3795,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       break;
                     }
                     default: {
-                      // raftkvs.tla:639
+                      // raftkvs.tla:650
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $639_57)) return BLOCKED;
+                      if (!asBoolean(fd, $650_57)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:641
+                  // raftkvs.tla:652
                   const cluster_2 = iface.readAt(frame.cluster, srvId);
                   if (cluster_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
                     return BLOCKED;
                 }
               } else {
-                // raftkvs.tla:652
+                // raftkvs.tla:663
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // raftkvs.tla:653
+                // raftkvs.tla:664
                 if (isNew(iface, known, to())) {
-                  // raftkvs.tla:638
-                  if (asBoolean(exploreFail(iface), $638_13)) {
-                    // raftkvs.tla:639
+                  // raftkvs.tla:649
+                  if (asBoolean(exploreFail(iface), $649_13)) {
+                    // raftkvs.tla:650
                     switch (iface.choose(2, 2)) {
                       case 0: {
-                        // raftkvs.tla:639
+                        // raftkvs.tla:650
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
                         if (cluster_2 === undefined) return BLOCKED;
                         const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3798,14 +3829,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         break;
                       }
                       default: {
-                        // raftkvs.tla:639
+                        // raftkvs.tla:650
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $639_57)) return BLOCKED;
+                        if (!asBoolean(fd, $650_57)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:641
+                    // raftkvs.tla:652
                     const cluster_2 = iface.readAt(frame.cluster, srvId);
                     if (cluster_2 === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3814,42 +3845,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:655
+                  // raftkvs.tla:666
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $655_39), $655_32) &&
-                    equals(fieldOf(members_2, 'index', $655_52), 0, $655_52b) &&
-                    equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
-                    // raftkvs.tla:638
-                    if (asBoolean(exploreFail(iface), $638_13)) {
-                      // raftkvs.tla:639
+                  if (memberOf(to(), fieldOf(known, 'old', $666_39), $666_32) &&
+                    equals(fieldOf(members_2, 'index', $666_52), 0, $666_52b) &&
+                    equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
+                    // raftkvs.tla:649
+                    if (asBoolean(exploreFail(iface), $649_13)) {
+                      // raftkvs.tla:650
                       switch (iface.choose(3, 2)) {
                         case 0: {
-                          // raftkvs.tla:639
+                          // raftkvs.tla:650
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           break;
                         }
                         default: {
-                          // raftkvs.tla:639
+                          // raftkvs.tla:650
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $639_57)) return BLOCKED;
+                          if (!asBoolean(fd, $650_57)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:641
+                      // raftkvs.tla:652
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     }
                   }
                 }
               }
             }
-            // raftkvs.tla:1259
+            // raftkvs.tla:1273
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1264
+      // raftkvs.tla:1278
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -3862,33 +3893,33 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1268
-      if (!notEquals(waiting, emptySet, $1268_23)) return BLOCKED;
-      // raftkvs.tla:1269
+      // raftkvs.tla:1282
+      if (!notEquals(waiting, emptySet, $1282_23)) return BLOCKED;
+      // raftkvs.tla:1283
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
         const hint_set = hints(iface, srvId, leader_2, config);
-        const hint_count = elementCount(hint_set, $1269_57);
+        const hint_count = elementCount(hint_set, $1283_57);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1269_57);
-        // raftkvs.tla:1270
-        if (notEquals(hint, srvId, $1270_25)) {
-          // raftkvs.tla:1270
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1283_57);
+        // raftkvs.tla:1284
+        if (notEquals(hint, srvId, $1284_25)) {
+          // raftkvs.tla:1284
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1270_48)) return BLOCKED;
+          if (!!asBoolean(fd, $1284_48)) return BLOCKED;
         }
-        // raftkvs.tla:1271
-        const request = choose(waiting, () => true, $1271_37);
-        // raftkvs.tla:1272
-        waiting = differenceWith(waiting, request, $1272_36);
-        // raftkvs.tla:1273
+        // raftkvs.tla:1285
+        const request = choose(waiting, () => true, $1285_37);
+        // raftkvs.tla:1286
+        waiting = differenceWith(waiting, request, $1286_36);
+        // raftkvs.tla:1287
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1273_29),
+          fieldOf(request, 'msource', $1287_29),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -3897,26 +3928,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1280
-      if (!(notEquals(reads, emptyTuple, $1280_23) && equals(asked, emptyTuple, $1280_39))) return BLOCKED;
-      // raftkvs.tla:1281
+      // raftkvs.tla:1294
+      if (!(notEquals(reads, emptyTuple, $1294_23) && equals(asked, emptyTuple, $1294_39))) return BLOCKED;
+      // raftkvs.tla:1295
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1282
-        if (!(equals(arrived, 0, $1282_27) ||
-          greaterOrEqual(len(reads, $1282_42), maxAppendEntries(iface), $1282_42b)))
+        // raftkvs.tla:1296
+        if (!(equals(arrived, 0, $1296_27) ||
+          greaterOrEqual(len(reads, $1296_42), maxAppendEntries(iface), $1296_42b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1284
+      // raftkvs.tla:1298
       asked = reads;
-      // raftkvs.tla:1285
+      // raftkvs.tla:1299
       reads = emptyTuple;
-      // raftkvs.tla:1286
-      round = add(round, 1, $1286_26);
-      // raftkvs.tla:1287
-      confirmed = makeSet([srvId], $1287_30);
-      // raftkvs.tla:1288
+      // raftkvs.tla:1300
+      round = add(round, 1, $1300_26);
+      // raftkvs.tla:1301
+      confirmed = makeSet([srvId], $1301_30);
+      // raftkvs.tla:1302
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -3926,40 +3957,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1301
+      // raftkvs.tla:1315
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
-      if (!(notEquals(asked, emptyTuple, $1301_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
+      if (!(notEquals(asked, emptyTuple, $1315_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1316
-      if (!greaterThan(idx, 1, $1316_23)) return BLOCKED;
-      // raftkvs.tla:1317
+      // raftkvs.tla:1330
+      if (!greaterThan(idx, 1, $1330_23)) return BLOCKED;
+      // raftkvs.tla:1331
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1317_62), add(from_, maxApply(iface), $1317_71));
-        // raftkvs.tla:1318
-        if (lessThan(from_, to, $1318_25)) {
-          // raftkvs.tla:1319
+        const to = lesser(iface, subtract(idx, 1, $1331_62), add(from_, maxApply(iface), $1331_71));
+        // raftkvs.tla:1332
+        if (lessThan(from_, to, $1332_25)) {
+          // raftkvs.tla:1333
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1319_62), to, sm, smDomain);
-          // raftkvs.tla:1320
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1320_42))) return BLOCKED;
-          // raftkvs.tla:1321
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1321_48))) return BLOCKED;
-          // raftkvs.tla:1322
+          const applied = applyLog(iface, log, add(from_, 1, $1333_62), to, sm, smDomain);
+          // raftkvs.tla:1334
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1334_42))) return BLOCKED;
+          // raftkvs.tla:1335
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1335_48))) return BLOCKED;
+          // raftkvs.tla:1336
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1325
-        if (equals(to, subtract(idx, 1, $1325_30), $1325_25)) {
-          // raftkvs.tla:1325
+        // raftkvs.tla:1339
+        if (equals(to, subtract(idx, 1, $1339_30), $1339_25)) {
+          // raftkvs.tla:1339
           idx = 1;
         }
       }
@@ -3973,27 +4004,27 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1291
+  // raftkvs.tla:1305
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1291_32), $1291_24)) {
-    // raftkvs.tla:633
-    if (asBoolean(exploreFail(iface), $633_13)) {
-      // raftkvs.tla:633
+  if (lessOrEqual(next, len(matchIndex, $1305_32), $1305_24)) {
+    // raftkvs.tla:644
+    if (asBoolean(exploreFail(iface), $644_13)) {
+      // raftkvs.tla:644
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
     }
-    // raftkvs.tla:1293
+    // raftkvs.tla:1307
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1293_25) && memberOf(next, fieldOf(members_2, 'voters', $1293_50), $1293_41)) {
-      // raftkvs.tla:638
-      if (asBoolean(exploreFail(iface), $638_13)) {
-        // raftkvs.tla:639
+    if (notEquals(next, srvId, $1307_25) && memberOf(next, fieldOf(members_2, 'voters', $1307_50), $1307_41)) {
+      // raftkvs.tla:649
+      if (asBoolean(exploreFail(iface), $649_13)) {
+        // raftkvs.tla:650
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:639
+            // raftkvs.tla:650
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const cluster = iface.readAt(frame.cluster, srvId);
@@ -4007,14 +4038,14 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
             break;
           }
           default: {
-            // raftkvs.tla:639
+            // raftkvs.tla:650
             const fd = iface.readAt(frame.fd, next);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $639_57)) return BLOCKED;
+            if (!asBoolean(fd, $650_57)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:641
+        // raftkvs.tla:652
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         const cluster = iface.readAt(frame.cluster, srvId);
@@ -4027,8 +4058,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1297
-    next = add(next, 1, $1297_29);
+    // raftkvs.tla:1311
+    next = add(next, 1, $1311_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4038,39 +4069,39 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1304
-  if (notEquals(asked, emptyTuple, $1304_24)) {
-    // raftkvs.tla:633
-    if (asBoolean(exploreFail(iface), $633_13)) {
-      // raftkvs.tla:633
+  // raftkvs.tla:1318
+  if (notEquals(asked, emptyTuple, $1318_24)) {
+    // raftkvs.tla:644
+    if (asBoolean(exploreFail(iface), $644_13)) {
+      // raftkvs.tla:644
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
     }
-    // raftkvs.tla:1306
+    // raftkvs.tla:1320
     {
-      const request = lazy(() => head(asked, $1306_37));
-      // raftkvs.tla:1307
+      const request = lazy(() => head(asked, $1320_37));
+      // raftkvs.tla:1321
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1307_29),
+        fieldOf(request(), 'msource', $1321_29),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1307_62),
+          fieldOf(request(), 'mcmd', $1321_62),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1308_69)
+          fieldOf(request(), 'msource', $1322_69)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1310
-    asked = tail(asked, $1310_30);
+    // raftkvs.tla:1324
+    asked = tail(asked, $1324_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -4117,11 +4148,11 @@ class AServerRequestVoteFrame extends Frame {
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1347
+  // raftkvs.tla:1361
   frame.idx = 1;
-  // raftkvs.tla:1348
+  // raftkvs.tla:1362
   frame.term = 0;
-  // raftkvs.tla:1349
+  // raftkvs.tla:1363
   frame.isPreVote = false;
 }
 
@@ -4130,156 +4161,156 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
   let idx = frame.idx;
   let term = frame.term;
   let isPreVote = frame.isPreVote;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1355
+  // raftkvs.tla:1369
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1355_17)) {
-    // raftkvs.tla:1358
+  if (equals(state, leader(iface), $1369_17)) {
+    // raftkvs.tla:1372
     const quorumTimeout = iface.read(frame.quorumTimeout);
     if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $1358_23) && asBoolean(quorumTimeout, $1358_37))) return BLOCKED;
-    // raftkvs.tla:1359
+    if (!(asBoolean(sendPulses(iface), $1372_23) && asBoolean(quorumTimeout, $1372_37))) return BLOCKED;
+    // raftkvs.tla:1373
     const netLen = iface.readAt(frame.netLen, srvId);
     if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $1359_23)) return BLOCKED;
-    // raftkvs.tla:1360
+    if (!equals(netLen, 0, $1373_23)) return BLOCKED;
+    // raftkvs.tla:1374
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
     const heard = iface.readAt(frame.heard, srvId);
     if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1360_48)))) {
-      // raftkvs.tla:671
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1374_48)))) {
+      // raftkvs.tla:682
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $671_28), false, srvId, srvId)))
+      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $682_28), false, srvId, srvId)))
         return BLOCKED;
     }
-    // raftkvs.tla:1361
+    // raftkvs.tla:1375
     const heard_2 = iface.readAt(frame.heard, srvId);
     if (heard_2 === undefined) return BLOCKED;
     if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:1362
+    // raftkvs.tla:1376
     if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:1363
+    // raftkvs.tla:1377
     if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:1364
+    // raftkvs.tla:1378
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:1366
+    // raftkvs.tla:1380
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:1367
+      // raftkvs.tla:1381
       switch (iface.choose(0, 2)) {
         case 0: {
-          // raftkvs.tla:1369
-          if (notMemberOf(srvId, fieldOf(config, 'voters', $1369_42), $1369_29)) {
-            // raftkvs.tla:1370
+          // raftkvs.tla:1383
+          if (notMemberOf(srvId, fieldOf(config, 'voters', $1383_42), $1383_29)) {
+            // raftkvs.tla:1384
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1370_45), $1370_35) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $1370_84), $1370_63)))
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1384_45), $1384_35) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $1384_84), $1384_63)))
               return BLOCKED;
           }
-          // raftkvs.tla:1372
-          if (asBoolean(learns, $1372_29)) {
-            // raftkvs.tla:1372
+          // raftkvs.tla:1386
+          if (asBoolean(learns, $1386_29)) {
+            // raftkvs.tla:1386
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $1372_45)) return BLOCKED;
+            if (!greaterThan(lastIndex(iface, log), 0, $1386_45)) return BLOCKED;
           }
-          // raftkvs.tla:1373
+          // raftkvs.tla:1387
           const leaderTimeout = iface.read(frame.leaderTimeout);
           if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $1373_31)) return BLOCKED;
-          // raftkvs.tla:1375
+          if (!asBoolean(leaderTimeout, $1387_31)) return BLOCKED;
+          // raftkvs.tla:1389
           const netLen = iface.readAt(frame.netLen, srvId);
           if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $1375_31)) return BLOCKED;
-          // raftkvs.tla:1376
+          if (!equals(netLen, 0, $1389_31)) return BLOCKED;
+          // raftkvs.tla:1390
           const versions = iface.read(frame.versions);
           if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $1376_38), 0, $1376_38b) ||
-            asBoolean(learns, $1376_58) ||
-            equals(fieldOf(versions, 'new', $1376_68), founders(iface), $1376_68b);
+          isPreVote = greaterThan(fieldOf(config, 'index', $1390_38), 0, $1390_38b) ||
+            asBoolean(learns, $1390_58) ||
+            equals(fieldOf(versions, 'new', $1390_68), founders(iface), $1390_68b);
           break;
         }
         default: {
-          // raftkvs.tla:1378
+          // raftkvs.tla:1392
           const preVotes = iface.readAt(frame.preVotes, srvId);
           if (preVotes === undefined) return BLOCKED;
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $1378_31) && equals(leader_2, nil(iface), $1378_55) &&
-            equals(term, add(currentTerm, 1, $1378_85), $1378_78)))
+          if (!(notEquals(preVotes, emptySet, $1392_31) && equals(leader_2, nil(iface), $1392_55) &&
+            equals(term, add(currentTerm, 1, $1392_85), $1392_78)))
             return BLOCKED;
-          // raftkvs.tla:1379
+          // raftkvs.tla:1393
           const preVotes_2 = iface.readAt(frame.preVotes, srvId);
           if (preVotes_2 === undefined) return BLOCKED;
           const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
           if (learnerVotes === undefined) return BLOCKED;
           if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:1380
+          // raftkvs.tla:1394
           isPreVote = false;
         }
       }
-      // raftkvs.tla:1383
+      // raftkvs.tla:1397
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $1383_29);
-      // raftkvs.tla:1384
+      term = add(currentTerm, 1, $1397_29);
+      // raftkvs.tla:1398
       idx = 1;
-      // raftkvs.tla:1385
+      // raftkvs.tla:1399
       if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1386
+      // raftkvs.tla:1400
       if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // raftkvs.tla:1387
+      // raftkvs.tla:1401
       if (!iface.writeAt(
         frame.learnerVotes,
         srvId,
-        asBoolean(learns, $1387_47) ? makeSet([srvId], $1387_59) : emptySet
+        asBoolean(learns, $1401_47) ? makeSet([srvId], $1401_59) : emptySet
       ))
         return BLOCKED;
-      // raftkvs.tla:1388
-      if (asBoolean(isPreVote, $1388_25)) {
-        // raftkvs.tla:1389
+      // raftkvs.tla:1402
+      if (asBoolean(isPreVote, $1402_25)) {
+        // raftkvs.tla:1403
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:1390
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1390_44))) return BLOCKED;
+        // raftkvs.tla:1404
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1404_44))) return BLOCKED;
       } else {
-        // raftkvs.tla:1393
+        // raftkvs.tla:1407
         if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:1394
+        // raftkvs.tla:1408
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        // raftkvs.tla:1395
+        // raftkvs.tla:1409
         if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-        // raftkvs.tla:1396
+        // raftkvs.tla:1410
         if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-        // raftkvs.tla:1397
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1397_50))) return BLOCKED;
-        // raftkvs.tla:1398
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1398_48))) return BLOCKED;
-        // raftkvs.tla:1399
+        // raftkvs.tla:1411
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1411_50))) return BLOCKED;
+        // raftkvs.tla:1412
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1412_48))) return BLOCKED;
+        // raftkvs.tla:1413
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1399_50)), () => learnerVotes)) {
-          // raftkvs.tla:1399
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1413_50)), () => learnerVotes)) {
+          // raftkvs.tla:1413
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
-        // raftkvs.tla:628
-        if (asBoolean(debug(iface), $628_13)) {
-          // raftkvs.tla:628
+        // raftkvs.tla:639
+        if (asBoolean(debug(iface), $639_13)) {
+          // raftkvs.tla:639
           iface.print(makeTuple('election', srvId, term));
         }
       }
@@ -4296,38 +4327,38 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:1406
+  // raftkvs.tla:1420
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1406_20)) {
-    // raftkvs.tla:633
-    if (asBoolean(exploreFail(iface), $633_13)) {
-      // raftkvs.tla:633
+  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1420_20)) {
+    // raftkvs.tla:644
+    if (asBoolean(exploreFail(iface), $644_13)) {
+      // raftkvs.tla:644
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
     }
-    // raftkvs.tla:1408
+    // raftkvs.tla:1422
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1408_21) && memberOf(idx, everybody(iface, members_3), $1408_36)) {
-      // raftkvs.tla:1409
-      if (asBoolean(isPreVote, $1409_25)) {
-        // raftkvs.tla:648
+    if (notEquals(idx, srvId, $1422_21) && memberOf(idx, everybody(iface, members_3), $1422_36)) {
+      // raftkvs.tla:1423
+      if (asBoolean(isPreVote, $1423_25)) {
+        // raftkvs.tla:659
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
         const plain = lazy(() => preVote(iface, term, log, srvId, idx));
-        const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
-        // raftkvs.tla:649
+        const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
+        // raftkvs.tla:660
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!asBoolean(isLearner, $649_18)) {
-          // raftkvs.tla:638
-          if (asBoolean(exploreFail(iface), $638_13)) {
-            // raftkvs.tla:639
+        if (!asBoolean(isLearner, $660_18)) {
+          // raftkvs.tla:649
+          if (asBoolean(exploreFail(iface), $649_13)) {
+            // raftkvs.tla:650
             switch (iface.choose(0, 2)) {
               case 0: {
-                // raftkvs.tla:639
+                // raftkvs.tla:650
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -4335,31 +4366,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 break;
               }
               default: {
-                // raftkvs.tla:639
+                // raftkvs.tla:650
                 const fd = iface.readAt(frame.fd, to());
                 if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $639_57)) return BLOCKED;
+                if (!asBoolean(fd, $650_57)) return BLOCKED;
               }
             }
           } else {
-            // raftkvs.tla:641
+            // raftkvs.tla:652
             const cluster = iface.readAt(frame.cluster, srvId);
             if (cluster === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
               return BLOCKED;
           }
         } else {
-          // raftkvs.tla:652
+          // raftkvs.tla:663
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
-          // raftkvs.tla:653
+          // raftkvs.tla:664
           if (isNew(iface, known, to())) {
-            // raftkvs.tla:638
-            if (asBoolean(exploreFail(iface), $638_13)) {
-              // raftkvs.tla:639
+            // raftkvs.tla:649
+            if (asBoolean(exploreFail(iface), $649_13)) {
+              // raftkvs.tla:650
               switch (iface.choose(1, 2)) {
                 case 0: {
-                  // raftkvs.tla:639
+                  // raftkvs.tla:650
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4369,14 +4400,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:639
+                  // raftkvs.tla:650
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $639_57)) return BLOCKED;
+                  if (!asBoolean(fd, $650_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:641
+              // raftkvs.tla:652
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4385,57 +4416,57 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:655
+            // raftkvs.tla:666
             const members_4 = iface.readAt(frame.members, srvId);
             if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $655_39), $655_32) &&
-              equals(fieldOf(members_4, 'index', $655_52), 0, $655_52b) &&
-              equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
-              // raftkvs.tla:638
-              if (asBoolean(exploreFail(iface), $638_13)) {
-                // raftkvs.tla:639
+            if (memberOf(to(), fieldOf(known, 'old', $666_39), $666_32) &&
+              equals(fieldOf(members_4, 'index', $666_52), 0, $666_52b) &&
+              equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
+              // raftkvs.tla:649
+              if (asBoolean(exploreFail(iface), $649_13)) {
+                // raftkvs.tla:650
                 switch (iface.choose(2, 2)) {
                   case 0: {
-                    // raftkvs.tla:639
+                    // raftkvs.tla:650
                     if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     break;
                   }
                   default: {
-                    // raftkvs.tla:639
+                    // raftkvs.tla:650
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $639_57)) return BLOCKED;
+                    if (!asBoolean(fd, $650_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:641
+                // raftkvs.tla:652
                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:1411
+        // raftkvs.tla:1425
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1411_32) && equals(currentTerm, term, $1411_60)) {
-          // raftkvs.tla:648
+        if (equals(state, candidate(iface), $1425_32) && equals(currentTerm, term, $1425_60)) {
+          // raftkvs.tla:659
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
-          const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
-          // raftkvs.tla:649
+          const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
+          // raftkvs.tla:660
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (!asBoolean(isLearner, $649_18)) {
-            // raftkvs.tla:638
-            if (asBoolean(exploreFail(iface), $638_13)) {
-              // raftkvs.tla:639
+          if (!asBoolean(isLearner, $660_18)) {
+            // raftkvs.tla:649
+            if (asBoolean(exploreFail(iface), $649_13)) {
+              // raftkvs.tla:650
               switch (iface.choose(3, 2)) {
                 case 0: {
-                  // raftkvs.tla:639
+                  // raftkvs.tla:650
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -4443,31 +4474,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:639
+                  // raftkvs.tla:650
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $639_57)) return BLOCKED;
+                  if (!asBoolean(fd, $650_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:641
+              // raftkvs.tla:652
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:652
+            // raftkvs.tla:663
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:653
+            // raftkvs.tla:664
             if (isNew(iface, known, to())) {
-              // raftkvs.tla:638
-              if (asBoolean(exploreFail(iface), $638_13)) {
-                // raftkvs.tla:639
+              // raftkvs.tla:649
+              if (asBoolean(exploreFail(iface), $649_13)) {
+                // raftkvs.tla:650
                 switch (iface.choose(4, 2)) {
                   case 0: {
-                    // raftkvs.tla:639
+                    // raftkvs.tla:650
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4477,14 +4508,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                     break;
                   }
                   default: {
-                    // raftkvs.tla:639
+                    // raftkvs.tla:650
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $639_57)) return BLOCKED;
+                    if (!asBoolean(fd, $650_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:641
+                // raftkvs.tla:652
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4493,30 +4524,30 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   return BLOCKED;
               }
             } else {
-              // raftkvs.tla:655
+              // raftkvs.tla:666
               const members_4 = iface.readAt(frame.members, srvId);
               if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $655_39), $655_32) &&
-                equals(fieldOf(members_4, 'index', $655_52), 0, $655_52b) &&
-                equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
-                // raftkvs.tla:638
-                if (asBoolean(exploreFail(iface), $638_13)) {
-                  // raftkvs.tla:639
+              if (memberOf(to(), fieldOf(known, 'old', $666_39), $666_32) &&
+                equals(fieldOf(members_4, 'index', $666_52), 0, $666_52b) &&
+                equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
+                // raftkvs.tla:649
+                if (asBoolean(exploreFail(iface), $649_13)) {
+                  // raftkvs.tla:650
                   switch (iface.choose(5, 2)) {
                     case 0: {
-                      // raftkvs.tla:639
+                      // raftkvs.tla:650
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       break;
                     }
                     default: {
-                      // raftkvs.tla:639
+                      // raftkvs.tla:650
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $639_57)) return BLOCKED;
+                      if (!asBoolean(fd, $650_57)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:641
+                  // raftkvs.tla:652
                   if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                 }
               }
@@ -4525,8 +4556,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:1415
-    idx = add(idx, 1, $1415_24);
+    // raftkvs.tla:1429
+    idx = add(idx, 1, $1429_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -4557,16 +4588,24 @@ class AServerAppendEntriesFrame extends Frame {
   leaderTimeout!: Resource;
   appendEntriesCh!: Resource;
   becomeLeaderCh!: Resource;
+  bulkTimeout!: Resource;
   cluster!: Resource;
   members!: Resource;
   snapshot!: Resource;
   transfers!: Resource;
+  spare!: Resource;
   idx: Value = defaultInitValue;
+  isOwing: Value = defaultInitValue;
+  inBulk: Value = defaultInitValue;
   heartbeat: Value = defaultInitValue;
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1435
+  // raftkvs.tla:1449
+  frame.isOwing = false;
+  // raftkvs.tla:1450
+  frame.inBulk = false;
+  // raftkvs.tla:1451
   frame.heartbeat = false;
 }
 
@@ -4576,43 +4615,60 @@ function AServerAppendEntries_serverAppendEntriesLoop(
 ): number {
   const srvId = frame.srvId;
   let idx = frame.idx;
+  let isOwing = frame.isOwing;
+  let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1440
+  // raftkvs.tla:1456
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1440_19)) return BLOCKED;
-  // raftkvs.tla:1441
-  const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
-  if (appendEntriesCh === undefined) return BLOCKED;
-  heartbeat = appendEntriesCh;
-  // raftkvs.tla:1442
-  if (!asBoolean(heartbeat, $1442_18)) {
-    // raftkvs.tla:1445
+  if (!equals(state, leader(iface), $1456_19)) return BLOCKED;
+  // raftkvs.tla:1457
+  if (asBoolean(isOwing, $1457_17)) {
+    // raftkvs.tla:1457
+    const bulkTimeout = iface.read(frame.bulkTimeout);
+    if (bulkTimeout === undefined) return BLOCKED;
+    inBulk = bulkTimeout;
+  }
+  // raftkvs.tla:1458
+  if (asBoolean(inBulk, $1458_17)) {
+    // raftkvs.tla:1458
+    isOwing = false;
+  } else {
+    // raftkvs.tla:1458
+    const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
+    if (appendEntriesCh === undefined) return BLOCKED;
+    heartbeat = appendEntriesCh;
+  }
+  // raftkvs.tla:1459
+  if (!asBoolean(heartbeat, $1459_18) && !asBoolean(inBulk, $1459_32)) {
+    // raftkvs.tla:1462
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1446
+    // raftkvs.tla:1463
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1446_27) ||
+    if (!(equals(arrived, 0, $1463_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1446_42),
+        subtract(lastIndex(iface, log), commitIndex, $1463_42),
         maxAppendEntries(iface),
-        $1446_42b
+        $1463_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1449
+  // raftkvs.tla:1466
   idx = 1;
   frame.idx = idx;
+  frame.isOwing = isOwing;
+  frame.inBulk = inBulk;
   frame.heartbeat = heartbeat;
   return label$AServerAppendEntries_appendEntriesLoop;
 }
@@ -4620,109 +4676,186 @@ function AServerAppendEntries_serverAppendEntriesLoop(
 function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): number {
   const srvId = frame.srvId;
   let idx = frame.idx;
+  let isOwing = frame.isOwing;
+  let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1452
+  // raftkvs.tla:1469
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1452_27), $1452_20)) {
-    // raftkvs.tla:633
-    if (asBoolean(exploreFail(iface), $633_13)) {
-      // raftkvs.tla:633
+  if (lessOrEqual(idx, len(matchIndex, $1469_27), $1469_20)) {
+    // raftkvs.tla:644
+    if (asBoolean(exploreFail(iface), $644_13)) {
+      // raftkvs.tla:644
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
     }
-    // raftkvs.tla:1454
+    // raftkvs.tla:1471
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1454_21) && equals(state, leader(iface), $1454_36)) {
-      // raftkvs.tla:1455
-      const config = iface.readAt(frame.members, srvId);
-      if (config === undefined) return BLOCKED;
-      const name = iface.readAt(frame.cluster, srvId);
-      if (name === undefined) return BLOCKED;
-      const term = iface.readAt(frame.currentTerm, srvId);
-      if (term === undefined) return BLOCKED;
-      const xlog = iface.readAt(frame.log, srvId);
-      if (xlog === undefined) return BLOCKED;
-      const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
-      if (matchIndex_2 === undefined) return BLOCKED;
-      const match = lazy(() => applyFunction(matchIndex_2, idx, $1460_33));
-      const next = iface.readAt(frame.nextIndex, srvId);
-      if (next === undefined) return BLOCKED;
-      const prev = lazy(() => subtract(applyFunction(next, idx, $1462_32), 1, $1462_32b));
-      // raftkvs.tla:1465
-      if (isMember(iface, config, idx) ||
-        (memberOf(idx, fieldOf(config, 'leaving', $1465_63), $1465_55) &&
-          lessThan(match(), fieldOf(config, 'index', $1465_89), $1465_81))) {
-        // raftkvs.tla:1466
-        if (asBoolean(heartbeat, $1466_33) && asBoolean(sendPulses(iface), $1466_46)) {
-          // raftkvs.tla:638
-          if (asBoolean(exploreFail(iface), $638_13)) {
-            // raftkvs.tla:639
-            switch (iface.choose(0, 2)) {
-              case 0: {
-                // raftkvs.tla:639
+    if (!(equals(idx, srvId, $1471_21) || notEquals(state, leader(iface), $1471_36))) {
+      // raftkvs.tla:1473
+      const spare = iface.readAt(frame.spare, srvId);
+      if (spare === undefined) return BLOCKED;
+      if (memberOf(idx, spare, $1473_28) && !asBoolean(heartbeat, $1473_53) && !asBoolean(inBulk, $1473_67)) {
+        // raftkvs.tla:1475
+        if (!asBoolean(isOwing, $1475_26)) {
+          // raftkvs.tla:1476
+          isOwing = true;
+          // raftkvs.tla:1477
+          if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        }
+      } else {
+        // raftkvs.tla:1480
+        const config = iface.readAt(frame.members, srvId);
+        if (config === undefined) return BLOCKED;
+        const name = iface.readAt(frame.cluster, srvId);
+        if (name === undefined) return BLOCKED;
+        const term = iface.readAt(frame.currentTerm, srvId);
+        if (term === undefined) return BLOCKED;
+        const xlog = iface.readAt(frame.log, srvId);
+        if (xlog === undefined) return BLOCKED;
+        const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
+        if (matchIndex_2 === undefined) return BLOCKED;
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $1485_33));
+        const next = iface.readAt(frame.nextIndex, srvId);
+        if (next === undefined) return BLOCKED;
+        const prev = lazy(() => subtract(applyFunction(next, idx, $1487_32), 1, $1487_32b));
+        // raftkvs.tla:1490
+        if (isMember(iface, config, idx) ||
+          (memberOf(idx, fieldOf(config, 'leaving', $1490_63), $1490_55) &&
+            lessThan(match(), fieldOf(config, 'index', $1490_89), $1490_81))) {
+          // raftkvs.tla:1491
+          if (asBoolean(heartbeat, $1491_33) && asBoolean(sendPulses(iface), $1491_46)) {
+            // raftkvs.tla:649
+            if (asBoolean(exploreFail(iface), $649_13)) {
+              // raftkvs.tla:650
+              switch (iface.choose(0, 2)) {
+                case 0: {
+                  // raftkvs.tla:650
+                  if (!iface.writeAt(
+                    frame.net,
+                    idx,
+                    signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+                  ))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:650
+                  const fd = iface.readAt(frame.fd, idx);
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $650_57)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:652
+              if (!iface.writeAt(
+                frame.net,
+                idx,
+                signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+              ))
+                return BLOCKED;
+            }
+          }
+          // raftkvs.tla:1494
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1494_41), $1494_33)) {
+            // raftkvs.tla:1499
+            const entries = equals(match(), prev(), $1499_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:1500
+            if (notEquals(entries, emptyTuple, $1500_41)) {
+              // raftkvs.tla:1501
+              if (!iface.writeAt(
+                frame.nextIndex,
+                srvId,
+                except(
+                  next,
+                  idx,
+                  () => add(add(prev(), len(entries, $1501_90), $1501_83), 1, $1501_83b),
+                  $1501_61
+                )
+              ))
+                return BLOCKED;
+            }
+            // raftkvs.tla:1503
+            if (asBoolean(heartbeat, $1503_41) || notEquals(entries, emptyTuple, $1503_54)) {
+              // raftkvs.tla:649
+              if (asBoolean(exploreFail(iface), $649_13)) {
+                // raftkvs.tla:650
+                switch (iface.choose(1, 2)) {
+                  case 0: {
+                    // raftkvs.tla:650
+                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                    if (commitIndex === undefined) return BLOCKED;
+                    if (!iface.writeAt(
+                      frame.net,
+                      idx,
+                      signed(
+                        iface,
+                        appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                        name,
+                        unknown_(iface)
+                      )
+                    ))
+                      return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // raftkvs.tla:650
+                    const fd = iface.readAt(frame.fd, idx);
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $650_57)) return BLOCKED;
+                  }
+                }
+              } else {
+                // raftkvs.tla:652
+                const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                if (commitIndex === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.net,
                   idx,
-                  signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+                  signed(
+                    iface,
+                    appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                    name,
+                    unknown_(iface)
+                  )
                 ))
                   return BLOCKED;
-                break;
-              }
-              default: {
-                // raftkvs.tla:639
-                const fd = iface.readAt(frame.fd, idx);
-                if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $639_57)) return BLOCKED;
               }
             }
-          } else {
-            // raftkvs.tla:641
-            if (!iface.writeAt(
-              frame.net,
-              idx,
-              signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
-            ))
-              return BLOCKED;
-          }
-        }
-        // raftkvs.tla:1469
-        if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1469_41), $1469_33)) {
-          // raftkvs.tla:1474
-          const entries = equals(match(), prev(), $1474_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
-          // raftkvs.tla:1475
-          if (notEquals(entries, emptyTuple, $1475_41)) {
-            // raftkvs.tla:1476
-            if (!iface.writeAt(
-              frame.nextIndex,
-              srvId,
-              except(
-                next,
-                idx,
-                () => add(add(prev(), len(entries, $1476_90), $1476_83), 1, $1476_83b),
-                $1476_61
-              )
-            ))
-              return BLOCKED;
-          }
-          // raftkvs.tla:1478
-          if (asBoolean(heartbeat, $1478_41) || notEquals(entries, emptyTuple, $1478_54)) {
-            // raftkvs.tla:638
-            if (asBoolean(exploreFail(iface), $638_13)) {
-              // raftkvs.tla:639
-              switch (iface.choose(1, 2)) {
+          } else if (asBoolean(heartbeat, $1509_40)) {
+            // raftkvs.tla:1509
+            // raftkvs.tla:1511
+            const under = iface.readAt(frame.transfers, srvId);
+            if (under === undefined) return BLOCKED;
+            const snapshot = iface.readAt(frame.snapshot, srvId);
+            if (snapshot === undefined) return BLOCKED;
+            const sent = lazy(
+              () => inDomain(idx, under, $1513_55, $1513_47)
+                ? applyFunction(under, idx, $1513_73)
+                : newTransfer(iface, snapshot)
+            );
+            // raftkvs.tla:649
+            if (asBoolean(exploreFail(iface), $649_13)) {
+              // raftkvs.tla:650
+              switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:639
-                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                  if (commitIndex === undefined) return BLOCKED;
+                  // raftkvs.tla:650
                   if (!iface.writeAt(
                     frame.net,
                     idx,
                     signed(
                       iface,
-                      appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                      installSnapshot(
+                        iface,
+                        term,
+                        fieldOf(sent(), 'snapshot', $1516_71),
+                        fieldOf(sent(), 'part', $1516_86),
+                        emptyTuple,
+                        srvId,
+                        idx
+                      ),
                       name,
                       unknown_(iface)
                     )
@@ -4731,22 +4864,28 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:639
+                  // raftkvs.tla:650
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $639_57)) return BLOCKED;
+                  if (!asBoolean(fd, $650_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:641
-              const commitIndex = iface.readAt(frame.commitIndex, srvId);
-              if (commitIndex === undefined) return BLOCKED;
+              // raftkvs.tla:652
               if (!iface.writeAt(
                 frame.net,
                 idx,
                 signed(
                   iface,
-                  appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                  installSnapshot(
+                    iface,
+                    term,
+                    fieldOf(sent(), 'snapshot', $1516_71),
+                    fieldOf(sent(), 'part', $1516_86),
+                    emptyTuple,
+                    srvId,
+                    idx
+                  ),
                   name,
                   unknown_(iface)
                 )
@@ -4754,96 +4893,31 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-        } else if (asBoolean(heartbeat, $1484_40)) {
-          // raftkvs.tla:1484
-          // raftkvs.tla:1486
-          const under = iface.readAt(frame.transfers, srvId);
-          if (under === undefined) return BLOCKED;
-          const snapshot = iface.readAt(frame.snapshot, srvId);
-          if (snapshot === undefined) return BLOCKED;
-          const sent = lazy(
-            () => inDomain(idx, under, $1488_55, $1488_47)
-              ? applyFunction(under, idx, $1488_73)
-              : newTransfer(iface, snapshot)
-          );
-          // raftkvs.tla:638
-          if (asBoolean(exploreFail(iface), $638_13)) {
-            // raftkvs.tla:639
-            switch (iface.choose(2, 2)) {
-              case 0: {
-                // raftkvs.tla:639
-                if (!iface.writeAt(
-                  frame.net,
-                  idx,
-                  signed(
-                    iface,
-                    installSnapshot(
-                      iface,
-                      term,
-                      fieldOf(sent(), 'snapshot', $1491_71),
-                      fieldOf(sent(), 'part', $1491_86),
-                      emptyTuple,
-                      srvId,
-                      idx
-                    ),
-                    name,
-                    unknown_(iface)
-                  )
-                ))
-                  return BLOCKED;
-                break;
-              }
-              default: {
-                // raftkvs.tla:639
-                const fd = iface.readAt(frame.fd, idx);
-                if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $639_57)) return BLOCKED;
-              }
-            }
-          } else {
-            // raftkvs.tla:641
-            if (!iface.writeAt(
-              frame.net,
-              idx,
-              signed(
-                iface,
-                installSnapshot(
-                  iface,
-                  term,
-                  fieldOf(sent(), 'snapshot', $1491_71),
-                  fieldOf(sent(), 'part', $1491_86),
-                  emptyTuple,
-                  srvId,
-                  idx
-                ),
-                name,
-                unknown_(iface)
-              )
-            ))
-              return BLOCKED;
-          }
         }
       }
     }
-    // raftkvs.tla:1498
-    idx = add(idx, 1, $1498_24);
+    // raftkvs.tla:1523
+    idx = add(idx, 1, $1523_24);
     frame.idx = idx;
+    frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1500
+  // raftkvs.tla:1525
   heartbeat = false;
-  // raftkvs.tla:1502
+  // raftkvs.tla:1526
+  inBulk = false;
+  // raftkvs.tla:1528
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1502_17)) {
-    // raftkvs.tla:1503
+  if (equals(state, leader(iface), $1528_17)) {
+    // raftkvs.tla:1529
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1504
-    if (lessThan(applyFunction(matched, srvId, $1504_25), lastIndex(iface, xlog), $1504_25b)) {
-      // raftkvs.tla:1505
+    // raftkvs.tla:1530
+    if (lessThan(applyFunction(matched, srvId, $1530_25), lastIndex(iface, xlog), $1530_25b)) {
+      // raftkvs.tla:1531
       if (!iface.writeAt(
         frame.plog,
         srvId,
@@ -4852,21 +4926,22 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1506_71), 1, $1506_71b),
+            add(applyFunction(matched, srvId, $1532_71), 1, $1532_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1507
+      // raftkvs.tla:1533
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1507_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1533_46)
       ))
         return BLOCKED;
     }
   }
+  frame.inBulk = inBulk;
   frame.heartbeat = heartbeat;
   return label$AServerAppendEntries_serverAppendEntriesLoop;
 }
@@ -4897,11 +4972,12 @@ class AServerAdvanceCommitIndexFrame extends Frame {
   becomeLeaderCh!: Resource;
   members!: Resource;
   joining!: Resource;
+  spare!: Resource;
   newCommitIndex: Value = defaultInitValue;
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1528
+  // raftkvs.tla:1554
   frame.newCommitIndex = 0;
 }
 
@@ -4911,18 +4987,18 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1533
+  // raftkvs.tla:1559
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1533_19)) return BLOCKED;
-  // raftkvs.tla:1534
+  if (!equals(state, leader(iface), $1559_19)) return BLOCKED;
+  // raftkvs.tla:1560
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -4932,29 +5008,49 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1536_35), matchIndex, joining);
-    // raftkvs.tla:1539
-    if (!isQuorum(
-      iface,
-      makeFunction(
-        domain(matched, $1539_39),
-        (k) => greaterThan(applyFunction(matched, k, $1539_58), committed, $1539_58b),
-        $1539_32
-      )
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1562_35), matchIndex, joining);
+    // raftkvs.tla:1565
+    if (!greaterOrEqual(
+      multiply(
+        countWhere(
+          domain(matched, $1565_42),
+          (k) => greaterThan(applyFunction(matched, k, $1565_59), committed, $1565_59b),
+          $1565_35,
+          $1565_23
+        ),
+        2,
+        $1565_23b
+      ),
+      cardinality(domain(matched, $1565_103), $1565_91),
+      $1565_23c
     ))
       return BLOCKED;
-    // raftkvs.tla:1540
+    // raftkvs.tla:1566
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:1541
-    if (!greaterThan(agreed, committed, $1541_27)) return BLOCKED;
-    // raftkvs.tla:1543
+    // raftkvs.tla:1567
+    if (!greaterThan(agreed, committed, $1567_27)) return BLOCKED;
+    // raftkvs.tla:1569
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1543_27)) return BLOCKED;
-    // raftkvs.tla:1544
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1569_27)) return BLOCKED;
+    // raftkvs.tla:1570
     newCommitIndex = agreed;
+    // raftkvs.tla:1571
+    if (asBoolean(thrifty(iface), $1571_25)) {
+      // raftkvs.tla:1571
+      if (!iface.writeAt(
+        frame.spare,
+        srvId,
+        setFilter(
+          domain(matched, $1571_59),
+          (k) => lessThan(applyFunction(matched, k, $1571_76), agreed, $1571_76b),
+          $1571_52
+        )
+      ))
+        return BLOCKED;
+    }
   }
   frame.newCommitIndex = newCommitIndex;
   return label$AServerAdvanceCommitIndex_applyLoop;
@@ -4963,78 +5059,78 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1551
+  // raftkvs.tla:1578
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1551_20)) {
-    // raftkvs.tla:633
-    if (asBoolean(exploreFail(iface), $633_13)) {
-      // raftkvs.tla:633
+  if (lessThan(commitIndex, newCommitIndex, $1578_20)) {
+    // raftkvs.tla:644
+    if (asBoolean(exploreFail(iface), $644_13)) {
+      // raftkvs.tla:644
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
     }
-    // raftkvs.tla:1553
+    // raftkvs.tla:1580
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1557_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1584_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1558_29) ? far() : add(from_, 1, $1558_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1585_29) ? far() : add(from_, 1, $1585_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1559_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1586_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1562
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1562_34))) return BLOCKED;
-      // raftkvs.tla:1563
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1563_40))) return BLOCKED;
-      // raftkvs.tla:1564
+      // raftkvs.tla:1589
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1589_34))) return BLOCKED;
+      // raftkvs.tla:1590
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1590_40))) return BLOCKED;
+      // raftkvs.tla:1591
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1565
-      if (equals(fieldOf(entry(), 'term', $1565_25), ownTerm(), $1565_25b)) {
-        // raftkvs.tla:1566
+      // raftkvs.tla:1592
+      if (equals(fieldOf(entry(), 'term', $1592_25), ownTerm(), $1592_25b)) {
+        // raftkvs.tla:1593
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1566_63)),
-          lazy(() => applyFunction(applied, 2, $1566_75)),
+          lazy(() => applyFunction(applied, 1, $1593_63)),
+          lazy(() => applyFunction(applied, 2, $1593_75)),
           () => srvId
         );
-        // raftkvs.tla:1567
-        if (greaterThan(len(answer_2, $1567_33), 0, $1567_33b)) {
-          // raftkvs.tla:1568
+        // raftkvs.tla:1594
+        if (greaterThan(len(answer_2, $1594_33), 0, $1594_33b)) {
+          // raftkvs.tla:1595
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1568_37), 'type', $1568_37b),
+            fieldOf(fieldOf(entry(), 'cmd', $1595_37), 'type', $1595_37b),
             openSession(iface),
-            $1568_37c
+            $1595_37c
           ) ||
             equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1568_69), 'type', $1568_69b),
+              fieldOf(fieldOf(entry(), 'cmd', $1595_69), 'type', $1595_69b),
               changeServer(iface),
-              $1568_69c
+              $1595_69c
             )) {
-            // raftkvs.tla:1569
+            // raftkvs.tla:1596
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1569_41),
-              withServers(iface, applyFunction(answer_2, 1, $1569_70), members_2)
+              fieldOf(entry(), 'client', $1596_41),
+              withServers(iface, applyFunction(answer_2, 1, $1596_70), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:1571
+            // raftkvs.tla:1598
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1571_41),
-              applyFunction(answer_2, 1, $1571_58)
+              fieldOf(entry(), 'client', $1598_41),
+              applyFunction(answer_2, 1, $1598_58)
             ))
               return BLOCKED;
           }
@@ -5043,7 +5139,7 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1580
+  // raftkvs.tla:1607
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5052,13 +5148,13 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1580_20) &&
-    notMemberOf(srvId, fieldOf(members_2, 'voters', $1581_33), $1581_20) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1582_20), commitIndex_2, $1582_20b)) {
-    // raftkvs.tla:671
+  if (equals(state, leader(iface), $1607_20) &&
+    notMemberOf(srvId, fieldOf(members_2, 'voters', $1608_33), $1608_20) &&
+    lessOrEqual(fieldOf(members_3, 'index', $1609_20), commitIndex_2, $1609_20b)) {
+    // raftkvs.tla:682
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $671_28), false, srvId, srvId)))
+    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $682_28), false, srvId, srvId)))
       return BLOCKED;
   }
   return label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop;
@@ -5102,14 +5198,14 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1606
+  // raftkvs.tla:1633
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5117,55 +5213,55 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1608
+    // raftkvs.tla:1635
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1608_24) &&
-      equals(state, candidate(iface), $1609_24) &&
+    if (asBoolean(signal, $1635_24) &&
+      equals(state, candidate(iface), $1636_24) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1611
+      // raftkvs.tla:1638
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1611_55), $1611_48),
-          () => add(lastIndex(iface, xlog), 1, $1611_74),
-          $1611_41
+          domain(fieldOf(config, 'servers', $1638_55), $1638_48),
+          () => add(lastIndex(iface, xlog), 1, $1638_74),
+          $1638_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1612
+      // raftkvs.tla:1639
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1612_56), $1612_49),
-          (j) => equals(j, srvId, $1612_78) ? lastIndex(iface, xlog) : 0,
-          $1612_42
+          domain(fieldOf(config, 'servers', $1639_56), $1639_49),
+          (j) => equals(j, srvId, $1639_78) ? lastIndex(iface, xlog) : 0,
+          $1639_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1613
+      // raftkvs.tla:1640
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1614
+      // raftkvs.tla:1641
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1616
+      // raftkvs.tla:1643
       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1617
+      // raftkvs.tla:1644
       if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1618
+      // raftkvs.tla:1645
       if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1619
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1619_41))) return BLOCKED;
-      // raftkvs.tla:1620
+      // raftkvs.tla:1646
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1646_41))) return BLOCKED;
+      // raftkvs.tla:1647
       if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1621
-      if (greaterThan(fieldOf(config, 'index', $1621_25), 0, $1621_25b)) {
-        // raftkvs.tla:1623
+      // raftkvs.tla:1648
+      if (greaterThan(fieldOf(config, 'index', $1648_25), 0, $1648_25b)) {
+        // raftkvs.tla:1650
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5175,11 +5271,11 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1625
+      // raftkvs.tla:1652
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:628
-      if (asBoolean(debug(iface), $628_13)) {
-        // raftkvs.tla:628
+      // raftkvs.tla:639
+      if (asBoolean(debug(iface), $639_13)) {
+        // raftkvs.tla:639
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -5213,57 +5309,57 @@ class AServerReconfigureFrame extends Frame {
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1645
+  // raftkvs.tla:1672
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1645_28));
-    // raftkvs.tla:1646
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1672_28));
+    // raftkvs.tla:1673
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1646_21)) {
-      // raftkvs.tla:1648
+    if (notEquals(state, leader(iface), $1673_21)) {
+      // raftkvs.tla:1675
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1648_27), nil(iface), $1648_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1649_28), 0, $1649_28b)) {
-      // raftkvs.tla:1649
-      // raftkvs.tla:1652
+      if (!notEquals(fieldOf(changesCh, 'msource', $1675_27), nil(iface), $1675_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1676_28), 0, $1676_28b)) {
+      // raftkvs.tla:1676
+      // raftkvs.tla:1679
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1653
-        if (!equals(fieldOf(known, 'old', $1653_31), emptySet, $1653_31b)) return BLOCKED;
-        // raftkvs.tla:1654
-        if (notEquals(fieldOf(known, 'new', $1654_29), founders(iface), $1654_29b)) {
-          // raftkvs.tla:1654
+        // raftkvs.tla:1680
+        if (!equals(fieldOf(known, 'old', $1680_31), emptySet, $1680_31b)) return BLOCKED;
+        // raftkvs.tla:1681
+        if (notEquals(fieldOf(known, 'new', $1681_29), founders(iface), $1681_29b)) {
+          // raftkvs.tla:1681
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1654_59)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1681_59)) return BLOCKED;
         }
       }
-      // raftkvs.tla:720
+      // raftkvs.tla:731
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $1656_35),
+          except(config(), 'cluster', incarnation, $1683_35),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $720_69),
-          $720_44
+          () => add(lastIndex(iface, xlog), 1, $731_69),
+          $731_44
         );
-        // raftkvs.tla:721
+        // raftkvs.tla:732
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:722
+        // raftkvs.tla:733
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5279,57 +5375,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$34(/* members: */ indexed),
-                  $723_49
+                  $734_49
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:724
+        // raftkvs.tla:735
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:725
+        // raftkvs.tla:736
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:727
+      // raftkvs.tla:738
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1658
+      // raftkvs.tla:1685
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:1659
+          // raftkvs.tla:1686
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1659_65));
-          // raftkvs.tla:714
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1686_65));
+          // raftkvs.tla:725
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $714_15), 0, $714_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $714_35), commitIndex, $714_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $725_15), 0, $725_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $725_35), commitIndex, $725_35b)))
             return BLOCKED;
-          // raftkvs.tla:715
+          // raftkvs.tla:726
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $715_15)) return BLOCKED;
-          // raftkvs.tla:1661
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $726_15)) return BLOCKED;
+          // raftkvs.tla:1688
           const reachable = iface.readAt(frame.reachable, srvId);
           if (reachable === undefined) return BLOCKED;
           const heard = iface.readAt(frame.heard, srvId);
@@ -5338,32 +5434,32 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (joining === undefined) return BLOCKED;
           const working = lazy(
             () => difference(
-              unionWith(union(reachable, heard, $1662_44), srvId, $1662_44b),
-              domain(joining, $1662_95),
-              $1662_43
+              unionWith(union(reachable, heard, $1689_44), srvId, $1689_44b),
+              domain(joining, $1689_95),
+              $1689_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1663_59),
-              lazy(() => fieldOf(cmd(), 'value', $1663_71)),
+              fieldOf(cmd(), 'server', $1690_59),
+              lazy(() => fieldOf(cmd(), 'value', $1690_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1664_41) &&
+            () => equals(refusal_2(), noValue(iface), $1691_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1664_80),
-                fieldOf(sm, 'sessions', $1664_97)
+                fieldOf(request, 'msource', $1691_80),
+                fieldOf(sm, 'sessions', $1691_97)
               )
           );
-          // raftkvs.tla:720
+          // raftkvs.tla:731
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -5372,17 +5468,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1666_80)),
-                  fieldOf(cmd(), 'value', $1666_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1693_80)),
+                  fieldOf(cmd(), 'value', $1693_92)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $720_69),
-              $720_44
+              () => add(lastIndex(iface, xlog), 1, $731_69),
+              $731_44
             );
-            // raftkvs.tla:721
+            // raftkvs.tla:732
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:722
+            // raftkvs.tla:733
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5394,96 +5490,96 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1667_47),
+                    /* client: */ fieldOf(request, 'msource', $1694_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1667_64),
+                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1694_64),
                       record$34(/* members: */ indexed),
-                      $723_49
+                      $734_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:724
+            // raftkvs.tla:735
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:725
+            // raftkvs.tla:736
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:727
+          // raftkvs.tla:738
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:1672
+          // raftkvs.tla:1699
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1672_37);
-          const j_count = elementCount(j_set, $1672_37);
+          const j_set = domain(joining, $1699_37);
+          const j_count = elementCount(j_set, $1699_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1672_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1699_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1672_67), 'name', $1672_67b));
-          // raftkvs.tla:1673
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1699_67), 'name', $1699_67b));
+          // raftkvs.tla:1700
           if (!(isMember(iface, config(), j) &&
             notEquals(
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1673_58), j, $1673_58b),
+                applyFunction(fieldOf(config(), 'incarnations', $1700_58), j, $1700_58b),
                 'name',
-                $1673_58c
+                $1700_58c
               ),
               name(),
-              $1673_58d
+              $1700_58d
             )))
             return BLOCKED;
-          // raftkvs.tla:714
+          // raftkvs.tla:725
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $714_15), 0, $714_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $714_35), commitIndex, $714_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $725_15), 0, $725_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $725_35), commitIndex, $725_35b)))
             return BLOCKED;
-          // raftkvs.tla:715
+          // raftkvs.tla:726
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $715_15)) return BLOCKED;
-          // raftkvs.tla:1675
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $726_15)) return BLOCKED;
+          // raftkvs.tla:1702
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1675_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1702_72))
           );
-          // raftkvs.tla:720
+          // raftkvs.tla:731
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1676_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1703_47),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $720_69),
-              $720_44
+              () => add(lastIndex(iface, xlog), 1, $731_69),
+              $731_44
             );
-            // raftkvs.tla:721
+            // raftkvs.tla:732
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:722
+            // raftkvs.tla:733
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5499,108 +5595,108 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$34(/* members: */ indexed),
-                      $723_49
+                      $734_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:724
+            // raftkvs.tla:735
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:725
+            // raftkvs.tla:736
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:727
+          // raftkvs.tla:738
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:1681
+          // raftkvs.tla:1708
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1681_51), $1681_44),
-              fieldOf(config(), 'voters', $1681_68),
-              $1681_44b
+              domain(fieldOf(config(), 'servers', $1708_51), $1708_44),
+              fieldOf(config(), 'voters', $1708_68),
+              $1708_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1681_37
+            $1708_37
           );
-          const j_count = elementCount(j_set, $1681_37);
+          const j_count = elementCount(j_set, $1708_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1681_37);
-          // raftkvs.tla:714
+          const j = elementAt(j_set, iface.choose(2, j_count), $1708_37);
+          // raftkvs.tla:725
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $714_15), 0, $714_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $714_35), commitIndex, $714_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $725_15), 0, $725_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $725_35), commitIndex, $725_35b)))
             return BLOCKED;
-          // raftkvs.tla:715
+          // raftkvs.tla:726
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $715_15)) return BLOCKED;
-          // raftkvs.tla:1683
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $726_15)) return BLOCKED;
+          // raftkvs.tla:1710
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          if (!(!inDomain(j, joining, $1683_41, $1683_35) ||
+          if (!(!inDomain(j, joining, $1710_41, $1710_35) ||
             equals(
-              fieldOf(applyFunction(joining_2, j, $1683_66), 'name', $1683_66b),
+              fieldOf(applyFunction(joining_2, j, $1710_66), 'name', $1710_66b),
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1683_91), j, $1683_91b),
+                applyFunction(fieldOf(config(), 'incarnations', $1710_91), j, $1710_91b),
                 'name',
-                $1683_91c
+                $1710_91c
               ),
-              $1683_66c
+              $1710_66c
             )))
             return BLOCKED;
-          // raftkvs.tla:1684
+          // raftkvs.tla:1711
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1684_35),
+            applyFunction(matchIndex, j, $1711_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1684_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1684_81)
+              fieldOf(config(), 'index', $1711_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1711_81)
             ),
-            $1684_35b
+            $1711_35b
           ))
             return BLOCKED;
-          // raftkvs.tla:720
+          // raftkvs.tla:731
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1685_69), $1685_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1712_69), $1712_43),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $720_69),
-              $720_44
+              () => add(lastIndex(iface, xlog), 1, $731_69),
+              $731_44
             );
-            // raftkvs.tla:721
+            // raftkvs.tla:732
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:722
+            // raftkvs.tla:733
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5616,33 +5712,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$34(/* members: */ indexed),
-                      $723_49
+                      $734_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:724
+            // raftkvs.tla:735
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $724_64), $724_60), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:725
+            // raftkvs.tla:736
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $725_62), $725_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:727
+          // raftkvs.tla:738
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -5675,178 +5771,178 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1701
+  // raftkvs.tla:1728
   frame.greeted = emptySet;
 }
 
 function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
   const srvId = frame.srvId;
   let greeted = frame.greeted;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1706
+  // raftkvs.tla:1733
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1707
+    // raftkvs.tla:1734
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1709
+        // raftkvs.tla:1736
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1709_27) &&
-          notEquals(fieldOf(config, 'cluster', $1709_55), unknown_(iface), $1709_55b)))
+        if (!(equals(cluster, unknown_(iface), $1736_27) &&
+          notEquals(fieldOf(config, 'cluster', $1736_55), unknown_(iface), $1736_55b)))
           return BLOCKED;
-        // raftkvs.tla:1710
+        // raftkvs.tla:1737
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1710_49), $1710_27)) return BLOCKED;
-        // raftkvs.tla:1711
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1711_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1737_49), $1737_27)) return BLOCKED;
+        // raftkvs.tla:1738
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1738_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1714
+        // raftkvs.tla:1741
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1714_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1714_64), $1714_57, $1714_47)))
+        if (!(asBoolean(isLearner, $1741_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1741_64), $1741_57, $1741_47)))
           return BLOCKED;
-        // raftkvs.tla:1715
+        // raftkvs.tla:1742
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1715_27), srvId, $1715_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1742_27), srvId, $1742_27b),
             'name',
-            $1715_27c
+            $1742_27c
           ),
           incarnation,
-          $1715_27d
+          $1742_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1716
+        // raftkvs.tla:1743
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1716_49), srvId, $1716_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1743_49), srvId, $1743_49b),
             'index',
-            $1716_49c
+            $1743_49c
           ),
-          $1716_27
+          $1743_27
         ))
           return BLOCKED;
-        // raftkvs.tla:665
+        // raftkvs.tla:676
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:666
+        // raftkvs.tla:677
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       case 2: {
-        // raftkvs.tla:1720
+        // raftkvs.tla:1747
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1720_27) && asBoolean(isVouchedFor, $1720_47))) return BLOCKED;
-        // raftkvs.tla:665
+        if (!(asBoolean(isLearner, $1747_27) && asBoolean(isVouchedFor, $1747_47))) return BLOCKED;
+        // raftkvs.tla:676
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:666
+        // raftkvs.tla:677
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1725
+        // raftkvs.tla:1752
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1725_27) && memberOf(srvId, founders(iface), $1725_47))) return BLOCKED;
-        // raftkvs.tla:1726
+        if (!(asBoolean(isLearner, $1752_27) && memberOf(srvId, founders(iface), $1752_47))) return BLOCKED;
+        // raftkvs.tla:1753
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1726_27)) return BLOCKED;
-        // raftkvs.tla:1727
+        if (!equals(lastIndex(iface, log), 0, $1753_27)) return BLOCKED;
+        // raftkvs.tla:1754
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1727_35);
-        // raftkvs.tla:1728
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1754_35);
+        // raftkvs.tla:1755
         if (!forAll(
-          domain(known, $1728_40),
-          (j) => notEquals(applyFunction(known, j, $1728_55), 'data', $1728_55b),
-          $1728_31
+          domain(known, $1755_40),
+          (j) => notEquals(applyFunction(known, j, $1755_55), 'data', $1755_55b),
+          $1755_31
         ))
           return BLOCKED;
-        // raftkvs.tla:1729
-        if (subsetOf(contacts(iface), domain(known, $1729_48), $1729_29)) {
-          // raftkvs.tla:665
+        // raftkvs.tla:1756
+        if (subsetOf(contacts(iface), domain(known, $1756_48), $1756_29)) {
+          // raftkvs.tla:676
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:666
+          // raftkvs.tla:677
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1731
+          // raftkvs.tla:1758
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1733
+          // raftkvs.tla:1760
           switch (iface.choose(1, 3)) {
             case 0: {
-              // raftkvs.tla:1734
+              // raftkvs.tla:1761
               if (!hasQuorum$lazy(
                 iface,
                 config,
                 lazy(
                   () => setFilter(
-                    domain(known, $1734_64),
-                    (j) => equals(applyFunction(known, j, $1734_79), 'new', $1734_79b),
-                    $1734_57
+                    domain(known, $1761_64),
+                    (j) => equals(applyFunction(known, j, $1761_79), 'new', $1761_79b),
+                    $1761_57
                   )
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1735
+              // raftkvs.tla:1762
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1735_39)) return BLOCKED;
-              // raftkvs.tla:665
+              if (!asBoolean(foundingTimeout, $1762_39)) return BLOCKED;
+              // raftkvs.tla:676
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:666
+              // raftkvs.tla:677
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1737
+              // raftkvs.tla:1764
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             case 1: {
-              // raftkvs.tla:1739
+              // raftkvs.tla:1766
               const j_set = difference(
                 contacts(iface),
-                union(domain(known, $1739_57), greeted, $1739_57b),
-                $1739_45
+                union(domain(known, $1766_57), greeted, $1766_57b),
+                $1766_45
               );
-              const j_count = elementCount(j_set, $1739_45);
+              const j_count = elementCount(j_set, $1766_45);
               if (j_count === 0) return BLOCKED;
-              const j = elementAt(j_set, iface.choose(2, j_count), $1739_45);
-              // raftkvs.tla:1740
+              const j = elementAt(j_set, iface.choose(2, j_count), $1766_45);
+              // raftkvs.tla:1767
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
               if (!isNew(iface, versions, j)) return BLOCKED;
-              // raftkvs.tla:648
+              // raftkvs.tla:659
               {
                 const plain = lazy(() => join(iface, srvId, j));
-                const to = lazy(() => fieldOf(plain(), 'mdest', $648_37));
-                // raftkvs.tla:649
+                const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
+                // raftkvs.tla:660
                 const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                 if (isLearner_2 === undefined) return BLOCKED;
-                if (!asBoolean(isLearner_2, $649_18)) {
-                  // raftkvs.tla:638
-                  if (asBoolean(exploreFail(iface), $638_13)) {
-                    // raftkvs.tla:639
+                if (!asBoolean(isLearner_2, $660_18)) {
+                  // raftkvs.tla:649
+                  if (asBoolean(exploreFail(iface), $649_13)) {
+                    // raftkvs.tla:650
                     switch (iface.choose(3, 2)) {
                       case 0: {
-                        // raftkvs.tla:639
+                        // raftkvs.tla:650
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -5854,31 +5950,31 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                         break;
                       }
                       default: {
-                        // raftkvs.tla:639
+                        // raftkvs.tla:650
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $639_57)) return BLOCKED;
+                        if (!asBoolean(fd, $650_57)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:641
+                    // raftkvs.tla:652
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:652
+                  // raftkvs.tla:663
                   const known_2 = iface.read(frame.versions);
                   if (known_2 === undefined) return BLOCKED;
-                  // raftkvs.tla:653
+                  // raftkvs.tla:664
                   if (isNew(iface, known_2, to())) {
-                    // raftkvs.tla:638
-                    if (asBoolean(exploreFail(iface), $638_13)) {
-                      // raftkvs.tla:639
+                    // raftkvs.tla:649
+                    if (asBoolean(exploreFail(iface), $649_13)) {
+                      // raftkvs.tla:650
                       switch (iface.choose(4, 2)) {
                         case 0: {
-                          // raftkvs.tla:639
+                          // raftkvs.tla:650
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5888,14 +5984,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                           break;
                         }
                         default: {
-                          // raftkvs.tla:639
+                          // raftkvs.tla:650
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $639_57)) return BLOCKED;
+                          if (!asBoolean(fd, $650_57)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:641
+                      // raftkvs.tla:652
                       const cluster = iface.readAt(frame.cluster, srvId);
                       if (cluster === undefined) return BLOCKED;
                       const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5904,49 +6000,49 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                         return BLOCKED;
                     }
                   } else {
-                    // raftkvs.tla:655
+                    // raftkvs.tla:666
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (memberOf(to(), fieldOf(known_2, 'old', $655_39), $655_32) &&
-                      equals(fieldOf(members_2, 'index', $655_52), 0, $655_52b) &&
-                      equals(fieldOf(plain(), 'mtype', $655_80), appendEntriesResponse(iface), $655_80b)) {
-                      // raftkvs.tla:638
-                      if (asBoolean(exploreFail(iface), $638_13)) {
-                        // raftkvs.tla:639
+                    if (memberOf(to(), fieldOf(known_2, 'old', $666_39), $666_32) &&
+                      equals(fieldOf(members_2, 'index', $666_52), 0, $666_52b) &&
+                      equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
+                      // raftkvs.tla:649
+                      if (asBoolean(exploreFail(iface), $649_13)) {
+                        // raftkvs.tla:650
                         switch (iface.choose(5, 2)) {
                           case 0: {
-                            // raftkvs.tla:639
+                            // raftkvs.tla:650
                             if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                             break;
                           }
                           default: {
-                            // raftkvs.tla:639
+                            // raftkvs.tla:650
                             const fd = iface.readAt(frame.fd, to());
                             if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $639_57)) return BLOCKED;
+                            if (!asBoolean(fd, $650_57)) return BLOCKED;
                           }
                         }
                       } else {
-                        // raftkvs.tla:641
+                        // raftkvs.tla:652
                         if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       }
                     }
                   }
                 }
               }
-              // raftkvs.tla:1742
-              greeted = unionWith(greeted, j, $1742_48);
-              // raftkvs.tla:1743
+              // raftkvs.tla:1769
+              greeted = unionWith(greeted, j, $1769_48);
+              // raftkvs.tla:1770
               if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1746
+              // raftkvs.tla:1773
               const joinTimeout = iface.read(frame.joinTimeout);
               if (joinTimeout === undefined) return BLOCKED;
-              if (!(notEquals(greeted, emptySet, $1746_39) && asBoolean(joinTimeout, $1746_55)))
+              if (!(notEquals(greeted, emptySet, $1773_39) && asBoolean(joinTimeout, $1773_55)))
                 return BLOCKED;
-              // raftkvs.tla:1747
+              // raftkvs.tla:1774
               greeted = emptySet;
             }
           }
@@ -5981,22 +6077,22 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
   frame: AServerTakeSnapshotFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:633
-  if (asBoolean(exploreFail(iface), $633_13)) {
-    // raftkvs.tla:633
+  // raftkvs.tla:644
+  if (asBoolean(exploreFail(iface), $644_13)) {
+    // raftkvs.tla:644
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $633_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
   }
-  // raftkvs.tla:1766
+  // raftkvs.tla:1793
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1768
-    if (!greaterThan(fieldOf(config, 'index', $1768_23), 0, $1768_23b)) return BLOCKED;
-    // raftkvs.tla:1769
+    // raftkvs.tla:1795
+    if (!greaterThan(fieldOf(config, 'index', $1795_23), 0, $1795_23b)) return BLOCKED;
+    // raftkvs.tla:1796
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6004,7 +6100,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1772_34) ? applyFunction(matchIndex, srvId, $1772_61) : committed
+      () => equals(state, leader(iface), $1799_34) ? applyFunction(matchIndex, srvId, $1799_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6013,12 +6109,12 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1779
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1779_35), $1779_27) &&
-      greaterOrEqual(written(), committed, $1779_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1779_73), committed, $1779_73b)))
+    // raftkvs.tla:1806
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1806_35), $1806_27) &&
+      greaterOrEqual(written(), committed, $1806_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1806_73), committed, $1806_73b)))
       return BLOCKED;
-    // raftkvs.tla:1780
+    // raftkvs.tla:1807
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
@@ -6031,26 +6127,26 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1785
+    // raftkvs.tla:1812
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$37(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1785_70), $1785_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1812_70), $1812_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1786
+    // raftkvs.tla:1813
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1786_25) &&
+    if (equals(state_2, leader(iface), $1813_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1786_69), $1786_62), $1786_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1813_69), $1813_62), $1813_50),
         maxSessions(iface),
-        $1786_50b
+        $1813_50b
       )) {
-      // raftkvs.tla:1788
+      // raftkvs.tla:1815
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6063,16 +6159,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1789_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1816_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1790
+      // raftkvs.tla:1817
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1792
+      // raftkvs.tla:1819
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6089,14 +6185,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1802
+  // raftkvs.tla:1829
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1804
+  // raftkvs.tla:1831
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6120,25 +6216,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1809
+  // raftkvs.tla:1836
   frame.servers = contacts(iface);
-  // raftkvs.tla:1810
+  // raftkvs.tla:1837
   frame.leader = nil(iface);
-  // raftkvs.tla:1813
+  // raftkvs.tla:1840
   frame.reqIdx = 0;
-  // raftkvs.tla:1814
+  // raftkvs.tla:1841
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1818
+  // raftkvs.tla:1845
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1819
-  reqIdx = add(reqIdx, 1, $1819_23);
+  // raftkvs.tla:1846
+  reqIdx = add(reqIdx, 1, $1846_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6150,51 +6246,50 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const req = frame.req;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1822
-  if (equals(leader_2, nil(iface), $1822_17)) {
-    // raftkvs.tla:1823
+  // raftkvs.tla:1849
+  if (equals(leader_2, nil(iface), $1849_17)) {
+    // raftkvs.tla:1850
     const i_set = servers;
-    const i_count = elementCount(i_set, $1823_29);
+    const i_count = elementCount(i_set, $1850_29);
     if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1823_29);
-    // raftkvs.tla:1825
+    const i = elementAt(i_set, iface.choose(0, i_count), $1850_29);
+    // raftkvs.tla:1852
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs.tla:1825
+        // raftkvs.tla:1852
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1825_37)) return BLOCKED;
+        if (!!asBoolean(fd, $1852_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1825
+        // raftkvs.tla:1852
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1825_57)) return BLOCKED;
+        if (!asBoolean(timeout, $1852_57)) return BLOCKED;
       }
     }
-    // raftkvs.tla:1826
+    // raftkvs.tla:1853
     leader_2 = i;
   }
-  // raftkvs.tla:1829
-  if (equals(session, nil(iface), $1829_17)) {
-    // raftkvs.tla:1830
+  // raftkvs.tla:1856
+  if (equals(session, nil(iface), $1856_17)) {
+    // raftkvs.tla:1857
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
-    if (memberOf(leader_2, fieldOf(versions, 'old', $1830_32), $1830_21)) {
-      // raftkvs.tla:1830
-      session = fieldOf(req, 'session', $1830_59);
+    if (memberOf(leader_2, fieldOf(versions, 'old', $1857_32), $1857_21)) {
+      // raftkvs.tla:1857
+      session = fieldOf(req, 'session', $1857_59);
     }
   }
-  // raftkvs.tla:1832
-  if (notEquals(session, nil(iface), $1832_17) &&
-    memberOf(fieldOf(req, 'type', $1832_34), makeSet([put(iface), get_(iface)], $1832_47), $1832_34b)) {
-    // raftkvs.tla:638
-    if (asBoolean(exploreFail(iface), $638_13)) {
-      // raftkvs.tla:639
+  // raftkvs.tla:1859
+  if (notEquals(session, nil(iface), $1859_17) && isOfFirstVersion(iface, req)) {
+    // raftkvs.tla:649
+    if (asBoolean(exploreFail(iface), $649_13)) {
+      // raftkvs.tla:650
       switch (iface.choose(2, 2)) {
         case 0: {
-          // raftkvs.tla:639
+          // raftkvs.tla:650
           if (!iface.writeAt(
             frame.net,
             leader_2,
@@ -6204,14 +6299,14 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
           break;
         }
         default: {
-          // raftkvs.tla:639
+          // raftkvs.tla:650
           const fd = iface.readAt(frame.fd, leader_2);
           if (fd === undefined) return BLOCKED;
-          if (!asBoolean(fd, $639_57)) return BLOCKED;
+          if (!asBoolean(fd, $650_57)) return BLOCKED;
         }
       }
     } else {
-      // raftkvs.tla:641
+      // raftkvs.tla:652
       if (!iface.writeAt(
         frame.net,
         leader_2,
@@ -6219,31 +6314,31 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1834
+    // raftkvs.tla:1861
     if (!iface.write(frame.timeout, true)) return BLOCKED;
     frame.leader = leader_2;
     frame.session = session;
     return label$AClient_receiveResponse;
   } else {
-    // raftkvs.tla:1835
+    // raftkvs.tla:1862
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
     if (isNew(iface, versions, leader_2)) {
-      // raftkvs.tla:638
-      if (asBoolean(exploreFail(iface), $638_13)) {
-        // raftkvs.tla:639
+      // raftkvs.tla:649
+      if (asBoolean(exploreFail(iface), $649_13)) {
+        // raftkvs.tla:650
         switch (iface.choose(3, 2)) {
           case 0: {
-            // raftkvs.tla:639
+            // raftkvs.tla:650
             if (!iface.writeAt(
               frame.net,
               leader_2,
-              equals(session, nil(iface), $1837_25)
+              equals(session, nil(iface), $1864_25)
                 ? clientRequest(
                   iface,
                   openSessionCommand(iface, req),
                   nil(iface),
-                  fieldOf(req, 'nonce', $1837_88),
+                  fieldOf(req, 'nonce', $1864_88),
                   iface.self,
                   leader_2
                 )
@@ -6253,23 +6348,23 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             break;
           }
           default: {
-            // raftkvs.tla:639
+            // raftkvs.tla:650
             const fd = iface.readAt(frame.fd, leader_2);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $639_57)) return BLOCKED;
+            if (!asBoolean(fd, $650_57)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:641
+        // raftkvs.tla:652
         if (!iface.writeAt(
           frame.net,
           leader_2,
-          equals(session, nil(iface), $1837_25)
+          equals(session, nil(iface), $1864_25)
             ? clientRequest(
               iface,
               openSessionCommand(iface, req),
               nil(iface),
-              fieldOf(req, 'nonce', $1837_88),
+              fieldOf(req, 'nonce', $1864_88),
               iface.self,
               leader_2
             )
@@ -6277,21 +6372,21 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1839
+      // raftkvs.tla:1866
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:1842
+      // raftkvs.tla:1869
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1842_23)) return BLOCKED;
-      // raftkvs.tla:1843
+      if (!asBoolean(timeout, $1869_23)) return BLOCKED;
+      // raftkvs.tla:1870
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:1844
+      // raftkvs.tla:1871
       leader_2 = nil(iface);
-      // raftkvs.tla:1845
+      // raftkvs.tla:1872
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6306,77 +6401,77 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1849
+  // raftkvs.tla:1876
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1850
+      // raftkvs.tla:1877
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1851
+      // raftkvs.tla:1878
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $1851_48);
-      // raftkvs.tla:1852
+      const result = fieldOf(message, 'mresponse', $1878_48);
+      // raftkvs.tla:1879
       resp = nil(iface);
-      // raftkvs.tla:1853
-      if (notEquals(fieldOf(result, 'session', $1853_25), session, $1853_25b) ||
+      // raftkvs.tla:1880
+      if (notEquals(fieldOf(result, 'session', $1880_25), session, $1880_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $1853_53),
-          equals(session, nil(iface), $1853_70) ? fieldOf(req, 'nonce', $1853_89) : reqIdx,
-          $1853_53b
+          fieldOf(result, 'idx', $1880_53),
+          equals(session, nil(iface), $1880_70) ? fieldOf(req, 'nonce', $1880_89) : reqIdx,
+          $1880_53b
         )) {
-        // raftkvs.tla:1855
+        // raftkvs.tla:1882
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs.tla:1857
-        leader_2 = fieldOf(message, 'mleaderHint', $1857_35);
-        // raftkvs.tla:1858
-        if (inDomain('mservers', message, $1858_44, $1858_29)) {
-          // raftkvs.tla:1859
+        // raftkvs.tla:1884
+        leader_2 = fieldOf(message, 'mleaderHint', $1884_35);
+        // raftkvs.tla:1885
+        if (inDomain('mservers', message, $1885_44, $1885_29)) {
+          // raftkvs.tla:1886
           servers = union(
             servers,
             setFilter(
-              domain(fieldOf(message, 'mservers', $1859_67), $1859_60),
+              domain(fieldOf(message, 'mservers', $1886_67), $1886_60),
               (j) => notEquals(
-                applyFunction(fieldOf(message, 'mservers', $1859_86), j, $1859_86b),
+                applyFunction(fieldOf(message, 'mservers', $1886_86), j, $1886_86b),
                 removed(iface),
-                $1859_86c
+                $1886_86c
               ),
-              $1859_53
+              $1886_53
             ),
-            $1859_40
+            $1886_40
           );
         }
-        // raftkvs.tla:1861
-        if (!asBoolean(fieldOf(message, 'msuccess', $1861_30), $1861_30) &&
-          notEquals(leader_2, nil(iface), $1861_50)) {
-          // raftkvs.tla:1862
+        // raftkvs.tla:1888
+        if (!asBoolean(fieldOf(message, 'msuccess', $1888_30), $1888_30) &&
+          notEquals(leader_2, nil(iface), $1888_50)) {
+          // raftkvs.tla:1889
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $1863_36)) {
-          // raftkvs.tla:1863
-          // raftkvs.tla:1864
-          session = equals(fieldOf(result, 'opened', $1864_43), nil(iface), $1864_43b)
-            ? fieldOf(req, 'session', $1864_68)
-            : fieldOf(result, 'opened', $1864_85);
-          // raftkvs.tla:1865
+        } else if (equals(session, nil(iface), $1890_36)) {
+          // raftkvs.tla:1890
+          // raftkvs.tla:1891
+          session = equals(fieldOf(result, 'opened', $1891_43), nil(iface), $1891_43b)
+            ? fieldOf(req, 'session', $1891_68)
+            : fieldOf(result, 'opened', $1891_85);
+          // raftkvs.tla:1892
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:1867
+          // raftkvs.tla:1894
           if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-          // raftkvs.tla:1868
-          if (!asBoolean(fieldOf(message, 'msuccess', $1868_34), $1868_34)) {
-            // raftkvs.tla:1868
+          // raftkvs.tla:1895
+          if (!asBoolean(fieldOf(message, 'msuccess', $1895_34), $1895_34)) {
+            // raftkvs.tla:1895
             session = nil(iface);
           }
-          // raftkvs.tla:1869
+          // raftkvs.tla:1896
           req = nil(iface);
           frame.servers = servers;
           frame.leader = leader_2;
@@ -6388,28 +6483,28 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     case 1: {
-      // raftkvs.tla:1874
+      // raftkvs.tla:1901
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1874_23)) return BLOCKED;
-      // raftkvs.tla:1875
+      if (!asBoolean(fd, $1901_23)) return BLOCKED;
+      // raftkvs.tla:1902
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1875_23)) return BLOCKED;
-      // raftkvs.tla:1876
+      if (!equals(netLen, 0, $1902_23)) return BLOCKED;
+      // raftkvs.tla:1903
       leader_2 = nil(iface);
-      // raftkvs.tla:1877
+      // raftkvs.tla:1904
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1879
+      // raftkvs.tla:1906
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1879_23)) return BLOCKED;
-      // raftkvs.tla:1880
+      if (!asBoolean(timeout, $1906_23)) return BLOCKED;
+      // raftkvs.tla:1907
       leader_2 = nil(iface);
-      // raftkvs.tla:1881
+      // raftkvs.tla:1908
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -6556,16 +6651,18 @@ export const AServerAppendEntries: MPCalArchetype = {
     'AServerAppendEntries.leaderTimeout',
     'AServerAppendEntries.appendEntriesCh',
     'AServerAppendEntries.becomeLeaderCh',
+    'AServerAppendEntries.bulkTimeout',
     'AServerAppendEntries.cluster',
     'AServerAppendEntries.members',
     'AServerAppendEntries.snapshot',
-    'AServerAppendEntries.transfers'
+    'AServerAppendEntries.transfers',
+    'AServerAppendEntries.spare'
   ],
   requiredValParams: ['AServerAppendEntries.srvId'],
   module: mpcalModule,
   jumpTable,
   procTable,
-  locals: ['idx', 'heartbeat'],
+  locals: ['idx', 'isOwing', 'inBulk', 'heartbeat'],
   newFrame: () => new AServerAppendEntriesFrame(),
   preAmble: AServerAppendEntries_preAmble,
 };
@@ -6595,7 +6692,8 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
     'AServerAdvanceCommitIndex.appendEntriesCh',
     'AServerAdvanceCommitIndex.becomeLeaderCh',
     'AServerAdvanceCommitIndex.members',
-    'AServerAdvanceCommitIndex.joining'
+    'AServerAdvanceCommitIndex.joining',
+    'AServerAdvanceCommitIndex.spare'
   ],
   requiredValParams: ['AServerAdvanceCommitIndex.srvId'],
   module: mpcalModule,
@@ -6767,1221 +6865,1247 @@ export const AClient: MPCalArchetype = {
   preAmble: AClient_preAmble,
 };
 
-const $71_32 = site('raftkvs.tla', 71, 32, '1..NumServers');
-const $72_32 = site('raftkvs.tla', 72, 32, '(1 * NumServers + 1)..(2 * NumServers)');
-const $72_33 = site('raftkvs.tla', 72, 33, '1 * NumServers');
-const $72_33b = site('raftkvs.tla', 72, 33, '1 * NumServers + 1');
-const $72_55 = site('raftkvs.tla', 72, 55, '2 * NumServers');
-const $73_32 = site('raftkvs.tla', 73, 32, '(2 * NumServers + 1)..(3 * NumServers)');
-const $73_33 = site('raftkvs.tla', 73, 33, '2 * NumServers');
-const $73_33b = site('raftkvs.tla', 73, 33, '2 * NumServers + 1');
-const $73_55 = site('raftkvs.tla', 73, 55, '3 * NumServers');
-const $74_32 = site('raftkvs.tla', 74, 32, '(3 * NumServers + 1)..(4 * NumServers)');
-const $74_33 = site('raftkvs.tla', 74, 33, '3 * NumServers');
-const $74_33b = site('raftkvs.tla', 74, 33, '3 * NumServers + 1');
-const $74_55 = site('raftkvs.tla', 74, 55, '4 * NumServers');
-const $75_32 = site('raftkvs.tla', 75, 32, '(4 * NumServers + 1)..(5 * NumServers)');
-const $75_33 = site('raftkvs.tla', 75, 33, '4 * NumServers');
-const $75_33b = site('raftkvs.tla', 75, 33, '4 * NumServers + 1');
-const $75_55 = site('raftkvs.tla', 75, 55, '5 * NumServers');
-const $76_35 = site('raftkvs.tla', 76, 35, 'ExploreFail');
-const $76_52 = site('raftkvs.tla', 76, 52, '(5 * NumServers + 1)..(6 * NumServers)');
-const $76_53 = site('raftkvs.tla', 76, 53, '5 * NumServers');
-const $76_53b = site('raftkvs.tla', 76, 53, '5 * NumServers + 1');
-const $76_75 = site('raftkvs.tla', 76, 75, '6 * NumServers');
-const $77_32 = site('raftkvs.tla', 77, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
-const $77_33 = site('raftkvs.tla', 77, 33, '6 * NumServers');
-const $77_33b = site('raftkvs.tla', 77, 33, '6 * NumServers + 1');
-const $77_55 = site('raftkvs.tla', 77, 55, '6 * NumServers');
-const $77_55b = site('raftkvs.tla', 77, 55, '6 * NumServers + NumClients');
-const $78_32 = site('raftkvs.tla', 78, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
+const $72_32 = site('raftkvs.tla', 72, 32, '1..NumServers');
+const $73_32 = site('raftkvs.tla', 73, 32, '(1 * NumServers + 1)..(2 * NumServers)');
+const $73_33 = site('raftkvs.tla', 73, 33, '1 * NumServers');
+const $73_33b = site('raftkvs.tla', 73, 33, '1 * NumServers + 1');
+const $73_55 = site('raftkvs.tla', 73, 55, '2 * NumServers');
+const $74_32 = site('raftkvs.tla', 74, 32, '(2 * NumServers + 1)..(3 * NumServers)');
+const $74_33 = site('raftkvs.tla', 74, 33, '2 * NumServers');
+const $74_33b = site('raftkvs.tla', 74, 33, '2 * NumServers + 1');
+const $74_55 = site('raftkvs.tla', 74, 55, '3 * NumServers');
+const $75_32 = site('raftkvs.tla', 75, 32, '(3 * NumServers + 1)..(4 * NumServers)');
+const $75_33 = site('raftkvs.tla', 75, 33, '3 * NumServers');
+const $75_33b = site('raftkvs.tla', 75, 33, '3 * NumServers + 1');
+const $75_55 = site('raftkvs.tla', 75, 55, '4 * NumServers');
+const $76_32 = site('raftkvs.tla', 76, 32, '(4 * NumServers + 1)..(5 * NumServers)');
+const $76_33 = site('raftkvs.tla', 76, 33, '4 * NumServers');
+const $76_33b = site('raftkvs.tla', 76, 33, '4 * NumServers + 1');
+const $76_55 = site('raftkvs.tla', 76, 55, '5 * NumServers');
+const $77_35 = site('raftkvs.tla', 77, 35, 'ExploreFail');
+const $77_52 = site('raftkvs.tla', 77, 52, '(5 * NumServers + 1)..(6 * NumServers)');
+const $77_53 = site('raftkvs.tla', 77, 53, '5 * NumServers');
+const $77_53b = site('raftkvs.tla', 77, 53, '5 * NumServers + 1');
+const $77_75 = site('raftkvs.tla', 77, 75, '6 * NumServers');
+const $78_32 = site('raftkvs.tla', 78, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
 const $78_33 = site('raftkvs.tla', 78, 33, '6 * NumServers');
-const $78_33b = site('raftkvs.tla', 78, 33, '6 * NumServers + NumClients');
-const $78_33c = site('raftkvs.tla', 78, 33, '6 * NumServers + NumClients + 1');
-const $78_68 = site('raftkvs.tla', 78, 68, '6 * NumServers');
-const $78_68b = site('raftkvs.tla', 78, 68, '6 * NumServers + NumClients');
-const $78_68c = site('raftkvs.tla', 78, 68, '6 * NumServers + NumClients + NumGuests');
-const $79_32 = site('raftkvs.tla', 79, 32, '(-NumServers)..(-1)');
-const $79_33 = site('raftkvs.tla', 79, 33, '-NumServers');
-const $80_32 = site('raftkvs.tla', 80, 32, '(-2 * NumServers)..(-NumServers - 1)');
-const $80_33 = site('raftkvs.tla', 80, 33, '-2 * NumServers');
-const $80_34 = site('raftkvs.tla', 80, 34, '2 * NumServers');
-const $80_52 = site('raftkvs.tla', 80, 52, '-NumServers');
-const $80_52b = site('raftkvs.tla', 80, 52, '-NumServers - 1');
-const $81_32 = site('raftkvs.tla', 81, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
-const $81_33 = site('raftkvs.tla', 81, 33, '-3 * NumServers');
-const $81_34 = site('raftkvs.tla', 81, 34, '3 * NumServers');
-const $81_52 = site('raftkvs.tla', 81, 52, '-2 * NumServers');
-const $81_52b = site('raftkvs.tla', 81, 52, '-2 * NumServers - 1');
-const $81_53 = site('raftkvs.tla', 81, 53, '2 * NumServers');
-const $87_13 = site('raftkvs.tla', 87, 13, 'Founders \\cup AddedServers');
-const $90_16 = site('raftkvs.tla', 90, 16, '6 * NumServers');
-const $93_12 = site('raftkvs.tla', 93, 12, 'ServerSet \\cup ClientSet');
-const $93_12b = site('raftkvs.tla', 93, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
-const $140_11 = site('raftkvs.tla', 140, 11, '{Key1, Key2}');
-const $147_21 = site('raftkvs.tla', 147, 21, 'a < b');
-const $148_21 = site('raftkvs.tla', 148, 21, 'a > b');
-const $152_8 = site('raftkvs.tla', 152, 8, 's = {}');
-const $153_20 = site('raftkvs.tla', 153, 20, 'CHOOSE e \\in s : TRUE');
-const $153_52 = site('raftkvs.tla', 153, 52, 's \\ {e2}');
-const $157_8 = site('raftkvs.tla', 157, 8, 's = {}');
-const $158_20 = site('raftkvs.tla', 158, 20, 'CHOOSE e \\in s : TRUE');
-const $158_52 = site('raftkvs.tla', 158, 52, 's \\ {e2}');
+const $78_33b = site('raftkvs.tla', 78, 33, '6 * NumServers + 1');
+const $78_55 = site('raftkvs.tla', 78, 55, '6 * NumServers');
+const $78_55b = site('raftkvs.tla', 78, 55, '6 * NumServers + NumClients');
+const $79_32 = site('raftkvs.tla', 79, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
+const $79_33 = site('raftkvs.tla', 79, 33, '6 * NumServers');
+const $79_33b = site('raftkvs.tla', 79, 33, '6 * NumServers + NumClients');
+const $79_33c = site('raftkvs.tla', 79, 33, '6 * NumServers + NumClients + 1');
+const $79_68 = site('raftkvs.tla', 79, 68, '6 * NumServers');
+const $79_68b = site('raftkvs.tla', 79, 68, '6 * NumServers + NumClients');
+const $79_68c = site('raftkvs.tla', 79, 68, '6 * NumServers + NumClients + NumGuests');
+const $80_32 = site('raftkvs.tla', 80, 32, '(-NumServers)..(-1)');
+const $80_33 = site('raftkvs.tla', 80, 33, '-NumServers');
+const $81_32 = site('raftkvs.tla', 81, 32, '(-2 * NumServers)..(-NumServers - 1)');
+const $81_33 = site('raftkvs.tla', 81, 33, '-2 * NumServers');
+const $81_34 = site('raftkvs.tla', 81, 34, '2 * NumServers');
+const $81_52 = site('raftkvs.tla', 81, 52, '-NumServers');
+const $81_52b = site('raftkvs.tla', 81, 52, '-NumServers - 1');
+const $82_32 = site('raftkvs.tla', 82, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
+const $82_33 = site('raftkvs.tla', 82, 33, '-3 * NumServers');
+const $82_34 = site('raftkvs.tla', 82, 34, '3 * NumServers');
+const $82_52 = site('raftkvs.tla', 82, 52, '-2 * NumServers');
+const $82_52b = site('raftkvs.tla', 82, 52, '-2 * NumServers - 1');
+const $82_53 = site('raftkvs.tla', 82, 53, '2 * NumServers');
+const $88_13 = site('raftkvs.tla', 88, 13, 'Founders \\cup AddedServers');
+const $91_16 = site('raftkvs.tla', 91, 16, '6 * NumServers');
+const $94_12 = site('raftkvs.tla', 94, 12, 'ServerSet \\cup ClientSet');
+const $94_12b = site('raftkvs.tla', 94, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
+const $125_20 = site('raftkvs.tla', 125, 20, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
+const $126_20 = site('raftkvs.tla', 126, 20, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
+const $127_20 = site('raftkvs.tla', 127, 20, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
+const $143_26 = site('raftkvs.tla', 143, 26, 'cmd.type');
+const $143_26b = site('raftkvs.tla', 143, 26, 'cmd.type = Get');
+const $143_44 = site('raftkvs.tla', 143, 44, 'cmd.type');
+const $143_44b = site('raftkvs.tla', 143, 44, 'cmd.type = List');
+const $144_26 = site('raftkvs.tla', 144, 26, 'cmd.type');
+const $144_26b = site('raftkvs.tla', 144, 26, 'cmd.type = Get');
+const $144_44 = site('raftkvs.tla', 144, 44, 'cmd.type');
+const $144_44b = site('raftkvs.tla', 144, 44, 'cmd.type = Put');
+const $148_11 = site('raftkvs.tla', 148, 11, '{Key1, Key2}');
+const $155_21 = site('raftkvs.tla', 155, 21, 'a < b');
+const $156_21 = site('raftkvs.tla', 156, 21, 'a > b');
+const $160_8 = site('raftkvs.tla', 160, 8, 's = {}');
 const $161_20 = site('raftkvs.tla', 161, 20, 'CHOOSE e \\in s : TRUE');
-const $161_52 = site('raftkvs.tla', 161, 52, 's \\ {e}');
-const $162_20 = site('raftkvs.tla', 162, 20, 'CHOOSE e \\in s : TRUE');
-const $162_52 = site('raftkvs.tla', 162, 52, 's \\ {e}');
-const $164_20 = site('raftkvs.tla', 164, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
-const $164_27 = site('raftkvs.tla', 164, 27, 'DOMAIN f');
-const $164_27b = site('raftkvs.tla', 164, 27, 'DOMAIN f \\ {key}');
-const $164_48 = site('raftkvs.tla', 164, 48, 'f[k]');
-const $167_25 = site('raftkvs.tla', 167, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
-const $167_32 = site('raftkvs.tla', 167, 32, '1..Greater(n, Len(s))');
-const $167_46 = site('raftkvs.tla', 167, 46, 'Len(s)');
-const $167_61 = site('raftkvs.tla', 167, 61, 'k <= Len(s)');
-const $167_66 = site('raftkvs.tla', 167, 66, 'Len(s)');
-const $167_78 = site('raftkvs.tla', 167, 78, 's[k]');
-const $170_16 = site('raftkvs.tla', 170, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
-const $170_16b = site('raftkvs.tla', 170, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
-const $170_16c = site('raftkvs.tla', 170, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
-const $170_28 = site('raftkvs.tla', 170, 28, '{k \\in DOMAIN s : s[k]}');
-const $170_35 = site('raftkvs.tla', 170, 35, 'DOMAIN s');
-const $170_46 = site('raftkvs.tla', 170, 46, 's[k]');
-const $170_59 = site('raftkvs.tla', 170, 59, 'Cardinality(DOMAIN s)');
-const $170_71 = site('raftkvs.tla', 170, 71, 'DOMAIN s');
-const $180_20 = site('raftkvs.tla', 180, 20, 'xlog.index');
-const $180_20b = site('raftkvs.tla', 180, 20, 'xlog.index + Len(xlog.entries)');
-const $180_33 = site('raftkvs.tla', 180, 33, 'Len(xlog.entries)');
-const $180_37 = site('raftkvs.tla', 180, 37, 'xlog.entries');
-const $182_25 = site('raftkvs.tla', 182, 25, 'xlog.entries');
-const $182_25b = site('raftkvs.tla', 182, 25, 'xlog.entries[index - xlog.index]');
-const $182_38 = site('raftkvs.tla', 182, 38, 'index - xlog.index');
-const $182_46 = site('raftkvs.tla', 182, 46, 'xlog.index');
-const $184_27 = site('raftkvs.tla', 184, 27, 'index = xlog.index');
-const $184_35 = site('raftkvs.tla', 184, 35, 'xlog.index');
-const $184_51 = site('raftkvs.tla', 184, 51, 'xlog.term');
-const $184_66 = site('raftkvs.tla', 184, 66, 'xlog.entries');
-const $184_66b = site('raftkvs.tla', 184, 66, 'xlog.entries[index - xlog.index]');
-const $184_66c = site('raftkvs.tla', 184, 66, 'xlog.entries[index - xlog.index].term');
-const $184_79 = site('raftkvs.tla', 184, 79, 'index - xlog.index');
-const $184_87 = site('raftkvs.tla', 184, 87, 'xlog.index');
-const $189_35 = site('raftkvs.tla', 189, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
-const $189_42 = site('raftkvs.tla', 189, 42, 'xlog.entries');
-const $189_56 = site('raftkvs.tla', 189, 56, 'first - xlog.index');
-const $189_64 = site('raftkvs.tla', 189, 64, 'xlog.index');
-const $189_76 = site('raftkvs.tla', 189, 76, 'last - xlog.index');
-const $189_83 = site('raftkvs.tla', 189, 83, 'xlog.index');
-const $193_5 = site('raftkvs.tla', 193, 5, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
-const $193_30 = site('raftkvs.tla', 193, 30, 'SubSeq(@, 1, last - xlog.index)');
-const $193_30b = site('raftkvs.tla', 193, 30, 'SubSeq(@, 1, last - xlog.index) \\o entries');
-const $193_43 = site('raftkvs.tla', 193, 43, 'last - xlog.index');
-const $193_50 = site('raftkvs.tla', 193, 50, 'xlog.index');
-const $196_24 = site('raftkvs.tla', 196, 24, '[xlog EXCEPT !.entries = Append(@, entry)]');
-const $196_49 = site('raftkvs.tla', 196, 49, 'Append(@, entry)');
-const $203_83 = site('raftkvs.tla', 203, 83, 'index + 1');
-const $207_35 = site('raftkvs.tla', 207, 35, 'prev + 1');
-const $207_69 = site('raftkvs.tla', 207, 69, 'prev + MaxAppendEntries');
-const $209_11 = site('raftkvs.tla', 209, 11, 'fit = Len(next)');
-const $209_17 = site('raftkvs.tla', 209, 17, 'Len(next)');
-const $209_42 = site('raftkvs.tla', 209, 42, 'SubSeq(next, 1, fit)');
-const $214_5 = site('raftkvs.tla', 214, 5, 'index <= LastIndex(xlog)');
-const $214_34 = site('raftkvs.tla', 214, 34, 'index < xlog.index');
-const $214_42 = site('raftkvs.tla', 214, 42, 'xlog.index');
-const $214_56 = site('raftkvs.tla', 214, 56, 'TermAt(xlog, index) = term');
-const $218_8 = site('raftkvs.tla', 218, 8, 'request.mlastLogTerm');
-const $218_8b = site('raftkvs.tla', 218, 8, 'request.mlastLogTerm > LastTerm(xlog)');
-const $219_8 = site('raftkvs.tla', 219, 8, 'request.mlastLogTerm');
-const $219_8b = site('raftkvs.tla', 219, 8, 'request.mlastLogTerm = LastTerm(xlog)');
-const $219_49 = site('raftkvs.tla', 219, 49, 'request.mlastLogIndex');
-const $219_49b = site('raftkvs.tla', 219, 49, 'request.mlastLogIndex >= LastIndex(xlog)');
-const $225_8 = site('raftkvs.tla', 225, 8, 'known = Len(entries)');
-const $225_16 = site('raftkvs.tla', 225, 16, 'Len(entries)');
-const $225_34 = site('raftkvs.tla', 225, 34, 'prev + known');
-const $226_13 = site('raftkvs.tla', 226, 13, 'prev + known');
-const $226_13b = site('raftkvs.tla', 226, 13, 'prev + known = LastIndex(xlog)');
-const $226_49 = site('raftkvs.tla', 226, 49, 'prev + known');
-const $227_13 = site('raftkvs.tla', 227, 13, 'prev + known');
-const $227_13b = site('raftkvs.tla', 227, 13, 'prev + known >= xlog.index');
-const $227_29 = site('raftkvs.tla', 227, 29, 'xlog.index');
-const $227_43 = site('raftkvs.tla', 227, 43, 'EntryAt(xlog, prev + known + 1).term');
-const $227_43b = site('raftkvs.tla', 227, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $227_57 = site('raftkvs.tla', 227, 57, 'prev + known');
-const $227_57b = site('raftkvs.tla', 227, 57, 'prev + known + 1');
-const $227_82 = site('raftkvs.tla', 227, 82, 'entries[known + 1]');
-const $227_82b = site('raftkvs.tla', 227, 82, 'entries[known + 1].term');
-const $227_90 = site('raftkvs.tla', 227, 90, 'known + 1');
-const $228_10 = site('raftkvs.tla', 228, 10, 'prev + known');
-const $229_42 = site('raftkvs.tla', 229, 42, 'known + 1');
-const $234_8 = site('raftkvs.tla', 234, 8, 'index <= low');
-const $235_13 = site('raftkvs.tla', 235, 13, 'TermAt(xlog, index) # term');
-const $236_32 = site('raftkvs.tla', 236, 32, 'index - 1');
-const $242_8 = site('raftkvs.tla', 242, 8, 'prev > LastIndex(xlog)');
-const $251_8 = site('raftkvs.tla', 251, 8, 'index = 0');
-const $252_22 = site('raftkvs.tla', 252, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
-const $252_29 = site('raftkvs.tla', 252, 29, 'DOMAIN matchIndex');
-const $252_51 = site('raftkvs.tla', 252, 51, 'matchIndex[k]');
-const $252_51b = site('raftkvs.tla', 252, 51, 'matchIndex[k] >= index');
-const $253_22 = site('raftkvs.tla', 253, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $253_23 = site('raftkvs.tla', 253, 23, 'matchIndex[k]');
-const $253_45 = site('raftkvs.tla', 253, 45, 'DOMAIN matchIndex');
-const $254_63 = site('raftkvs.tla', 254, 63, '{0} \\cup {e \\in ends : e < index}');
-const $254_72 = site('raftkvs.tla', 254, 72, '{e \\in ends : e < index}');
-const $254_86 = site('raftkvs.tla', 254, 86, 'e < index');
-const $281_23 = site('raftkvs.tla', 281, 23, '[i \\in Founders |-> Unknown]');
-const $282_23 = site('raftkvs.tla', 282, 23, '[i \\in Founders |-> NoIncarnation]');
-const $286_26 = site('raftkvs.tla', 286, 26, 'entry.cmd');
-const $286_26b = site('raftkvs.tla', 286, 26, 'entry.cmd.type');
-const $286_26c = site('raftkvs.tla', 286, 26, 'entry.cmd.type = Members');
-const $286_54 = site('raftkvs.tla', 286, 54, 'entry.cmd');
-const $286_54b = site('raftkvs.tla', 286, 54, 'entry.cmd.type');
-const $286_54c = site('raftkvs.tla', 286, 54, 'entry.cmd.type = ChangeServer');
-const $288_24 = site('raftkvs.tla', 288, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
-const $288_33 = site('raftkvs.tla', 288, 33, '1..Len(entries)');
-const $288_36 = site('raftkvs.tla', 288, 36, 'Len(entries)');
-const $288_66 = site('raftkvs.tla', 288, 66, 'entries[k]');
-const $293_18 = site('raftkvs.tla', 293, 18, 'SelectSeq(xlog.entries, IsMembersEntry)');
-const $293_28 = site('raftkvs.tla', 293, 28, 'xlog.entries');
-const $294_11 = site('raftkvs.tla', 294, 11, 'found = <<>>');
-const $294_40 = site('raftkvs.tla', 294, 40, 'found[Len(found)]');
-const $294_40b = site('raftkvs.tla', 294, 40, 'found[Len(found)].cmd');
-const $294_40c = site('raftkvs.tla', 294, 40, 'found[Len(found)].cmd.members');
-const $294_46 = site('raftkvs.tla', 294, 46, 'Len(found)');
-const $296_31 = site('raftkvs.tla', 296, 31, 'server \\in DOMAIN members.servers');
-const $296_42 = site('raftkvs.tla', 296, 42, 'DOMAIN members.servers');
-const $296_49 = site('raftkvs.tla', 296, 49, 'members.servers');
-const $296_68 = site('raftkvs.tla', 296, 68, 'members.servers');
-const $296_68b = site('raftkvs.tla', 296, 68, 'members.servers[server]');
-const $296_68c = site('raftkvs.tla', 296, 68, 'members.servers[server] # Removed');
-const $297_31 = site('raftkvs.tla', 297, 31, 'server \\in DOMAIN members.servers');
-const $297_42 = site('raftkvs.tla', 297, 42, 'DOMAIN members.servers');
-const $297_49 = site('raftkvs.tla', 297, 49, 'members.servers');
-const $297_68 = site('raftkvs.tla', 297, 68, 'members.servers');
-const $297_68b = site('raftkvs.tla', 297, 68, 'members.servers[server]');
-const $297_68c = site('raftkvs.tla', 297, 68, 'members.servers[server] = Removed');
-const $300_26 = site('raftkvs.tla', 300, 26, 'Cardinality({k \\in members.voters : k \\in s})');
-const $300_26b = site('raftkvs.tla', 300, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
-const $300_26c = site('raftkvs.tla', 300, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
-const $300_38 = site('raftkvs.tla', 300, 38, '{k \\in members.voters : k \\in s}');
-const $300_45 = site('raftkvs.tla', 300, 45, 'members.voters');
-const $300_62 = site('raftkvs.tla', 300, 62, 'k \\in s');
-const $300_78 = site('raftkvs.tla', 300, 78, 'Cardinality(members.voters)');
-const $300_90 = site('raftkvs.tla', 300, 90, 'members.voters');
-const $303_23 = site('raftkvs.tla', 303, 23, 'members.voters');
-const $303_23b = site('raftkvs.tla', 303, 23, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $303_43 = site('raftkvs.tla', 303, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
-const $307_24 = site('raftkvs.tla', 307, 24, 'granted \\ learners');
-const $307_47 = site('raftkvs.tla', 307, 47, 'Everybody(members) \\subseteq granted');
-const $311_5 = site('raftkvs.tla', 311, 5, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
-const $311_26 = site('raftkvs.tla', 311, 26, 'k \\in DOMAIN joining');
-const $311_32 = site('raftkvs.tla', 311, 32, 'DOMAIN joining');
-const $311_56 = site('raftkvs.tla', 311, 56, '{matched[j] : j \\in voters}');
-const $311_57 = site('raftkvs.tla', 311, 57, 'matched[j]');
-const $311_90 = site('raftkvs.tla', 311, 90, 'matched[k]');
-const $315_8 = site('raftkvs.tla', 315, 8, 'address = Removed');
-const $316_10 = site('raftkvs.tla', 316, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
-const $316_66 = site('raftkvs.tla', 316, 66, '@ \\ {server}');
-const $316_92 = site('raftkvs.tla', 316, 92, '{server}');
-const $317_10 = site('raftkvs.tla', 317, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
-const $317_43 = site('raftkvs.tla', 317, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $322_8 = site('raftkvs.tla', 322, 8, 'server \\notin 1..MaxServerId');
-const $322_22 = site('raftkvs.tla', 322, 22, '1..MaxServerId');
-const $323_13 = site('raftkvs.tla', 323, 13, 'address # Removed');
-const $329_28 = site('raftkvs.tla', 329, 28, 'server \\in versions.new');
-const $329_39 = site('raftkvs.tla', 329, 39, 'versions.new');
-const $329_55 = site('raftkvs.tla', 329, 55, 'server \\notin Founders');
-const $345_8 = site('raftkvs.tla', 345, 8, 'client \\in DOMAIN sessions');
-const $345_19 = site('raftkvs.tla', 345, 19, 'DOMAIN sessions');
-const $346_22 = site('raftkvs.tla', 346, 22, 'sessions[client]');
-const $347_16 = site('raftkvs.tla', 347, 16, 'cmd.session');
-const $347_16b = site('raftkvs.tla', 347, 16, 'cmd.session = last.session');
-const $347_30 = site('raftkvs.tla', 347, 30, 'last.session');
-const $347_46 = site('raftkvs.tla', 347, 46, 'cmd.idx');
-const $347_46b = site('raftkvs.tla', 347, 46, 'cmd.idx > last.idx');
-const $347_56 = site('raftkvs.tla', 347, 56, 'last.idx');
-const $348_16 = site('raftkvs.tla', 348, 16, 'cmd.session');
-const $348_16b = site('raftkvs.tla', 348, 16, 'cmd.session > last.session');
-const $348_30 = site('raftkvs.tla', 348, 30, 'last.session');
-const $348_46 = site('raftkvs.tla', 348, 46, 'cmd.session');
-const $348_46b = site('raftkvs.tla', 348, 46, 'cmd.session >= 0');
-const $349_10 = site('raftkvs.tla', 349, 10, 'cmd.session');
-const $349_10b = site('raftkvs.tla', 349, 10, 'cmd.session >= 0');
-const $353_20 = site('raftkvs.tla', 353, 20, 'client \\in DOMAIN xsm.sessions');
-const $353_31 = site('raftkvs.tla', 353, 31, 'DOMAIN xsm.sessions');
-const $353_38 = site('raftkvs.tla', 353, 38, 'xsm.sessions');
-const $354_23 = site('raftkvs.tla', 354, 23, 'cmd.value');
-const $354_23b = site('raftkvs.tla', 354, 23, 'cmd.value = "guest"');
-const $354_48 = site('raftkvs.tla', 354, 48, '-(xsm.opened + 1)');
-const $354_50 = site('raftkvs.tla', 354, 50, 'xsm.opened');
-const $354_50b = site('raftkvs.tla', 354, 50, 'xsm.opened + 1');
-const $355_41 = site('raftkvs.tla', 355, 41, 'xsm.sessions');
-const $355_41b = site('raftkvs.tla', 355, 41, 'xsm.sessions[client]');
-const $355_41c = site('raftkvs.tla', 355, 41, 'xsm.sessions[client].session');
-const $355_41d = site('raftkvs.tla', 355, 41, 'xsm.sessions[client].session + 1');
-const $356_75 = site('raftkvs.tla', 356, 75, 'cmd.idx');
-const $357_22 = site('raftkvs.tla', 357, 22, 'xsm.sessions');
-const $357_22b = site('raftkvs.tla', 357, 22, 'xsm.sessions[client]');
-const $357_22c = site('raftkvs.tla', 357, 22, 'xsm.sessions[client].nonce');
-const $357_22d = site('raftkvs.tla', 357, 22, 'xsm.sessions[client].nonce = cmd.idx');
-const $357_51 = site('raftkvs.tla', 357, 51, 'cmd.idx');
-const $358_13 = site('raftkvs.tla', 358, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $358_38 = site('raftkvs.tla', 358, 38, '(client :> session) @@ @');
-const $358_75 = site('raftkvs.tla', 358, 75, '@ + 1');
-const $361_17 = site('raftkvs.tla', 361, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
-const $361_24 = site('raftkvs.tla', 361, 24, 'DOMAIN xsm.sessions');
-const $361_31 = site('raftkvs.tla', 361, 31, 'xsm.sessions');
-const $361_46 = site('raftkvs.tla', 361, 46, 'c \\in DOMAIN unused');
-const $361_52 = site('raftkvs.tla', 361, 52, 'DOMAIN unused');
-const $361_69 = site('raftkvs.tla', 361, 69, 'xsm.sessions');
-const $361_69b = site('raftkvs.tla', 361, 69, 'xsm.sessions[c]');
-const $361_69c = site('raftkvs.tla', 361, 69, 'xsm.sessions[c].idx');
-const $361_69d = site('raftkvs.tla', 361, 69, 'xsm.sessions[c].idx # unused[c]');
-const $361_91 = site('raftkvs.tla', 361, 91, 'unused[c]');
-const $362_8 = site('raftkvs.tla', 362, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $362_33 = site('raftkvs.tla', 362, 33, '[c \\in kept |-> xsm.sessions[c]]');
-const $362_49 = site('raftkvs.tla', 362, 49, 'xsm.sessions');
-const $362_49b = site('raftkvs.tla', 362, 49, 'xsm.sessions[c]');
-const $366_19 = site('raftkvs.tla', 366, 19, 'xentry.client');
-const $367_22 = site('raftkvs.tla', 367, 22, 'client \\in DOMAIN xsm.sessions');
-const $367_33 = site('raftkvs.tla', 367, 33, 'DOMAIN xsm.sessions');
-const $367_40 = site('raftkvs.tla', 367, 40, 'xsm.sessions');
-const $367_58 = site('raftkvs.tla', 367, 58, 'xsm.sessions');
-const $367_58b = site('raftkvs.tla', 367, 58, 'xsm.sessions[client]');
-const $367_58c = site('raftkvs.tla', 367, 58, 'xsm.sessions[client].nonce');
-const $369_22 = site('raftkvs.tla', 369, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
-const $369_46 = site('raftkvs.tla', 369, 46, 'xentry.cmd');
-const $369_46b = site('raftkvs.tla', 369, 46, 'xentry.cmd.session');
-const $369_74 = site('raftkvs.tla', 369, 74, 'xentry.cmd');
-const $369_74b = site('raftkvs.tla', 369, 74, 'xentry.cmd.idx');
-const $370_66 = site('raftkvs.tla', 370, 66, 'xsm.sessions');
-const $371_22 = site('raftkvs.tla', 371, 22, 'xsm.opened');
-const $373_28 = site('raftkvs.tla', 373, 28, 'cmd.expected');
-const $373_28b = site('raftkvs.tla', 373, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
-const $373_47 = site('raftkvs.tla', 373, 47, 'cmd.key');
-const $373_47b = site('raftkvs.tla', 373, 47, 'cmd.key \\in DOMAIN data');
-const $373_59 = site('raftkvs.tla', 373, 59, 'DOMAIN data');
-const $373_78 = site('raftkvs.tla', 373, 78, 'data[cmd.key]');
-const $373_83 = site('raftkvs.tla', 373, 83, 'cmd.key');
-const $377_16 = site('raftkvs.tla', 377, 16, 'xentry.cmd');
-const $378_11 = site('raftkvs.tla', 378, 11, 'xentry.client');
-const $378_11b = site('raftkvs.tla', 378, 11, 'xentry.client = Nil');
-const $379_18 = site('raftkvs.tla', 379, 18, 'cmd.type');
-const $379_18b = site('raftkvs.tla', 379, 18, 'cmd.type = EndSessions');
-const $379_62 = site('raftkvs.tla', 379, 62, 'cmd.unused');
-const $380_16 = site('raftkvs.tla', 380, 16, 'cmd.type');
-const $380_16b = site('raftkvs.tla', 380, 16, 'cmd.type = OpenSession');
-const $381_32 = site('raftkvs.tla', 381, 32, 'xentry.client');
-const $382_35 = site('raftkvs.tla', 382, 35, 'xentry.client');
-const $382_50 = site('raftkvs.tla', 382, 50, 'xsm.sessions');
-const $384_16 = site('raftkvs.tla', 384, 16, 'cmd.type');
-const $384_16b = site('raftkvs.tla', 384, 16, 'cmd.type = Put');
-const $384_35 = site('raftkvs.tla', 384, 35, 'cmd.type');
-const $384_35b = site('raftkvs.tla', 384, 35, 'cmd.type = CompareAndSet');
-const $384_81 = site('raftkvs.tla', 384, 81, 'xsm.data');
-const $385_41 = site('raftkvs.tla', 385, 41, '(cmd.key :> cmd.value) @@ xsm.data');
-const $385_42 = site('raftkvs.tla', 385, 42, 'cmd.key');
-const $385_53 = site('raftkvs.tla', 385, 53, 'cmd.value');
-const $385_67 = site('raftkvs.tla', 385, 67, 'xsm.data');
-const $385_84 = site('raftkvs.tla', 385, 84, 'xsmDomain \\cup {cmd.key}');
-const $385_100 = site('raftkvs.tla', 385, 100, 'cmd.key');
-const $386_16 = site('raftkvs.tla', 386, 16, 'cmd.type');
-const $386_16b = site('raftkvs.tla', 386, 16, 'cmd.type = Delete');
-const $386_37 = site('raftkvs.tla', 386, 37, 'cmd.key');
-const $386_37b = site('raftkvs.tla', 386, 37, 'cmd.key \\in xsmDomain');
-const $387_52 = site('raftkvs.tla', 387, 52, 'xsm.data');
-const $387_62 = site('raftkvs.tla', 387, 62, 'cmd.key');
-const $387_79 = site('raftkvs.tla', 387, 79, 'xsmDomain \\ {cmd.key}');
-const $387_92 = site('raftkvs.tla', 387, 92, 'cmd.key');
-const $388_41 = site('raftkvs.tla', 388, 41, 'xsm.data');
-const $388_51 = site('raftkvs.tla', 388, 51, 'cmd.type');
-const $388_51b = site('raftkvs.tla', 388, 51, 'cmd.type = ChangeServer');
-const $388_78 = site('raftkvs.tla', 388, 78, 'cmd.refusal');
-const $388_78b = site('raftkvs.tla', 388, 78, 'cmd.refusal = NoValue');
-const $392_8 = site('raftkvs.tla', 392, 8, 'start > end');
-const $394_28 = site('raftkvs.tla', 394, 28, 'start + 1');
-const $394_44 = site('raftkvs.tla', 394, 44, 'applied[1]');
-const $394_56 = site('raftkvs.tla', 394, 56, 'applied[2]');
-const $397_36 = site('raftkvs.tla', 397, 36, 'key \\in xsmDomain');
-const $397_59 = site('raftkvs.tla', 397, 59, 'xsm.data');
-const $397_59b = site('raftkvs.tla', 397, 59, 'xsm.data[key]');
-const $415_19 = site('raftkvs.tla', 415, 19, '[i \\in ServerSet |-> EmptyLog]');
-const $424_28 = site('raftkvs.tla', 424, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
-const $424_70 = site('raftkvs.tla', 424, 70, 'req.session');
-const $424_70b = site('raftkvs.tla', 424, 70, 'req.session = Nil');
-const $428_19 = site('raftkvs.tla', 428, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
-const $428_26 = site('raftkvs.tla', 428, 26, 'DOMAIN before.sessions');
-const $428_26b = site('raftkvs.tla', 428, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $428_33 = site('raftkvs.tla', 428, 33, 'before.sessions');
-const $428_54 = site('raftkvs.tla', 428, 54, 'DOMAIN now.sessions');
-const $428_61 = site('raftkvs.tla', 428, 61, 'now.sessions');
-const $429_23 = site('raftkvs.tla', 429, 23, 'now.sessions');
-const $429_23b = site('raftkvs.tla', 429, 23, 'now.sessions[c]');
-const $429_23c = site('raftkvs.tla', 429, 23, 'now.sessions[c].session');
-const $429_23d = site('raftkvs.tla', 429, 23, 'now.sessions[c].session < 0');
-const $429_54 = site('raftkvs.tla', 429, 54, 'now.sessions');
-const $429_54b = site('raftkvs.tla', 429, 54, 'now.sessions[c]');
-const $429_54c = site('raftkvs.tla', 429, 54, 'now.sessions[c] = before.sessions[c]');
-const $429_72 = site('raftkvs.tla', 429, 72, 'before.sessions');
-const $429_72b = site('raftkvs.tla', 429, 72, 'before.sessions[c]');
-const $430_8 = site('raftkvs.tla', 430, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $430_44 = site('raftkvs.tla', 430, 44, '[c \\in unused |-> now.sessions[c].idx]');
-const $430_62 = site('raftkvs.tla', 430, 62, 'now.sessions');
-const $430_62b = site('raftkvs.tla', 430, 62, 'now.sessions[c]');
-const $430_62c = site('raftkvs.tla', 430, 62, 'now.sessions[c].idx');
-const $439_8 = site('raftkvs.tla', 439, 8, 'cluster = Unknown');
-const $439_29 = site('raftkvs.tla', 439, 29, 'learner = Unknown');
-const $440_10 = site('raftkvs.tla', 440, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
-const $442_26 = site('raftkvs.tla', 442, 26, '"mlearner" \\in DOMAIN message');
-const $442_41 = site('raftkvs.tla', 442, 41, 'DOMAIN message');
-const $442_61 = site('raftkvs.tla', 442, 61, 'message.mlearner');
-const $445_5 = site('raftkvs.tla', 445, 5, '"mcluster" \\in DOMAIN message');
-const $445_20 = site('raftkvs.tla', 445, 20, 'DOMAIN message');
-const $445_38 = site('raftkvs.tla', 445, 38, 'message.mcluster');
-const $445_38b = site('raftkvs.tla', 445, 38, 'message.mcluster # cluster');
-const $445_68 = site('raftkvs.tla', 445, 68, 'Unknown \\notin {message.mcluster, cluster}');
-const $445_83 = site('raftkvs.tla', 445, 83, '{message.mcluster, cluster}');
-const $445_84 = site('raftkvs.tla', 445, 84, 'message.mcluster');
-const $484_17 = site('raftkvs.tla', 484, 17, 'snapshot.index');
-const $484_48 = site('raftkvs.tla', 484, 48, 'snapshot.term');
-const $484_76 = site('raftkvs.tla', 484, 76, 'snapshot.members');
-const $485_18 = site('raftkvs.tla', 485, 18, 'snapshot.sm');
-const $485_18b = site('raftkvs.tla', 485, 18, 'snapshot.sm.opened');
-const $490_68 = site('raftkvs.tla', 490, 68, 'request.mindex');
-const $491_33 = site('raftkvs.tla', 491, 33, 'request.mpart');
-const $491_60 = site('raftkvs.tla', 491, 60, 'request.mdest');
-const $491_85 = site('raftkvs.tla', 491, 85, 'request.msource');
-const $512_63 = site('raftkvs.tla', 512, 63, 'req.type');
-const $512_81 = site('raftkvs.tla', 512, 81, 'req.key');
-const $512_100 = site('raftkvs.tla', 512, 100, 'req.value');
-const $513_24 = site('raftkvs.tla', 513, 24, 'req.type');
-const $513_24b = site('raftkvs.tla', 513, 24, 'req.type = Put');
-const $514_24 = site('raftkvs.tla', 514, 24, 'req.type');
-const $514_24b = site('raftkvs.tla', 514, 24, 'req.type = Get');
-const $516_22 = site('raftkvs.tla', 516, 22, 'req.type');
-const $516_22b = site('raftkvs.tla', 516, 22, 'req.type \\in {Put, Get}');
-const $516_35 = site('raftkvs.tla', 516, 35, '{Put, Get}');
-const $516_63 = site('raftkvs.tla', 516, 63, 'common @@ Without(req, "nonce")');
-const $520_10 = site('raftkvs.tla', 520, 10, 'type = Put');
-const $520_45 = site('raftkvs.tla', 520, 45, 'type = Get');
-const $524_28 = site('raftkvs.tla', 524, 28, 'cmd.type');
-const $526_33 = site('raftkvs.tla', 526, 33, 'cmd.session');
-const $526_54 = site('raftkvs.tla', 526, 54, 'cmd.idx');
-const $527_29 = site('raftkvs.tla', 527, 29, 'cmd.key');
-const $533_19 = site('raftkvs.tla', 533, 19, 'response.mresponse');
-const $534_51 = site('raftkvs.tla', 534, 51, 'result.session');
-const $534_75 = site('raftkvs.tla', 534, 75, 'result.idx');
-const $535_29 = site('raftkvs.tla', 535, 29, 'req.type');
-const $535_47 = site('raftkvs.tla', 535, 47, 'req.key');
-const $535_63 = site('raftkvs.tla', 535, 63, 'result.ok');
-const $536_33 = site('raftkvs.tla', 536, 33, 'req.type');
-const $536_33b = site('raftkvs.tla', 536, 33, 'req.type = Put');
-const $536_53 = site('raftkvs.tla', 536, 53, 'req.value');
-const $536_68 = site('raftkvs.tla', 536, 68, 'result.value');
-const $537_12 = site('raftkvs.tla', 537, 12, 'response.msuccess');
-const $537_35 = site('raftkvs.tla', 537, 35, 'common @@ [ended |-> TRUE]');
-const $538_16 = site('raftkvs.tla', 538, 16, 'req.type');
-const $538_16b = site('raftkvs.tla', 538, 16, 'req.type = List');
-const $538_37 = site('raftkvs.tla', 538, 37, 'common @@ [found |-> result.found]');
-const $538_58 = site('raftkvs.tla', 538, 58, 'result.found');
-const $543_50 = site('raftkvs.tla', 543, 50, 'cmd.type');
-const $543_50b = site('raftkvs.tla', 543, 50, 'cmd.type = List');
-const $543_92 = site('raftkvs.tla', 543, 92, 'cmd.key');
-const $544_36 = site('raftkvs.tla', 544, 36, 'cmd.key');
-const $544_36b = site('raftkvs.tla', 544, 36, 'cmd.key \\in xsmDomain');
-const $545_11 = site('raftkvs.tla', 545, 11, 'cmd.type');
-const $545_11b = site('raftkvs.tla', 545, 11, 'cmd.type = List');
-const $546_13 = site('raftkvs.tla', 546, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
-const $546_44 = site('raftkvs.tla', 546, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
-const $546_73 = site('raftkvs.tla', 546, 73, 'xsm.data');
-const $551_8 = site('raftkvs.tla', 551, 8, 'DOMAIN members.servers');
-const $551_8b = site('raftkvs.tla', 551, 8, 'DOMAIN members.servers = Founders');
-const $551_15 = site('raftkvs.tla', 551, 15, 'members.servers');
-const $551_61 = site('raftkvs.tla', 551, 61, 'response @@ [mservers |-> members.servers]');
-const $551_87 = site('raftkvs.tla', 551, 87, 'members.servers');
-const $554_69 = site('raftkvs.tla', 554, 69, 'members.voters');
-const $554_89 = site('raftkvs.tla', 554, 89, '{known}');
-const $554_89b = site('raftkvs.tla', 554, 89, '{known} \\ {Nil}');
-const $558_36 = site('raftkvs.tla', 558, 36, 'request.mcmd');
-const $558_79 = site('raftkvs.tla', 558, 79, 'request.mdest');
-const $558_94 = site('raftkvs.tla', 558, 94, 'request.msource');
-const $559_11 = site('raftkvs.tla', 559, 11, 'hint \\in Founders');
-const $563_5 = site('raftkvs.tla', 563, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
-const $563_90 = site('raftkvs.tla', 563, 90, '@ @@ [opened |-> session]');
-const $567_19 = site('raftkvs.tla', 567, 19, 'entry.cmd');
-const $568_19 = site('raftkvs.tla', 568, 19, 'entry.client');
-const $570_11 = site('raftkvs.tla', 570, 11, 'client = Nil');
-const $571_16 = site('raftkvs.tla', 571, 16, 'cmd.type');
-const $571_16b = site('raftkvs.tla', 571, 16, 'cmd.type = Get');
-const $571_34 = site('raftkvs.tla', 571, 34, 'cmd.type');
-const $571_34b = site('raftkvs.tla', 571, 34, 'cmd.type = List');
-const $572_16 = site('raftkvs.tla', 572, 16, 'client \\notin DOMAIN xsm.sessions');
-const $572_30 = site('raftkvs.tla', 572, 30, 'DOMAIN xsm.sessions');
-const $572_37 = site('raftkvs.tla', 572, 37, 'xsm.sessions');
-const $573_26 = site('raftkvs.tla', 573, 26, 'xsm.sessions');
-const $573_26b = site('raftkvs.tla', 573, 26, 'xsm.sessions[client]');
-const $575_29 = site('raftkvs.tla', 575, 29, 'cmd.type');
-const $575_29b = site('raftkvs.tla', 575, 29, 'cmd.type = ChangeServer');
-const $575_58 = site('raftkvs.tla', 575, 58, 'cmd.refusal');
-const $576_34 = site('raftkvs.tla', 576, 34, 'last.nonce');
-const $576_34b = site('raftkvs.tla', 576, 34, 'last.nonce = Nil');
-const $576_54 = site('raftkvs.tla', 576, 54, 'cmd.session');
-const $576_54b = site('raftkvs.tla', 576, 54, 'cmd.session > xsm.opened');
-const $576_68 = site('raftkvs.tla', 576, 68, 'xsm.opened');
-const $576_84 = site('raftkvs.tla', 576, 84, 'cmd.value');
-const $577_19 = site('raftkvs.tla', 577, 19, 'cmd.type');
-const $577_19b = site('raftkvs.tla', 577, 19, 'cmd.type = OpenSession');
-const $577_69 = site('raftkvs.tla', 577, 69, 'last.session');
-const $578_24 = site('raftkvs.tla', 578, 24, 'last.session');
-const $578_24b = site('raftkvs.tla', 578, 24, 'last.session # cmd.session');
-const $578_39 = site('raftkvs.tla', 578, 39, 'cmd.session');
-const $578_60 = site('raftkvs.tla', 578, 60, 'xsm.opened');
-const $578_60b = site('raftkvs.tla', 578, 60, 'xsm.opened > 0');
-const $579_24 = site('raftkvs.tla', 579, 24, 'last.idx');
-const $579_24b = site('raftkvs.tla', 579, 24, 'last.idx = cmd.idx');
-const $579_35 = site('raftkvs.tla', 579, 35, 'cmd.idx');
-const $579_83 = site('raftkvs.tla', 579, 83, 'last.ok');
-const $598_26 = site('raftkvs.tla', 598, 26, 'Len(entries)');
-const $602_8 = site('raftkvs.tla', 602, 8, 'after = <<>>');
-const $603_20 = site('raftkvs.tla', 603, 20, 'xsm.data');
-const $604_39 = site('raftkvs.tla', 604, 39, 'xsm.sessions');
-const $608_17 = site('raftkvs.tla', 608, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $608_54 = site('raftkvs.tla', 608, 54, 'k \\in xsmDomain');
-const $608_74 = site('raftkvs.tla', 608, 74, 'k = Key1');
-const $608_86 = site('raftkvs.tla', 608, 86, 'cmd.from');
-const $608_86b = site('raftkvs.tla', 608, 86, 'cmd.from # Key2');
-const $609_8 = site('raftkvs.tla', 609, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $609_15 = site('raftkvs.tla', 609, 15, '1..Lesser(cmd.limit, Len(keys))');
-const $609_25 = site('raftkvs.tla', 609, 25, 'cmd.limit');
-const $609_36 = site('raftkvs.tla', 609, 36, 'Len(keys)');
-const $609_53 = site('raftkvs.tla', 609, 53, 'keys[k]');
-const $609_62 = site('raftkvs.tla', 609, 62, 'data[keys[k]]');
-const $609_67 = site('raftkvs.tla', 609, 67, 'keys[k]');
-const $616_34 = site('raftkvs.tla', 616, 34, 'type \\in {Put, CompareAndSet}');
-const $616_43 = site('raftkvs.tla', 616, 43, '{Put, CompareAndSet}');
-const $616_69 = site('raftkvs.tla', 616, 69, 'Value1 \\o ToString(n)');
-const $617_13 = site('raftkvs.tla', 617, 13, 'type = CompareAndSet');
-const $617_37 = site('raftkvs.tla', 617, 37, 'request @@ [expected |-> <<>>]');
-const $618_13 = site('raftkvs.tla', 618, 13, 'type = List');
-const $618_28 = site('raftkvs.tla', 618, 28, '[request EXCEPT !.key = NoValue]');
-const $618_28b = site('raftkvs.tla', 618, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $619_13 = site('raftkvs.tla', 619, 13, 'type = ChangeServer');
-const $619_39 = site('raftkvs.tla', 619, 39, 'n = 1');
-const $619_48 = site('raftkvs.tla', 619, 48, 'NumServers \\notin Founders');
-const $620_41 = site('raftkvs.tla', 620, 41, '[value |-> "address", server |-> NumServers] @@ request');
-const $621_41 = site('raftkvs.tla', 621, 41, '[value |-> Removed, server |-> 1] @@ request');
-const $628_13 = site('raftkvs.tla', 628, 13, 'Debug');
-const $633_13 = site('raftkvs.tla', 633, 13, 'ExploreFail');
-const $633_34 = site('raftkvs.tla', 633, 34, 'netEnabled[i]');
-const $638_13 = site('raftkvs.tla', 638, 13, 'ExploreFail');
-const $639_57 = site('raftkvs.tla', 639, 57, 'fd[dest]');
-const $648_37 = site('raftkvs.tla', 648, 37, 'plain.mdest');
-const $649_18 = site('raftkvs.tla', 649, 18, 'isLearner[srvId]');
-const $655_32 = site('raftkvs.tla', 655, 32, 'to \\in known.old');
-const $655_39 = site('raftkvs.tla', 655, 39, 'known.old');
-const $655_52 = site('raftkvs.tla', 655, 52, 'members[srvId].index');
-const $655_52b = site('raftkvs.tla', 655, 52, 'members[srvId].index = 0');
-const $655_80 = site('raftkvs.tla', 655, 80, 'plain.mtype');
-const $655_80b = site('raftkvs.tla', 655, 80, 'plain.mtype = AppendEntriesResponse');
-const $671_28 = site('raftkvs.tla', 671, 28, 'currentTerm[srvId] + 1');
-const $676_13 = site('raftkvs.tla', 676, 13, 'term > currentTerm[srvId]');
-const $677_17 = site('raftkvs.tla', 677, 17, 'state[srvId] = Leader');
-const $681_52 = site('raftkvs.tla', 681, 52, 'matchIndex[srvId][srvId]');
-const $682_25 = site('raftkvs.tla', 682, 25, 'written < LastIndex(xlog)');
-const $684_71 = site('raftkvs.tla', 684, 71, 'written + 1');
-const $688_28 = site('raftkvs.tla', 688, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $688_28b = site('raftkvs.tla', 688, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $688_41 = site('raftkvs.tla', 688, 41, '{reads[k] : k \\in 1..Len(reads)}');
-const $688_42 = site('raftkvs.tla', 688, 42, 'reads[k]');
-const $688_59 = site('raftkvs.tla', 688, 59, '1..Len(reads)');
-const $688_62 = site('raftkvs.tla', 688, 62, 'Len(reads)');
-const $689_41 = site('raftkvs.tla', 689, 41, '{asked[k] : k \\in 1..Len(asked)}');
-const $689_42 = site('raftkvs.tla', 689, 42, 'asked[k]');
-const $689_59 = site('raftkvs.tla', 689, 59, '1..Len(asked)');
-const $689_62 = site('raftkvs.tla', 689, 62, 'Len(asked)');
-const $704_16 = site('raftkvs.tla', 704, 16, 'state[srvId] # Leader');
-const $705_13 = site('raftkvs.tla', 705, 13, 'state[srvId] = Candidate');
-const $706_13 = site('raftkvs.tla', 706, 13, 'leader[srvId] # source');
-const $714_15 = site('raftkvs.tla', 714, 15, 'config.index');
-const $714_15b = site('raftkvs.tla', 714, 15, 'config.index > 0');
-const $714_35 = site('raftkvs.tla', 714, 35, 'config.index');
-const $714_35b = site('raftkvs.tla', 714, 35, 'config.index <= commitIndex[srvId]');
-const $715_15 = site('raftkvs.tla', 715, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $720_44 = site('raftkvs.tla', 720, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $720_69 = site('raftkvs.tla', 720, 69, 'LastIndex(xlog) + 1');
-const $723_49 = site('raftkvs.tla', 723, 49, 'command @@ [members |-> indexed]');
-const $724_60 = site('raftkvs.tla', 724, 60, 'Len(indexed.servers)');
-const $724_64 = site('raftkvs.tla', 724, 64, 'indexed.servers');
-const $725_58 = site('raftkvs.tla', 725, 58, 'Len(indexed.servers)');
-const $725_62 = site('raftkvs.tla', 725, 62, 'indexed.servers');
-const $733_13 = site('raftkvs.tla', 733, 13, 'state[srvId] # Leader');
-const $735_17 = site('raftkvs.tla', 735, 17, 'Cardinality(waiting)');
-const $735_17b = site('raftkvs.tla', 735, 17, 'Cardinality(waiting) <= MaxSessions');
-const $735_67 = site('raftkvs.tla', 735, 67, 'waiting \\cup {m}');
-const $736_20 = site('raftkvs.tla', 736, 20, 'm.mtype');
-const $736_20b = site('raftkvs.tla', 736, 20, 'm.mtype = ClientCommandRequest');
-const $736_54 = site('raftkvs.tla', 736, 54, 'members[srvId].index');
-const $736_54b = site('raftkvs.tla', 736, 54, 'members[srvId].index = 0');
-const $740_21 = site('raftkvs.tla', 740, 21, 'm.mcmd');
-const $740_21b = site('raftkvs.tla', 740, 21, 'm.mcmd.type');
-const $740_21c = site('raftkvs.tla', 740, 21, 'm.mcmd.type = OpenSession');
-const $740_50 = site('raftkvs.tla', 740, 50, 'm.mcmd');
-const $740_50b = site('raftkvs.tla', 740, 50, 'm.mcmd.value');
-const $740_50c = site('raftkvs.tla', 740, 50, 'm.mcmd.value # "guest"');
-const $740_76 = site('raftkvs.tla', 740, 76, 'known.new');
-const $740_76b = site('raftkvs.tla', 740, 76, 'known.new # Founders');
-const $741_25 = site('raftkvs.tla', 741, 25, 'm.msource');
-const $741_54 = site('raftkvs.tla', 741, 54, 'm.mcmd');
-const $741_74 = site('raftkvs.tla', 741, 74, 'm.msource');
-const $744_20 = site('raftkvs.tla', 744, 20, 'm.mcmd');
-const $744_20b = site('raftkvs.tla', 744, 20, 'm.mcmd.type');
-const $744_20c = site('raftkvs.tla', 744, 20, 'm.mcmd.type = ChangeServer');
-const $748_21 = site('raftkvs.tla', 748, 21, 'm.mcmd');
-const $748_21b = site('raftkvs.tla', 748, 21, 'm.mcmd.type');
-const $748_21c = site('raftkvs.tla', 748, 21, 'm.mcmd.type \\in {Get, List}');
-const $748_37 = site('raftkvs.tla', 748, 37, '{Get, List}');
-const $748_52 = site('raftkvs.tla', 748, 52, 'TermAt(xlog, committed) = currentTerm[srvId]');
-const $751_30 = site('raftkvs.tla', 751, 30, 'Append(reads, m)');
-const $755_74 = site('raftkvs.tla', 755, 74, 'm.msource');
-const $755_93 = site('raftkvs.tla', 755, 93, 'm.mcmd');
-const $757_39 = site('raftkvs.tla', 757, 39, 'Cardinality(members[srvId].voters)');
-const $757_39b = site('raftkvs.tla', 757, 39, 'Cardinality(members[srvId].voters) = 1');
-const $757_51 = site('raftkvs.tla', 757, 51, 'members[srvId].voters');
-const $760_29 = site('raftkvs.tla', 760, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
-const $760_38 = site('raftkvs.tla', 760, 38, '1..Len(matched)');
-const $760_41 = site('raftkvs.tla', 760, 41, 'Len(matched)');
-const $760_56 = site('raftkvs.tla', 760, 56, 'matched[j]');
-const $760_56b = site('raftkvs.tla', 760, 56, 'matched[j] = LastIndex(xlog)');
-const $760_89 = site('raftkvs.tla', 760, 89, 'j # srvId');
-const $771_41 = site('raftkvs.tla', 771, 41, 'm.mprevLogIndex');
-const $771_68 = site('raftkvs.tla', 771, 68, 'm.mentries');
-const $772_36 = site('raftkvs.tla', 772, 36, 'm.mprevLogTerm');
-const $776_28 = site('raftkvs.tla', 776, 28, 'prev + Len(entries)');
-const $776_35 = site('raftkvs.tla', 776, 35, 'Len(entries)');
-const $778_40 = site('raftkvs.tla', 778, 40, 'm.mcommitIndex');
-const $780_25 = site('raftkvs.tla', 780, 25, 'agreed < last');
-const $782_35 = site('raftkvs.tla', 782, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $782_51 = site('raftkvs.tla', 782, 51, 'agreed - prev');
-const $782_51b = site('raftkvs.tla', 782, 51, 'agreed - prev + 1');
-const $782_70 = site('raftkvs.tla', 782, 70, 'Len(entries)');
-const $785_33 = site('raftkvs.tla', 785, 33, 'agreed < LastIndex(xlog)');
-const $786_73 = site('raftkvs.tla', 786, 73, 'LastIndex(xlog) - agreed');
-const $790_33 = site('raftkvs.tla', 790, 33, 'members[srvId].index');
-const $790_33b = site('raftkvs.tla', 790, 33, 'members[srvId].index > agreed');
-const $791_71 = site('raftkvs.tla', 791, 71, 'snapshot[srvId].members');
-const $795_25 = site('raftkvs.tla', 795, 25, 'committed >= idx');
-const $795_45 = site('raftkvs.tla', 795, 45, 'committed > commitIndex[srvId]');
-const $795_86 = site('raftkvs.tla', 795, 86, 'committed + 1');
-const $796_25 = site('raftkvs.tla', 796, 25, 'isLearner[srvId]');
-const $799_32 = site('raftkvs.tla', 799, 32, 'versions.old');
-const $799_32b = site('raftkvs.tla', 799, 32, 'versions.old # {}');
-const $799_53 = site('raftkvs.tla', 799, 53, 'members[srvId].index');
-const $799_53b = site('raftkvs.tla', 799, 53, 'members[srvId].index = 0');
-const $800_32 = site('raftkvs.tla', 800, 32, 'last >= m.mcommitIndex');
-const $800_40 = site('raftkvs.tla', 800, 40, 'm.mcommitIndex');
-const $801_32 = site('raftkvs.tla', 801, 32, 'last = 0');
-const $801_44 = site('raftkvs.tla', 801, 44, 'LastTerm(log[srvId]) = m.mterm');
-const $801_67 = site('raftkvs.tla', 801, 67, 'm.mterm');
-const $805_52 = site('raftkvs.tla', 805, 52, 'm.mterm');
-const $805_86 = site('raftkvs.tla', 805, 86, 'm.msource');
-const $808_48 = site('raftkvs.tla', 808, 48, 'm.mterm');
-const $809_61 = site('raftkvs.tla', 809, 61, 'm.msource');
-const $818_17 = site('raftkvs.tla', 818, 17, 'name # Unknown');
-const $819_21 = site('raftkvs.tla', 819, 21, 'j \\in DOMAIN learners');
-const $819_27 = site('raftkvs.tla', 819, 27, 'DOMAIN learners');
-const $819_46 = site('raftkvs.tla', 819, 46, 'learners[j]');
-const $819_46b = site('raftkvs.tla', 819, 46, 'learners[j].name');
-const $819_46c = site('raftkvs.tla', 819, 46, 'learners[j].name # name');
-const $820_39 = site('raftkvs.tla', 820, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $821_42 = site('raftkvs.tla', 821, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $823_24 = site('raftkvs.tla', 823, 24, 'j \\in DOMAIN learners');
-const $823_30 = site('raftkvs.tla', 823, 30, 'DOMAIN learners');
-const $823_49 = site('raftkvs.tla', 823, 49, 'm.msuccess');
-const $823_63 = site('raftkvs.tla', 823, 63, 'm.mmatchIndex');
-const $823_63b = site('raftkvs.tla', 823, 63, 'm.mmatchIndex > learners[j].since');
-const $823_79 = site('raftkvs.tla', 823, 79, 'learners[j]');
-const $823_79b = site('raftkvs.tla', 823, 79, 'learners[j].since');
-const $830_21 = site('raftkvs.tla', 830, 21, 'm.msource');
-const $831_19 = site('raftkvs.tla', 831, 19, 'm.msource');
-const $832_17 = site('raftkvs.tla', 832, 17, 'm.msuccess');
-const $834_25 = site('raftkvs.tla', 834, 25, 'j \\in DOMAIN under');
-const $834_31 = site('raftkvs.tla', 834, 31, 'DOMAIN under');
-const $834_47 = site('raftkvs.tla', 834, 47, 'm.mmatchIndex');
-const $834_47b = site('raftkvs.tla', 834, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
-const $834_71 = site('raftkvs.tla', 834, 71, 'under[j]');
-const $834_71b = site('raftkvs.tla', 834, 71, 'under[j].snapshot');
-const $834_71c = site('raftkvs.tla', 834, 71, 'under[j].snapshot.index');
-const $834_96 = site('raftkvs.tla', 834, 96, 'xlog.index');
-const $839_21 = site('raftkvs.tla', 839, 21, 'm.mmatchIndex');
-const $839_21b = site('raftkvs.tla', 839, 21, 'm.mmatchIndex > matched[j]');
-const $839_37 = site('raftkvs.tla', 839, 37, 'matched[j]');
-const $840_42 = site('raftkvs.tla', 840, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $840_65 = site('raftkvs.tla', 840, 65, 'm.mmatchIndex');
-const $841_25 = site('raftkvs.tla', 841, 25, 'm.mmatchIndex');
-const $841_25b = site('raftkvs.tla', 841, 25, 'm.mmatchIndex >= nexts[j] - 1');
-const $841_42 = site('raftkvs.tla', 841, 42, 'nexts[j]');
-const $841_42b = site('raftkvs.tla', 841, 42, 'nexts[j] - 1');
-const $843_29 = site('raftkvs.tla', 843, 29, 'm.mmatchIndex');
-const $843_29b = site('raftkvs.tla', 843, 29, 'm.mmatchIndex >= nexts[j]');
-const $843_46 = site('raftkvs.tla', 843, 46, 'nexts[j]');
-const $844_49 = site('raftkvs.tla', 844, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
-const $844_70 = site('raftkvs.tla', 844, 70, 'm.mmatchIndex');
-const $844_70b = site('raftkvs.tla', 844, 70, 'm.mmatchIndex + 1');
-const $846_29 = site('raftkvs.tla', 846, 29, 'LastIndex(xlog) > m.mmatchIndex');
-const $846_47 = site('raftkvs.tla', 846, 47, 'm.mmatchIndex');
-const $848_28 = site('raftkvs.tla', 848, 28, 'asked # <<>>');
-const $848_44 = site('raftkvs.tla', 848, 44, 'j \\notin confirmed');
-const $850_42 = site('raftkvs.tla', 850, 42, 'm.mterm');
-const $852_24 = site('raftkvs.tla', 852, 24, 'm.mprevLogIndex');
-const $852_24b = site('raftkvs.tla', 852, 24, 'm.mprevLogIndex > 0');
-const $856_32 = site('raftkvs.tla', 856, 32, 'm.mprevLogIndex');
-const $856_32b = site('raftkvs.tla', 856, 32, 'm.mprevLogIndex > matched[j]');
-const $856_50 = site('raftkvs.tla', 856, 50, 'matched[j]');
-const $856_66 = site('raftkvs.tla', 856, 66, 'matched[j]');
-const $857_36 = site('raftkvs.tla', 857, 36, 'm.mmatchIndex');
-const $858_34 = site('raftkvs.tla', 858, 34, 'prev < xlog.index');
-const $858_41 = site('raftkvs.tla', 858, 41, 'xlog.index');
-const $860_25 = site('raftkvs.tla', 860, 25, 'known < matched[j]');
-const $860_33 = site('raftkvs.tla', 860, 33, 'matched[j]');
-const $860_68 = site('raftkvs.tla', 860, 68, '[matched EXCEPT ![j] = known]');
-const $861_41 = site('raftkvs.tla', 861, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
-const $861_62 = site('raftkvs.tla', 861, 62, 'prev + Len(entries)');
-const $861_62b = site('raftkvs.tla', 861, 62, 'prev + Len(entries) + 1');
-const $861_69 = site('raftkvs.tla', 861, 69, 'Len(entries)');
-const $862_25 = site('raftkvs.tla', 862, 25, 'prev >= xlog.index');
-const $862_33 = site('raftkvs.tla', 862, 33, 'xlog.index');
-const $863_50 = site('raftkvs.tla', 863, 50, 'm.mterm');
-const $864_32 = site('raftkvs.tla', 864, 32, 'j \\notin DOMAIN transfers[srvId]');
-const $864_41 = site('raftkvs.tla', 864, 41, 'DOMAIN transfers[srvId]');
-const $865_52 = site('raftkvs.tla', 865, 52, 'm.mterm');
-const $874_13 = site('raftkvs.tla', 874, 13, 'm.msource');
-const $874_13b = site('raftkvs.tla', 874, 13, 'm.msource \\notin DOMAIN origins[srvId]');
-const $874_30 = site('raftkvs.tla', 874, 30, 'DOMAIN origins[srvId]');
-const $874_55 = site('raftkvs.tla', 874, 55, 'origin = "data"');
-const $875_31 = site('raftkvs.tla', 875, 31, '(m.msource :> origin) @@ origins[srvId]');
-const $875_32 = site('raftkvs.tla', 875, 32, 'm.msource');
-const $882_24 = site('raftkvs.tla', 882, 24, 'm.mterm');
-const $882_24b = site('raftkvs.tla', 882, 24, 'm.mterm = currentTerm[srvId]');
-const $883_24 = site('raftkvs.tla', 883, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $883_44 = site('raftkvs.tla', 883, 44, '{Nil, m.msource}');
-const $883_50 = site('raftkvs.tla', 883, 50, 'm.msource');
-const $887_36 = site('raftkvs.tla', 887, 36, 'm.msource');
-const $890_63 = site('raftkvs.tla', 890, 63, 'm.msource');
-const $892_13 = site('raftkvs.tla', 892, 13, 'isLearner[srvId]');
-const $894_17 = site('raftkvs.tla', 894, 17, 'm.msource');
-const $894_17b = site('raftkvs.tla', 894, 17, 'm.msource \\in versions.old');
-const $894_31 = site('raftkvs.tla', 894, 31, 'versions.old');
-const $894_61 = site('raftkvs.tla', 894, 61, 'm.mlastLogIndex');
-const $894_61b = site('raftkvs.tla', 894, 61, 'm.mlastLogIndex = 0');
-const $899_13 = site('raftkvs.tla', 899, 13, 'LearnerOf(m) # Unknown');
-const $899_62 = site('raftkvs.tla', 899, 62, 'learnerVotes[srvId] \\cup {m.msource}');
-const $899_88 = site('raftkvs.tla', 899, 88, 'm.msource');
-const $903_13 = site('raftkvs.tla', 903, 13, 'm.mterm');
-const $903_13b = site('raftkvs.tla', 903, 13, 'm.mterm = currentTerm[srvId]');
-const $903_45 = site('raftkvs.tla', 903, 45, 'state[srvId] = Candidate');
-const $904_38 = site('raftkvs.tla', 904, 38, 'votesResponded[srvId] \\cup {m.msource}');
-const $904_66 = site('raftkvs.tla', 904, 66, 'm.msource');
-const $905_17 = site('raftkvs.tla', 905, 17, 'm.mvoteGranted');
-const $907_33 = site('raftkvs.tla', 907, 33, 'votesGranted[srvId] \\cup {m.msource}');
-const $907_59 = site('raftkvs.tla', 907, 59, 'm.msource');
-const $920_22 = site('raftkvs.tla', 920, 22, 'state[srvId] # Leader');
-const $920_48 = site('raftkvs.tla', 920, 48, 'leader[srvId] = Nil');
-const $920_71 = site('raftkvs.tla', 920, 71, 'leaseTimeout');
-const $921_31 = site('raftkvs.tla', 921, 31, 'm.mterm');
-const $921_31b = site('raftkvs.tla', 921, 31, 'm.mterm > currentTerm[srvId]');
-const $923_58 = site('raftkvs.tla', 923, 58, 'm.mterm');
-const $923_81 = site('raftkvs.tla', 923, 81, 'm.msource');
-const $928_13 = site('raftkvs.tla', 928, 13, 'm.mvoteGranted');
-const $928_31 = site('raftkvs.tla', 928, 31, 'm.masked');
-const $928_31b = site('raftkvs.tla', 928, 31, 'm.masked = currentTerm[srvId] + 1');
-const $928_42 = site('raftkvs.tla', 928, 42, 'currentTerm[srvId] + 1');
-const $928_68 = site('raftkvs.tla', 928, 68, 'preVotes[srvId] # {}');
-const $930_32 = site('raftkvs.tla', 930, 32, 'preVotes[srvId] \\cup {m.msource}');
-const $930_54 = site('raftkvs.tla', 930, 54, 'm.msource');
-const $937_22 = site('raftkvs.tla', 937, 22, 'incoming.index');
-const $937_22b = site('raftkvs.tla', 937, 22, 'incoming.index = m.mindex');
-const $937_39 = site('raftkvs.tla', 937, 39, 'm.mindex');
-const $937_51 = site('raftkvs.tla', 937, 51, 'incoming.term');
-const $937_51b = site('raftkvs.tla', 937, 51, 'incoming.term = m.mterm');
-const $937_67 = site('raftkvs.tla', 937, 67, 'm.mterm');
-const $938_34 = site('raftkvs.tla', 938, 34, 'm.mindex');
-const $938_44 = site('raftkvs.tla', 938, 44, 'm.mterm');
-const $939_40 = site('raftkvs.tla', 939, 40, 'm.mterm');
-const $939_55 = site('raftkvs.tla', 939, 55, 'm.mindex');
-const $939_65 = site('raftkvs.tla', 939, 65, 'm.mindex');
-const $939_82 = site('raftkvs.tla', 939, 82, 'm.msource');
-const $941_36 = site('raftkvs.tla', 941, 36, 'm.mindex');
-const $941_46 = site('raftkvs.tla', 941, 46, 'm.mindexTerm');
-const $943_24 = site('raftkvs.tla', 943, 24, 'm.mcontent');
-const $943_24b = site('raftkvs.tla', 943, 24, 'm.mcontent = <<>>');
-const $943_45 = site('raftkvs.tla', 943, 45, 'm.mpart');
-const $943_45b = site('raftkvs.tla', 943, 45, 'm.mpart # had.part + 1');
-const $943_55 = site('raftkvs.tla', 943, 55, 'had.part');
-const $943_55b = site('raftkvs.tla', 943, 55, 'had.part + 1');
-const $944_50 = site('raftkvs.tla', 944, 50, 'm.mterm');
-const $944_62 = site('raftkvs.tla', 944, 62, 'had.part');
-const $947_31 = site('raftkvs.tla', 947, 31, 'm.mcontent');
-const $947_31b = site('raftkvs.tla', 947, 31, 'm.mcontent[1]');
-const $948_37 = site('raftkvs.tla', 948, 37, 'had.data');
-const $948_37b = site('raftkvs.tla', 948, 37, 'had.data @@ content.data');
-const $948_49 = site('raftkvs.tla', 948, 49, 'content.data');
-const $948_76 = site('raftkvs.tla', 948, 76, 'had.sessions');
-const $948_76b = site('raftkvs.tla', 948, 76, 'had.sessions @@ content.sessions');
-const $948_92 = site('raftkvs.tla', 948, 92, 'content.sessions');
-const $949_39 = site('raftkvs.tla', 949, 39, 'm.mopened');
-const $950_40 = site('raftkvs.tla', 950, 40, 'm.mindex');
-const $950_59 = site('raftkvs.tla', 950, 59, 'm.mindexTerm');
-const $952_26 = site('raftkvs.tla', 952, 26, 'content.isLast');
-const $953_37 = site('raftkvs.tla', 953, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $953_58 = site('raftkvs.tla', 953, 58, 'm.mpart');
-const $953_76 = site('raftkvs.tla', 953, 76, 'new.data');
-const $953_99 = site('raftkvs.tla', 953, 99, 'new.sessions');
-const $954_58 = site('raftkvs.tla', 954, 58, 'm.mterm');
-const $954_70 = site('raftkvs.tla', 954, 70, 'm.mpart');
-const $956_71 = site('raftkvs.tla', 956, 71, 'm.mindex');
-const $957_39 = site('raftkvs.tla', 957, 39, 'start @@ [entries |-> <<>>]');
-const $958_44 = site('raftkvs.tla', 958, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
-const $958_83 = site('raftkvs.tla', 958, 83, 'm.mmembers');
-const $959_43 = site('raftkvs.tla', 959, 43, 'm.mmembers');
-const $961_44 = site('raftkvs.tla', 961, 44, 'DOMAIN new.data');
-const $961_51 = site('raftkvs.tla', 961, 51, 'new.data');
-const $962_47 = site('raftkvs.tla', 962, 47, 'm.mindex');
-const $975_17 = site('raftkvs.tla', 975, 17, 'm.msource');
-const $978_22 = site('raftkvs.tla', 978, 22, 'j \\in DOMAIN under');
-const $978_28 = site('raftkvs.tla', 978, 28, 'DOMAIN under');
-const $978_46 = site('raftkvs.tla', 978, 46, 'under[j]');
-const $980_17 = site('raftkvs.tla', 980, 17, 'nextIndex[srvId][j]');
-const $980_17b = site('raftkvs.tla', 980, 17, 'nextIndex[srvId][j] <= log[srvId].index');
-const $980_40 = site('raftkvs.tla', 980, 40, 'log[srvId].index');
-const $980_60 = site('raftkvs.tla', 980, 60, 'm.mindex');
-const $980_60b = site('raftkvs.tla', 980, 60, 'm.mindex = was.snapshot.index');
-const $980_71 = site('raftkvs.tla', 980, 71, 'was.snapshot');
-const $980_71b = site('raftkvs.tla', 980, 71, 'was.snapshot.index');
-const $980_93 = site('raftkvs.tla', 980, 93, 'm.masked');
-const $980_93b = site('raftkvs.tla', 980, 93, 'm.masked = was.part');
-const $980_104 = site('raftkvs.tla', 980, 104, 'was.part');
-const $983_34 = site('raftkvs.tla', 983, 34, 'm.mpart');
-const $983_34b = site('raftkvs.tla', 983, 34, 'm.mpart >= was.part');
-const $983_45 = site('raftkvs.tla', 983, 45, 'was.part');
-const $983_58 = site('raftkvs.tla', 983, 58, 'was.isLast');
-const $984_39 = site('raftkvs.tla', 984, 39, 'm.mpart');
-const $984_39b = site('raftkvs.tla', 984, 39, 'm.mpart = was.part - 1');
-const $984_49 = site('raftkvs.tla', 984, 49, 'was.part');
-const $984_49b = site('raftkvs.tla', 984, 49, 'was.part - 1');
-const $984_65 = site('raftkvs.tla', 984, 65, 'm.mpart');
-const $984_65b = site('raftkvs.tla', 984, 65, 'm.mpart > 0');
-const $985_36 = site('raftkvs.tla', 985, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
-const $985_57 = site('raftkvs.tla', 985, 57, 'm.mpart');
-const $985_73 = site('raftkvs.tla', 985, 73, 'was.from');
-const $987_44 = site('raftkvs.tla', 987, 44, 'arrived.snapshot');
-const $987_44b = site('raftkvs.tla', 987, 44, 'arrived.snapshot.sm');
-const $987_65 = site('raftkvs.tla', 987, 65, 'arrived.to');
-const $988_28 = site('raftkvs.tla', 988, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
-const $988_53 = site('raftkvs.tla', 988, 53, '@ + 1');
-const $988_69 = site('raftkvs.tla', 988, 69, 'arrived.to');
-const $989_51 = site('raftkvs.tla', 989, 51, 'content.last');
-const $989_76 = site('raftkvs.tla', 989, 76, 'content.isLast');
-const $991_41 = site('raftkvs.tla', 991, 41, '(j :> sent) @@ under');
-const $992_48 = site('raftkvs.tla', 992, 48, 'm.mterm');
-const $992_57 = site('raftkvs.tla', 992, 57, 'sent.snapshot');
-const $992_72 = site('raftkvs.tla', 992, 72, 'sent.part');
-const $999_13 = site('raftkvs.tla', 999, 13, 'isLearner[srvId]');
-const $999_33 = site('raftkvs.tla', 999, 33, 'm.mincarnation');
-const $999_33b = site('raftkvs.tla', 999, 33, 'm.mincarnation = incarnation[srvId]');
-const $1000_28 = site('raftkvs.tla', 1000, 28, 'm.misEmpty');
-const $1000_59 = site('raftkvs.tla', 1000, 59, 'LearnerOf(m) = Unknown');
-const $1209_21 = site('raftkvs.tla', 1209, 21, 'm.mtype');
-const $1209_21b = site('raftkvs.tla', 1209, 21, 'm.mtype \\in {ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $1209_33 = site('raftkvs.tla', 1209, 33, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $1212_25 = site('raftkvs.tla', 1212, 25, 'm.mtype');
-const $1212_25b = site('raftkvs.tla', 1212, 25, 'm.mtype # PreVoteRequest');
-const $1212_64 = site('raftkvs.tla', 1212, 64, 'm.mterm');
-const $1214_25 = site('raftkvs.tla', 1214, 25, 'm.mtype');
-const $1214_25b = site('raftkvs.tla', 1214, 25, 'm.mtype \\in {AppendEntriesResponse, ReadIndexResponse, InstallSnapsho...');
-const $1214_37 = site('raftkvs.tla', 1214, 37, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
-const $1215_32 = site('raftkvs.tla', 1215, 32, 'm.mterm');
-const $1215_32b = site('raftkvs.tla', 1215, 32, 'm.mterm = currentTerm[srvId]');
-const $1216_32 = site('raftkvs.tla', 1216, 32, 'state[srvId] = Leader');
-const $1217_32 = site('raftkvs.tla', 1217, 32, 'm.msource');
-const $1217_32b = site('raftkvs.tla', 1217, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1217_46 = site('raftkvs.tla', 1217, 46, 'DOMAIN matchIndex[srvId]');
-const $1218_33 = site('raftkvs.tla', 1218, 33, 'm.mtype');
-const $1218_33b = site('raftkvs.tla', 1218, 33, 'm.mtype = AppendEntriesResponse');
-const $1219_37 = site('raftkvs.tla', 1219, 37, 'm.mmatchIndex');
-const $1219_37b = site('raftkvs.tla', 1219, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1220_40 = site('raftkvs.tla', 1220, 40, 'm.mtype');
-const $1220_40b = site('raftkvs.tla', 1220, 40, 'm.mtype = InstallSnapshotResponse');
-const $1222_40 = site('raftkvs.tla', 1222, 40, 'm.mround');
-const $1222_40b = site('raftkvs.tla', 1222, 40, 'm.mround = 0');
-const $1223_49 = site('raftkvs.tla', 1223, 49, 'heard[srvId] \\cup {m.msource}');
-const $1223_68 = site('raftkvs.tla', 1223, 68, 'm.msource');
-const $1224_40 = site('raftkvs.tla', 1224, 40, 'm.mround');
-const $1224_40b = site('raftkvs.tla', 1224, 40, 'm.mround = round');
-const $1224_60 = site('raftkvs.tla', 1224, 60, 'LearnerOf(m) = Unknown');
-const $1225_46 = site('raftkvs.tla', 1225, 46, 'confirmed \\cup {m.msource}');
-const $1225_62 = site('raftkvs.tla', 1225, 62, 'm.msource');
-const $1228_32 = site('raftkvs.tla', 1228, 32, 'm.mtype');
-const $1228_32b = site('raftkvs.tla', 1228, 32, 'm.mtype \\in {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotR...');
-const $1228_44 = site('raftkvs.tla', 1228, 44, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
-const $1229_29 = site('raftkvs.tla', 1229, 29, 'm.mterm');
-const $1229_29b = site('raftkvs.tla', 1229, 29, 'm.mterm < currentTerm[srvId]');
-const $1231_100 = site('raftkvs.tla', 1231, 100, 'm.msource');
-const $1233_39 = site('raftkvs.tla', 1233, 39, 'm.msource');
-const $1234_33 = site('raftkvs.tla', 1234, 33, 'm.mtype');
-const $1234_33b = site('raftkvs.tla', 1234, 33, 'm.mtype = AppendEntriesRequest');
-const $1236_40 = site('raftkvs.tla', 1236, 40, 'm.mtype');
-const $1236_40b = site('raftkvs.tla', 1236, 40, 'm.mtype = ReadIndexRequest');
-const $1237_60 = site('raftkvs.tla', 1237, 60, 'm.mterm');
-const $1237_69 = site('raftkvs.tla', 1237, 69, 'm.mround');
-const $1237_86 = site('raftkvs.tla', 1237, 86, 'm.msource');
+const $161_52 = site('raftkvs.tla', 161, 52, 's \\ {e2}');
+const $165_8 = site('raftkvs.tla', 165, 8, 's = {}');
+const $166_20 = site('raftkvs.tla', 166, 20, 'CHOOSE e \\in s : TRUE');
+const $166_52 = site('raftkvs.tla', 166, 52, 's \\ {e2}');
+const $169_20 = site('raftkvs.tla', 169, 20, 'CHOOSE e \\in s : TRUE');
+const $169_52 = site('raftkvs.tla', 169, 52, 's \\ {e}');
+const $170_20 = site('raftkvs.tla', 170, 20, 'CHOOSE e \\in s : TRUE');
+const $170_52 = site('raftkvs.tla', 170, 52, 's \\ {e}');
+const $172_20 = site('raftkvs.tla', 172, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $172_27 = site('raftkvs.tla', 172, 27, 'DOMAIN f');
+const $172_27b = site('raftkvs.tla', 172, 27, 'DOMAIN f \\ {key}');
+const $172_48 = site('raftkvs.tla', 172, 48, 'f[k]');
+const $175_25 = site('raftkvs.tla', 175, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
+const $175_32 = site('raftkvs.tla', 175, 32, '1..Greater(n, Len(s))');
+const $175_46 = site('raftkvs.tla', 175, 46, 'Len(s)');
+const $175_61 = site('raftkvs.tla', 175, 61, 'k <= Len(s)');
+const $175_66 = site('raftkvs.tla', 175, 66, 'Len(s)');
+const $175_78 = site('raftkvs.tla', 175, 78, 's[k]');
+const $178_16 = site('raftkvs.tla', 178, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
+const $178_16b = site('raftkvs.tla', 178, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
+const $178_16c = site('raftkvs.tla', 178, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
+const $178_28 = site('raftkvs.tla', 178, 28, '{k \\in DOMAIN s : s[k]}');
+const $178_35 = site('raftkvs.tla', 178, 35, 'DOMAIN s');
+const $178_46 = site('raftkvs.tla', 178, 46, 's[k]');
+const $178_59 = site('raftkvs.tla', 178, 59, 'Cardinality(DOMAIN s)');
+const $178_71 = site('raftkvs.tla', 178, 71, 'DOMAIN s');
+const $188_20 = site('raftkvs.tla', 188, 20, 'xlog.index');
+const $188_20b = site('raftkvs.tla', 188, 20, 'xlog.index + Len(xlog.entries)');
+const $188_33 = site('raftkvs.tla', 188, 33, 'Len(xlog.entries)');
+const $188_37 = site('raftkvs.tla', 188, 37, 'xlog.entries');
+const $190_25 = site('raftkvs.tla', 190, 25, 'xlog.entries');
+const $190_25b = site('raftkvs.tla', 190, 25, 'xlog.entries[index - xlog.index]');
+const $190_38 = site('raftkvs.tla', 190, 38, 'index - xlog.index');
+const $190_46 = site('raftkvs.tla', 190, 46, 'xlog.index');
+const $192_27 = site('raftkvs.tla', 192, 27, 'index = xlog.index');
+const $192_35 = site('raftkvs.tla', 192, 35, 'xlog.index');
+const $192_51 = site('raftkvs.tla', 192, 51, 'xlog.term');
+const $192_66 = site('raftkvs.tla', 192, 66, 'xlog.entries');
+const $192_66b = site('raftkvs.tla', 192, 66, 'xlog.entries[index - xlog.index]');
+const $192_66c = site('raftkvs.tla', 192, 66, 'xlog.entries[index - xlog.index].term');
+const $192_79 = site('raftkvs.tla', 192, 79, 'index - xlog.index');
+const $192_87 = site('raftkvs.tla', 192, 87, 'xlog.index');
+const $197_35 = site('raftkvs.tla', 197, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
+const $197_42 = site('raftkvs.tla', 197, 42, 'xlog.entries');
+const $197_56 = site('raftkvs.tla', 197, 56, 'first - xlog.index');
+const $197_64 = site('raftkvs.tla', 197, 64, 'xlog.index');
+const $197_76 = site('raftkvs.tla', 197, 76, 'last - xlog.index');
+const $197_83 = site('raftkvs.tla', 197, 83, 'xlog.index');
+const $201_5 = site('raftkvs.tla', 201, 5, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
+const $201_30 = site('raftkvs.tla', 201, 30, 'SubSeq(@, 1, last - xlog.index)');
+const $201_30b = site('raftkvs.tla', 201, 30, 'SubSeq(@, 1, last - xlog.index) \\o entries');
+const $201_43 = site('raftkvs.tla', 201, 43, 'last - xlog.index');
+const $201_50 = site('raftkvs.tla', 201, 50, 'xlog.index');
+const $204_24 = site('raftkvs.tla', 204, 24, '[xlog EXCEPT !.entries = Append(@, entry)]');
+const $204_49 = site('raftkvs.tla', 204, 49, 'Append(@, entry)');
+const $211_83 = site('raftkvs.tla', 211, 83, 'index + 1');
+const $215_35 = site('raftkvs.tla', 215, 35, 'prev + 1');
+const $215_69 = site('raftkvs.tla', 215, 69, 'prev + MaxAppendEntries');
+const $217_11 = site('raftkvs.tla', 217, 11, 'fit = Len(next)');
+const $217_17 = site('raftkvs.tla', 217, 17, 'Len(next)');
+const $217_42 = site('raftkvs.tla', 217, 42, 'SubSeq(next, 1, fit)');
+const $222_5 = site('raftkvs.tla', 222, 5, 'index <= LastIndex(xlog)');
+const $222_34 = site('raftkvs.tla', 222, 34, 'index < xlog.index');
+const $222_42 = site('raftkvs.tla', 222, 42, 'xlog.index');
+const $222_56 = site('raftkvs.tla', 222, 56, 'TermAt(xlog, index) = term');
+const $226_8 = site('raftkvs.tla', 226, 8, 'request.mlastLogTerm');
+const $226_8b = site('raftkvs.tla', 226, 8, 'request.mlastLogTerm > LastTerm(xlog)');
+const $227_8 = site('raftkvs.tla', 227, 8, 'request.mlastLogTerm');
+const $227_8b = site('raftkvs.tla', 227, 8, 'request.mlastLogTerm = LastTerm(xlog)');
+const $227_49 = site('raftkvs.tla', 227, 49, 'request.mlastLogIndex');
+const $227_49b = site('raftkvs.tla', 227, 49, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $233_8 = site('raftkvs.tla', 233, 8, 'known = Len(entries)');
+const $233_16 = site('raftkvs.tla', 233, 16, 'Len(entries)');
+const $233_34 = site('raftkvs.tla', 233, 34, 'prev + known');
+const $234_13 = site('raftkvs.tla', 234, 13, 'prev + known');
+const $234_13b = site('raftkvs.tla', 234, 13, 'prev + known = LastIndex(xlog)');
+const $234_49 = site('raftkvs.tla', 234, 49, 'prev + known');
+const $235_13 = site('raftkvs.tla', 235, 13, 'prev + known');
+const $235_13b = site('raftkvs.tla', 235, 13, 'prev + known >= xlog.index');
+const $235_29 = site('raftkvs.tla', 235, 29, 'xlog.index');
+const $235_43 = site('raftkvs.tla', 235, 43, 'EntryAt(xlog, prev + known + 1).term');
+const $235_43b = site('raftkvs.tla', 235, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
+const $235_57 = site('raftkvs.tla', 235, 57, 'prev + known');
+const $235_57b = site('raftkvs.tla', 235, 57, 'prev + known + 1');
+const $235_82 = site('raftkvs.tla', 235, 82, 'entries[known + 1]');
+const $235_82b = site('raftkvs.tla', 235, 82, 'entries[known + 1].term');
+const $235_90 = site('raftkvs.tla', 235, 90, 'known + 1');
+const $236_10 = site('raftkvs.tla', 236, 10, 'prev + known');
+const $237_42 = site('raftkvs.tla', 237, 42, 'known + 1');
+const $242_8 = site('raftkvs.tla', 242, 8, 'index <= low');
+const $243_13 = site('raftkvs.tla', 243, 13, 'TermAt(xlog, index) # term');
+const $244_32 = site('raftkvs.tla', 244, 32, 'index - 1');
+const $250_8 = site('raftkvs.tla', 250, 8, 'prev > LastIndex(xlog)');
+const $259_8 = site('raftkvs.tla', 259, 8, 'index = 0');
+const $260_22 = site('raftkvs.tla', 260, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
+const $260_29 = site('raftkvs.tla', 260, 29, 'DOMAIN matchIndex');
+const $260_51 = site('raftkvs.tla', 260, 51, 'matchIndex[k]');
+const $260_51b = site('raftkvs.tla', 260, 51, 'matchIndex[k] >= index');
+const $261_22 = site('raftkvs.tla', 261, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $261_23 = site('raftkvs.tla', 261, 23, 'matchIndex[k]');
+const $261_45 = site('raftkvs.tla', 261, 45, 'DOMAIN matchIndex');
+const $262_63 = site('raftkvs.tla', 262, 63, '{0} \\cup {e \\in ends : e < index}');
+const $262_72 = site('raftkvs.tla', 262, 72, '{e \\in ends : e < index}');
+const $262_86 = site('raftkvs.tla', 262, 86, 'e < index');
+const $289_23 = site('raftkvs.tla', 289, 23, '[i \\in Founders |-> Unknown]');
+const $290_23 = site('raftkvs.tla', 290, 23, '[i \\in Founders |-> NoIncarnation]');
+const $294_26 = site('raftkvs.tla', 294, 26, 'entry.cmd');
+const $294_26b = site('raftkvs.tla', 294, 26, 'entry.cmd.type');
+const $294_26c = site('raftkvs.tla', 294, 26, 'entry.cmd.type = Members');
+const $294_54 = site('raftkvs.tla', 294, 54, 'entry.cmd');
+const $294_54b = site('raftkvs.tla', 294, 54, 'entry.cmd.type');
+const $294_54c = site('raftkvs.tla', 294, 54, 'entry.cmd.type = ChangeServer');
+const $296_24 = site('raftkvs.tla', 296, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
+const $296_33 = site('raftkvs.tla', 296, 33, '1..Len(entries)');
+const $296_36 = site('raftkvs.tla', 296, 36, 'Len(entries)');
+const $296_66 = site('raftkvs.tla', 296, 66, 'entries[k]');
+const $301_18 = site('raftkvs.tla', 301, 18, 'SelectSeq(xlog.entries, IsMembersEntry)');
+const $301_28 = site('raftkvs.tla', 301, 28, 'xlog.entries');
+const $302_11 = site('raftkvs.tla', 302, 11, 'found = <<>>');
+const $302_40 = site('raftkvs.tla', 302, 40, 'found[Len(found)]');
+const $302_40b = site('raftkvs.tla', 302, 40, 'found[Len(found)].cmd');
+const $302_40c = site('raftkvs.tla', 302, 40, 'found[Len(found)].cmd.members');
+const $302_46 = site('raftkvs.tla', 302, 46, 'Len(found)');
+const $304_31 = site('raftkvs.tla', 304, 31, 'server \\in DOMAIN members.servers');
+const $304_42 = site('raftkvs.tla', 304, 42, 'DOMAIN members.servers');
+const $304_49 = site('raftkvs.tla', 304, 49, 'members.servers');
+const $304_68 = site('raftkvs.tla', 304, 68, 'members.servers');
+const $304_68b = site('raftkvs.tla', 304, 68, 'members.servers[server]');
+const $304_68c = site('raftkvs.tla', 304, 68, 'members.servers[server] # Removed');
+const $305_31 = site('raftkvs.tla', 305, 31, 'server \\in DOMAIN members.servers');
+const $305_42 = site('raftkvs.tla', 305, 42, 'DOMAIN members.servers');
+const $305_49 = site('raftkvs.tla', 305, 49, 'members.servers');
+const $305_68 = site('raftkvs.tla', 305, 68, 'members.servers');
+const $305_68b = site('raftkvs.tla', 305, 68, 'members.servers[server]');
+const $305_68c = site('raftkvs.tla', 305, 68, 'members.servers[server] = Removed');
+const $308_26 = site('raftkvs.tla', 308, 26, 'Cardinality({k \\in members.voters : k \\in s})');
+const $308_26b = site('raftkvs.tla', 308, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
+const $308_26c = site('raftkvs.tla', 308, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
+const $308_38 = site('raftkvs.tla', 308, 38, '{k \\in members.voters : k \\in s}');
+const $308_45 = site('raftkvs.tla', 308, 45, 'members.voters');
+const $308_62 = site('raftkvs.tla', 308, 62, 'k \\in s');
+const $308_78 = site('raftkvs.tla', 308, 78, 'Cardinality(members.voters)');
+const $308_90 = site('raftkvs.tla', 308, 90, 'members.voters');
+const $311_23 = site('raftkvs.tla', 311, 23, 'members.voters');
+const $311_23b = site('raftkvs.tla', 311, 23, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
+const $311_43 = site('raftkvs.tla', 311, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $315_24 = site('raftkvs.tla', 315, 24, 'granted \\ learners');
+const $315_47 = site('raftkvs.tla', 315, 47, 'Everybody(members) \\subseteq granted');
+const $319_8 = site('raftkvs.tla', 319, 8, 'Len(matched)');
+const $319_8b = site('raftkvs.tla', 319, 8, 'Len(matched) = Cardinality(voters)');
+const $319_23 = site('raftkvs.tla', 319, 23, 'Cardinality(voters)');
+const $319_46 = site('raftkvs.tla', 319, 46, 'joining = <<>>');
+const $320_10 = site('raftkvs.tla', 320, 10, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
+const $320_31 = site('raftkvs.tla', 320, 31, 'k \\in DOMAIN joining');
+const $320_37 = site('raftkvs.tla', 320, 37, 'DOMAIN joining');
+const $320_61 = site('raftkvs.tla', 320, 61, '{matched[j] : j \\in voters}');
+const $320_62 = site('raftkvs.tla', 320, 62, 'matched[j]');
+const $320_95 = site('raftkvs.tla', 320, 95, 'matched[k]');
+const $324_8 = site('raftkvs.tla', 324, 8, 'address = Removed');
+const $325_10 = site('raftkvs.tla', 325, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $325_66 = site('raftkvs.tla', 325, 66, '@ \\ {server}');
+const $325_92 = site('raftkvs.tla', 325, 92, '{server}');
+const $326_10 = site('raftkvs.tla', 326, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
+const $326_43 = site('raftkvs.tla', 326, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
+const $331_8 = site('raftkvs.tla', 331, 8, 'server \\notin 1..MaxServerId');
+const $331_22 = site('raftkvs.tla', 331, 22, '1..MaxServerId');
+const $332_13 = site('raftkvs.tla', 332, 13, 'address # Removed');
+const $338_28 = site('raftkvs.tla', 338, 28, 'server \\in versions.new');
+const $338_39 = site('raftkvs.tla', 338, 39, 'versions.new');
+const $338_55 = site('raftkvs.tla', 338, 55, 'server \\notin Founders');
+const $354_8 = site('raftkvs.tla', 354, 8, 'client \\in DOMAIN sessions');
+const $354_19 = site('raftkvs.tla', 354, 19, 'DOMAIN sessions');
+const $355_22 = site('raftkvs.tla', 355, 22, 'sessions[client]');
+const $356_16 = site('raftkvs.tla', 356, 16, 'cmd.session');
+const $356_16b = site('raftkvs.tla', 356, 16, 'cmd.session = last.session');
+const $356_30 = site('raftkvs.tla', 356, 30, 'last.session');
+const $356_46 = site('raftkvs.tla', 356, 46, 'cmd.idx');
+const $356_46b = site('raftkvs.tla', 356, 46, 'cmd.idx > last.idx');
+const $356_56 = site('raftkvs.tla', 356, 56, 'last.idx');
+const $357_16 = site('raftkvs.tla', 357, 16, 'cmd.session');
+const $357_16b = site('raftkvs.tla', 357, 16, 'cmd.session > last.session');
+const $357_30 = site('raftkvs.tla', 357, 30, 'last.session');
+const $357_46 = site('raftkvs.tla', 357, 46, 'cmd.session');
+const $357_46b = site('raftkvs.tla', 357, 46, 'cmd.session >= 0');
+const $358_10 = site('raftkvs.tla', 358, 10, 'cmd.session');
+const $358_10b = site('raftkvs.tla', 358, 10, 'cmd.session >= 0');
+const $362_20 = site('raftkvs.tla', 362, 20, 'client \\in DOMAIN xsm.sessions');
+const $362_31 = site('raftkvs.tla', 362, 31, 'DOMAIN xsm.sessions');
+const $362_38 = site('raftkvs.tla', 362, 38, 'xsm.sessions');
+const $363_23 = site('raftkvs.tla', 363, 23, 'cmd.value');
+const $363_23b = site('raftkvs.tla', 363, 23, 'cmd.value = "guest"');
+const $363_48 = site('raftkvs.tla', 363, 48, '-(xsm.opened + 1)');
+const $363_50 = site('raftkvs.tla', 363, 50, 'xsm.opened');
+const $363_50b = site('raftkvs.tla', 363, 50, 'xsm.opened + 1');
+const $364_41 = site('raftkvs.tla', 364, 41, 'xsm.sessions');
+const $364_41b = site('raftkvs.tla', 364, 41, 'xsm.sessions[client]');
+const $364_41c = site('raftkvs.tla', 364, 41, 'xsm.sessions[client].session');
+const $364_41d = site('raftkvs.tla', 364, 41, 'xsm.sessions[client].session + 1');
+const $365_75 = site('raftkvs.tla', 365, 75, 'cmd.idx');
+const $366_22 = site('raftkvs.tla', 366, 22, 'xsm.sessions');
+const $366_22b = site('raftkvs.tla', 366, 22, 'xsm.sessions[client]');
+const $366_22c = site('raftkvs.tla', 366, 22, 'xsm.sessions[client].nonce');
+const $366_22d = site('raftkvs.tla', 366, 22, 'xsm.sessions[client].nonce = cmd.idx');
+const $366_51 = site('raftkvs.tla', 366, 51, 'cmd.idx');
+const $367_13 = site('raftkvs.tla', 367, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
+const $367_38 = site('raftkvs.tla', 367, 38, '(client :> session) @@ @');
+const $367_75 = site('raftkvs.tla', 367, 75, '@ + 1');
+const $370_17 = site('raftkvs.tla', 370, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $370_24 = site('raftkvs.tla', 370, 24, 'DOMAIN xsm.sessions');
+const $370_31 = site('raftkvs.tla', 370, 31, 'xsm.sessions');
+const $370_46 = site('raftkvs.tla', 370, 46, 'c \\in DOMAIN unused');
+const $370_52 = site('raftkvs.tla', 370, 52, 'DOMAIN unused');
+const $370_69 = site('raftkvs.tla', 370, 69, 'xsm.sessions');
+const $370_69b = site('raftkvs.tla', 370, 69, 'xsm.sessions[c]');
+const $370_69c = site('raftkvs.tla', 370, 69, 'xsm.sessions[c].idx');
+const $370_69d = site('raftkvs.tla', 370, 69, 'xsm.sessions[c].idx # unused[c]');
+const $370_91 = site('raftkvs.tla', 370, 91, 'unused[c]');
+const $371_8 = site('raftkvs.tla', 371, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
+const $371_33 = site('raftkvs.tla', 371, 33, '[c \\in kept |-> xsm.sessions[c]]');
+const $371_49 = site('raftkvs.tla', 371, 49, 'xsm.sessions');
+const $371_49b = site('raftkvs.tla', 371, 49, 'xsm.sessions[c]');
+const $375_19 = site('raftkvs.tla', 375, 19, 'xentry.client');
+const $376_22 = site('raftkvs.tla', 376, 22, 'client \\in DOMAIN xsm.sessions');
+const $376_33 = site('raftkvs.tla', 376, 33, 'DOMAIN xsm.sessions');
+const $376_40 = site('raftkvs.tla', 376, 40, 'xsm.sessions');
+const $376_58 = site('raftkvs.tla', 376, 58, 'xsm.sessions');
+const $376_58b = site('raftkvs.tla', 376, 58, 'xsm.sessions[client]');
+const $376_58c = site('raftkvs.tla', 376, 58, 'xsm.sessions[client].nonce');
+const $378_22 = site('raftkvs.tla', 378, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
+const $378_46 = site('raftkvs.tla', 378, 46, 'xentry.cmd');
+const $378_46b = site('raftkvs.tla', 378, 46, 'xentry.cmd.session');
+const $378_74 = site('raftkvs.tla', 378, 74, 'xentry.cmd');
+const $378_74b = site('raftkvs.tla', 378, 74, 'xentry.cmd.idx');
+const $379_66 = site('raftkvs.tla', 379, 66, 'xsm.sessions');
+const $380_22 = site('raftkvs.tla', 380, 22, 'xsm.opened');
+const $382_28 = site('raftkvs.tla', 382, 28, 'cmd.expected');
+const $382_28b = site('raftkvs.tla', 382, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $382_47 = site('raftkvs.tla', 382, 47, 'cmd.key');
+const $382_47b = site('raftkvs.tla', 382, 47, 'cmd.key \\in DOMAIN data');
+const $382_59 = site('raftkvs.tla', 382, 59, 'DOMAIN data');
+const $382_78 = site('raftkvs.tla', 382, 78, 'data[cmd.key]');
+const $382_83 = site('raftkvs.tla', 382, 83, 'cmd.key');
+const $386_16 = site('raftkvs.tla', 386, 16, 'xentry.cmd');
+const $387_11 = site('raftkvs.tla', 387, 11, 'xentry.client');
+const $387_11b = site('raftkvs.tla', 387, 11, 'xentry.client = Nil');
+const $388_18 = site('raftkvs.tla', 388, 18, 'cmd.type');
+const $388_18b = site('raftkvs.tla', 388, 18, 'cmd.type = EndSessions');
+const $388_62 = site('raftkvs.tla', 388, 62, 'cmd.unused');
+const $389_16 = site('raftkvs.tla', 389, 16, 'cmd.type');
+const $389_16b = site('raftkvs.tla', 389, 16, 'cmd.type = OpenSession');
+const $390_32 = site('raftkvs.tla', 390, 32, 'xentry.client');
+const $391_35 = site('raftkvs.tla', 391, 35, 'xentry.client');
+const $391_50 = site('raftkvs.tla', 391, 50, 'xsm.sessions');
+const $393_16 = site('raftkvs.tla', 393, 16, 'cmd.type');
+const $393_16b = site('raftkvs.tla', 393, 16, 'cmd.type = Put');
+const $393_35 = site('raftkvs.tla', 393, 35, 'cmd.type');
+const $393_35b = site('raftkvs.tla', 393, 35, 'cmd.type = CompareAndSet');
+const $393_81 = site('raftkvs.tla', 393, 81, 'xsm.data');
+const $394_41 = site('raftkvs.tla', 394, 41, '(cmd.key :> cmd.value) @@ xsm.data');
+const $394_42 = site('raftkvs.tla', 394, 42, 'cmd.key');
+const $394_53 = site('raftkvs.tla', 394, 53, 'cmd.value');
+const $394_67 = site('raftkvs.tla', 394, 67, 'xsm.data');
+const $395_18 = site('raftkvs.tla', 395, 18, 'cmd.key');
+const $395_18b = site('raftkvs.tla', 395, 18, 'cmd.key \\in DOMAIN xsm.data');
+const $395_30 = site('raftkvs.tla', 395, 30, 'DOMAIN xsm.data');
+const $395_37 = site('raftkvs.tla', 395, 37, 'xsm.data');
+const $395_66 = site('raftkvs.tla', 395, 66, 'xsmDomain \\cup {cmd.key}');
+const $395_82 = site('raftkvs.tla', 395, 82, 'cmd.key');
+const $396_16 = site('raftkvs.tla', 396, 16, 'cmd.type');
+const $396_16b = site('raftkvs.tla', 396, 16, 'cmd.type = Delete');
+const $396_37 = site('raftkvs.tla', 396, 37, 'cmd.key');
+const $396_37b = site('raftkvs.tla', 396, 37, 'cmd.key \\in xsmDomain');
+const $397_52 = site('raftkvs.tla', 397, 52, 'xsm.data');
+const $397_62 = site('raftkvs.tla', 397, 62, 'cmd.key');
+const $397_79 = site('raftkvs.tla', 397, 79, 'xsmDomain \\ {cmd.key}');
+const $397_92 = site('raftkvs.tla', 397, 92, 'cmd.key');
+const $398_41 = site('raftkvs.tla', 398, 41, 'xsm.data');
+const $398_51 = site('raftkvs.tla', 398, 51, 'cmd.type');
+const $398_51b = site('raftkvs.tla', 398, 51, 'cmd.type = ChangeServer');
+const $398_78 = site('raftkvs.tla', 398, 78, 'cmd.refusal');
+const $398_78b = site('raftkvs.tla', 398, 78, 'cmd.refusal = NoValue');
+const $402_8 = site('raftkvs.tla', 402, 8, 'start > end');
+const $404_28 = site('raftkvs.tla', 404, 28, 'start + 1');
+const $404_44 = site('raftkvs.tla', 404, 44, 'applied[1]');
+const $404_56 = site('raftkvs.tla', 404, 56, 'applied[2]');
+const $407_36 = site('raftkvs.tla', 407, 36, 'key \\in xsmDomain');
+const $407_59 = site('raftkvs.tla', 407, 59, 'xsm.data');
+const $407_59b = site('raftkvs.tla', 407, 59, 'xsm.data[key]');
+const $425_19 = site('raftkvs.tla', 425, 19, '[i \\in ServerSet |-> EmptyLog]');
+const $434_28 = site('raftkvs.tla', 434, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
+const $434_70 = site('raftkvs.tla', 434, 70, 'req.session');
+const $434_70b = site('raftkvs.tla', 434, 70, 'req.session = Nil');
+const $438_19 = site('raftkvs.tla', 438, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $438_26 = site('raftkvs.tla', 438, 26, 'DOMAIN before.sessions');
+const $438_26b = site('raftkvs.tla', 438, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
+const $438_33 = site('raftkvs.tla', 438, 33, 'before.sessions');
+const $438_54 = site('raftkvs.tla', 438, 54, 'DOMAIN now.sessions');
+const $438_61 = site('raftkvs.tla', 438, 61, 'now.sessions');
+const $439_23 = site('raftkvs.tla', 439, 23, 'now.sessions');
+const $439_23b = site('raftkvs.tla', 439, 23, 'now.sessions[c]');
+const $439_23c = site('raftkvs.tla', 439, 23, 'now.sessions[c].session');
+const $439_23d = site('raftkvs.tla', 439, 23, 'now.sessions[c].session < 0');
+const $439_54 = site('raftkvs.tla', 439, 54, 'now.sessions');
+const $439_54b = site('raftkvs.tla', 439, 54, 'now.sessions[c]');
+const $439_54c = site('raftkvs.tla', 439, 54, 'now.sessions[c] = before.sessions[c]');
+const $439_72 = site('raftkvs.tla', 439, 72, 'before.sessions');
+const $439_72b = site('raftkvs.tla', 439, 72, 'before.sessions[c]');
+const $440_8 = site('raftkvs.tla', 440, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
+const $440_44 = site('raftkvs.tla', 440, 44, '[c \\in unused |-> now.sessions[c].idx]');
+const $440_62 = site('raftkvs.tla', 440, 62, 'now.sessions');
+const $440_62b = site('raftkvs.tla', 440, 62, 'now.sessions[c]');
+const $440_62c = site('raftkvs.tla', 440, 62, 'now.sessions[c].idx');
+const $449_8 = site('raftkvs.tla', 449, 8, 'cluster = Unknown');
+const $449_29 = site('raftkvs.tla', 449, 29, 'learner = Unknown');
+const $450_10 = site('raftkvs.tla', 450, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
+const $452_26 = site('raftkvs.tla', 452, 26, '"mlearner" \\in DOMAIN message');
+const $452_41 = site('raftkvs.tla', 452, 41, 'DOMAIN message');
+const $452_61 = site('raftkvs.tla', 452, 61, 'message.mlearner');
+const $455_5 = site('raftkvs.tla', 455, 5, '"mcluster" \\in DOMAIN message');
+const $455_20 = site('raftkvs.tla', 455, 20, 'DOMAIN message');
+const $455_38 = site('raftkvs.tla', 455, 38, 'message.mcluster');
+const $455_38b = site('raftkvs.tla', 455, 38, 'message.mcluster # cluster');
+const $455_68 = site('raftkvs.tla', 455, 68, 'Unknown \\notin {message.mcluster, cluster}');
+const $455_83 = site('raftkvs.tla', 455, 83, '{message.mcluster, cluster}');
+const $455_84 = site('raftkvs.tla', 455, 84, 'message.mcluster');
+const $494_17 = site('raftkvs.tla', 494, 17, 'snapshot.index');
+const $494_48 = site('raftkvs.tla', 494, 48, 'snapshot.term');
+const $494_76 = site('raftkvs.tla', 494, 76, 'snapshot.members');
+const $495_18 = site('raftkvs.tla', 495, 18, 'snapshot.sm');
+const $495_18b = site('raftkvs.tla', 495, 18, 'snapshot.sm.opened');
+const $500_68 = site('raftkvs.tla', 500, 68, 'request.mindex');
+const $501_33 = site('raftkvs.tla', 501, 33, 'request.mpart');
+const $501_60 = site('raftkvs.tla', 501, 60, 'request.mdest');
+const $501_85 = site('raftkvs.tla', 501, 85, 'request.msource');
+const $522_63 = site('raftkvs.tla', 522, 63, 'req.type');
+const $522_81 = site('raftkvs.tla', 522, 81, 'req.key');
+const $522_100 = site('raftkvs.tla', 522, 100, 'req.value');
+const $523_24 = site('raftkvs.tla', 523, 24, 'req.type');
+const $523_24b = site('raftkvs.tla', 523, 24, 'req.type = Put');
+const $524_24 = site('raftkvs.tla', 524, 24, 'req.type');
+const $524_24b = site('raftkvs.tla', 524, 24, 'req.type = Get');
+const $526_61 = site('raftkvs.tla', 526, 61, 'common @@ Without(req, "nonce")');
+const $530_10 = site('raftkvs.tla', 530, 10, 'type = Put');
+const $530_45 = site('raftkvs.tla', 530, 45, 'type = Get');
+const $534_28 = site('raftkvs.tla', 534, 28, 'cmd.type');
+const $536_33 = site('raftkvs.tla', 536, 33, 'cmd.session');
+const $536_54 = site('raftkvs.tla', 536, 54, 'cmd.idx');
+const $537_29 = site('raftkvs.tla', 537, 29, 'cmd.key');
+const $543_19 = site('raftkvs.tla', 543, 19, 'response.mresponse');
+const $544_51 = site('raftkvs.tla', 544, 51, 'result.session');
+const $544_75 = site('raftkvs.tla', 544, 75, 'result.idx');
+const $545_29 = site('raftkvs.tla', 545, 29, 'req.type');
+const $545_47 = site('raftkvs.tla', 545, 47, 'req.key');
+const $545_63 = site('raftkvs.tla', 545, 63, 'result.ok');
+const $546_33 = site('raftkvs.tla', 546, 33, 'req.type');
+const $546_33b = site('raftkvs.tla', 546, 33, 'req.type = Put');
+const $546_53 = site('raftkvs.tla', 546, 53, 'req.value');
+const $546_68 = site('raftkvs.tla', 546, 68, 'result.value');
+const $547_12 = site('raftkvs.tla', 547, 12, 'response.msuccess');
+const $547_35 = site('raftkvs.tla', 547, 35, 'common @@ [ended |-> TRUE]');
+const $548_16 = site('raftkvs.tla', 548, 16, 'req.type');
+const $548_16b = site('raftkvs.tla', 548, 16, 'req.type = List');
+const $548_37 = site('raftkvs.tla', 548, 37, 'common @@ [found |-> result.found]');
+const $548_58 = site('raftkvs.tla', 548, 58, 'result.found');
+const $553_21 = site('raftkvs.tla', 553, 21, 'cmd.type');
+const $553_21b = site('raftkvs.tla', 553, 21, 'cmd.type = Get');
+const $553_39 = site('raftkvs.tla', 553, 39, 'cmd.key');
+const $553_39b = site('raftkvs.tla', 553, 39, 'cmd.key \\in DOMAIN xsm.data');
+const $553_51 = site('raftkvs.tla', 553, 51, 'DOMAIN xsm.data');
+const $553_58 = site('raftkvs.tla', 553, 58, 'xsm.data');
+const $554_61 = site('raftkvs.tla', 554, 61, 'xsm.data');
+const $554_61b = site('raftkvs.tla', 554, 61, 'xsm.data[cmd.key]');
+const $554_70 = site('raftkvs.tla', 554, 70, 'cmd.key');
+const $556_11 = site('raftkvs.tla', 556, 11, 'cmd.type');
+const $556_11b = site('raftkvs.tla', 556, 11, 'cmd.type = List');
+const $557_13 = site('raftkvs.tla', 557, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $557_44 = site('raftkvs.tla', 557, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $557_73 = site('raftkvs.tla', 557, 73, 'xsm.data');
+const $562_8 = site('raftkvs.tla', 562, 8, 'DOMAIN members.servers');
+const $562_8b = site('raftkvs.tla', 562, 8, 'DOMAIN members.servers = Founders');
+const $562_15 = site('raftkvs.tla', 562, 15, 'members.servers');
+const $562_61 = site('raftkvs.tla', 562, 61, 'response @@ [mservers |-> members.servers]');
+const $562_87 = site('raftkvs.tla', 562, 87, 'members.servers');
+const $565_69 = site('raftkvs.tla', 565, 69, 'members.voters');
+const $565_89 = site('raftkvs.tla', 565, 89, '{known}');
+const $565_89b = site('raftkvs.tla', 565, 89, '{known} \\ {Nil}');
+const $569_36 = site('raftkvs.tla', 569, 36, 'request.mcmd');
+const $569_79 = site('raftkvs.tla', 569, 79, 'request.mdest');
+const $569_94 = site('raftkvs.tla', 569, 94, 'request.msource');
+const $570_11 = site('raftkvs.tla', 570, 11, 'hint \\in Founders');
+const $574_5 = site('raftkvs.tla', 574, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
+const $574_90 = site('raftkvs.tla', 574, 90, '@ @@ [opened |-> session]');
+const $578_19 = site('raftkvs.tla', 578, 19, 'entry.cmd');
+const $579_19 = site('raftkvs.tla', 579, 19, 'entry.client');
+const $581_11 = site('raftkvs.tla', 581, 11, 'client = Nil');
+const $583_16 = site('raftkvs.tla', 583, 16, 'client \\notin DOMAIN xsm.sessions');
+const $583_30 = site('raftkvs.tla', 583, 30, 'DOMAIN xsm.sessions');
+const $583_37 = site('raftkvs.tla', 583, 37, 'xsm.sessions');
+const $584_26 = site('raftkvs.tla', 584, 26, 'xsm.sessions');
+const $584_26b = site('raftkvs.tla', 584, 26, 'xsm.sessions[client]');
+const $586_29 = site('raftkvs.tla', 586, 29, 'cmd.type');
+const $586_29b = site('raftkvs.tla', 586, 29, 'cmd.type = ChangeServer');
+const $586_58 = site('raftkvs.tla', 586, 58, 'cmd.refusal');
+const $587_34 = site('raftkvs.tla', 587, 34, 'last.nonce');
+const $587_34b = site('raftkvs.tla', 587, 34, 'last.nonce = Nil');
+const $587_54 = site('raftkvs.tla', 587, 54, 'cmd.session');
+const $587_54b = site('raftkvs.tla', 587, 54, 'cmd.session > xsm.opened');
+const $587_68 = site('raftkvs.tla', 587, 68, 'xsm.opened');
+const $587_84 = site('raftkvs.tla', 587, 84, 'cmd.value');
+const $588_19 = site('raftkvs.tla', 588, 19, 'cmd.type');
+const $588_19b = site('raftkvs.tla', 588, 19, 'cmd.type = OpenSession');
+const $588_69 = site('raftkvs.tla', 588, 69, 'last.session');
+const $589_24 = site('raftkvs.tla', 589, 24, 'last.session');
+const $589_24b = site('raftkvs.tla', 589, 24, 'last.session # cmd.session');
+const $589_39 = site('raftkvs.tla', 589, 39, 'cmd.session');
+const $589_60 = site('raftkvs.tla', 589, 60, 'xsm.opened');
+const $589_60b = site('raftkvs.tla', 589, 60, 'xsm.opened > 0');
+const $590_24 = site('raftkvs.tla', 590, 24, 'last.idx');
+const $590_24b = site('raftkvs.tla', 590, 24, 'last.idx = cmd.idx');
+const $590_35 = site('raftkvs.tla', 590, 35, 'cmd.idx');
+const $590_83 = site('raftkvs.tla', 590, 83, 'last.ok');
+const $609_26 = site('raftkvs.tla', 609, 26, 'Len(entries)');
+const $613_8 = site('raftkvs.tla', 613, 8, 'after = <<>>');
+const $614_20 = site('raftkvs.tla', 614, 20, 'xsm.data');
+const $615_39 = site('raftkvs.tla', 615, 39, 'xsm.sessions');
+const $619_17 = site('raftkvs.tla', 619, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
+const $619_54 = site('raftkvs.tla', 619, 54, 'k \\in xsmDomain');
+const $619_74 = site('raftkvs.tla', 619, 74, 'k = Key1');
+const $619_86 = site('raftkvs.tla', 619, 86, 'cmd.from');
+const $619_86b = site('raftkvs.tla', 619, 86, 'cmd.from # Key2');
+const $620_8 = site('raftkvs.tla', 620, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $620_15 = site('raftkvs.tla', 620, 15, '1..Lesser(cmd.limit, Len(keys))');
+const $620_25 = site('raftkvs.tla', 620, 25, 'cmd.limit');
+const $620_36 = site('raftkvs.tla', 620, 36, 'Len(keys)');
+const $620_53 = site('raftkvs.tla', 620, 53, 'keys[k]');
+const $620_62 = site('raftkvs.tla', 620, 62, 'data[keys[k]]');
+const $620_67 = site('raftkvs.tla', 620, 67, 'keys[k]');
+const $627_34 = site('raftkvs.tla', 627, 34, 'type \\in {Put, CompareAndSet}');
+const $627_43 = site('raftkvs.tla', 627, 43, '{Put, CompareAndSet}');
+const $627_69 = site('raftkvs.tla', 627, 69, 'Value1 \\o ToString(n)');
+const $628_13 = site('raftkvs.tla', 628, 13, 'type = CompareAndSet');
+const $628_37 = site('raftkvs.tla', 628, 37, 'request @@ [expected |-> <<>>]');
+const $629_13 = site('raftkvs.tla', 629, 13, 'type = List');
+const $629_28 = site('raftkvs.tla', 629, 28, '[request EXCEPT !.key = NoValue]');
+const $629_28b = site('raftkvs.tla', 629, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
+const $630_13 = site('raftkvs.tla', 630, 13, 'type = ChangeServer');
+const $630_39 = site('raftkvs.tla', 630, 39, 'n = 1');
+const $630_48 = site('raftkvs.tla', 630, 48, 'NumServers \\notin Founders');
+const $631_41 = site('raftkvs.tla', 631, 41, '[value |-> "address", server |-> NumServers] @@ request');
+const $632_41 = site('raftkvs.tla', 632, 41, '[value |-> Removed, server |-> 1] @@ request');
+const $639_13 = site('raftkvs.tla', 639, 13, 'Debug');
+const $644_13 = site('raftkvs.tla', 644, 13, 'ExploreFail');
+const $644_34 = site('raftkvs.tla', 644, 34, 'netEnabled[i]');
+const $649_13 = site('raftkvs.tla', 649, 13, 'ExploreFail');
+const $650_57 = site('raftkvs.tla', 650, 57, 'fd[dest]');
+const $659_37 = site('raftkvs.tla', 659, 37, 'plain.mdest');
+const $660_18 = site('raftkvs.tla', 660, 18, 'isLearner[srvId]');
+const $666_32 = site('raftkvs.tla', 666, 32, 'to \\in known.old');
+const $666_39 = site('raftkvs.tla', 666, 39, 'known.old');
+const $666_52 = site('raftkvs.tla', 666, 52, 'members[srvId].index');
+const $666_52b = site('raftkvs.tla', 666, 52, 'members[srvId].index = 0');
+const $666_80 = site('raftkvs.tla', 666, 80, 'plain.mtype');
+const $666_80b = site('raftkvs.tla', 666, 80, 'plain.mtype = AppendEntriesResponse');
+const $682_28 = site('raftkvs.tla', 682, 28, 'currentTerm[srvId] + 1');
+const $687_13 = site('raftkvs.tla', 687, 13, 'term > currentTerm[srvId]');
+const $688_17 = site('raftkvs.tla', 688, 17, 'state[srvId] = Leader');
+const $692_52 = site('raftkvs.tla', 692, 52, 'matchIndex[srvId][srvId]');
+const $693_25 = site('raftkvs.tla', 693, 25, 'written < LastIndex(xlog)');
+const $695_71 = site('raftkvs.tla', 695, 71, 'written + 1');
+const $699_28 = site('raftkvs.tla', 699, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $699_28b = site('raftkvs.tla', 699, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $699_41 = site('raftkvs.tla', 699, 41, '{reads[k] : k \\in 1..Len(reads)}');
+const $699_42 = site('raftkvs.tla', 699, 42, 'reads[k]');
+const $699_59 = site('raftkvs.tla', 699, 59, '1..Len(reads)');
+const $699_62 = site('raftkvs.tla', 699, 62, 'Len(reads)');
+const $700_41 = site('raftkvs.tla', 700, 41, '{asked[k] : k \\in 1..Len(asked)}');
+const $700_42 = site('raftkvs.tla', 700, 42, 'asked[k]');
+const $700_59 = site('raftkvs.tla', 700, 59, '1..Len(asked)');
+const $700_62 = site('raftkvs.tla', 700, 62, 'Len(asked)');
+const $715_16 = site('raftkvs.tla', 715, 16, 'state[srvId] # Leader');
+const $716_13 = site('raftkvs.tla', 716, 13, 'state[srvId] = Candidate');
+const $717_13 = site('raftkvs.tla', 717, 13, 'leader[srvId] # source');
+const $725_15 = site('raftkvs.tla', 725, 15, 'config.index');
+const $725_15b = site('raftkvs.tla', 725, 15, 'config.index > 0');
+const $725_35 = site('raftkvs.tla', 725, 35, 'config.index');
+const $725_35b = site('raftkvs.tla', 725, 35, 'config.index <= commitIndex[srvId]');
+const $726_15 = site('raftkvs.tla', 726, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $731_44 = site('raftkvs.tla', 731, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $731_69 = site('raftkvs.tla', 731, 69, 'LastIndex(xlog) + 1');
+const $734_49 = site('raftkvs.tla', 734, 49, 'command @@ [members |-> indexed]');
+const $735_60 = site('raftkvs.tla', 735, 60, 'Len(indexed.servers)');
+const $735_64 = site('raftkvs.tla', 735, 64, 'indexed.servers');
+const $736_58 = site('raftkvs.tla', 736, 58, 'Len(indexed.servers)');
+const $736_62 = site('raftkvs.tla', 736, 62, 'indexed.servers');
+const $744_13 = site('raftkvs.tla', 744, 13, 'state[srvId] # Leader');
+const $746_17 = site('raftkvs.tla', 746, 17, 'Cardinality(waiting)');
+const $746_17b = site('raftkvs.tla', 746, 17, 'Cardinality(waiting) <= MaxSessions');
+const $746_67 = site('raftkvs.tla', 746, 67, 'waiting \\cup {m}');
+const $747_20 = site('raftkvs.tla', 747, 20, 'm.mtype');
+const $747_20b = site('raftkvs.tla', 747, 20, 'm.mtype = ClientCommandRequest');
+const $747_54 = site('raftkvs.tla', 747, 54, 'members[srvId].index');
+const $747_54b = site('raftkvs.tla', 747, 54, 'members[srvId].index = 0');
+const $751_21 = site('raftkvs.tla', 751, 21, 'm.mcmd');
+const $751_21b = site('raftkvs.tla', 751, 21, 'm.mcmd.type');
+const $751_21c = site('raftkvs.tla', 751, 21, 'm.mcmd.type = OpenSession');
+const $751_50 = site('raftkvs.tla', 751, 50, 'm.mcmd');
+const $751_50b = site('raftkvs.tla', 751, 50, 'm.mcmd.value');
+const $751_50c = site('raftkvs.tla', 751, 50, 'm.mcmd.value # "guest"');
+const $751_76 = site('raftkvs.tla', 751, 76, 'known.new');
+const $751_76b = site('raftkvs.tla', 751, 76, 'known.new # Founders');
+const $752_25 = site('raftkvs.tla', 752, 25, 'm.msource');
+const $752_54 = site('raftkvs.tla', 752, 54, 'm.mcmd');
+const $752_74 = site('raftkvs.tla', 752, 74, 'm.msource');
+const $755_20 = site('raftkvs.tla', 755, 20, 'm.mcmd');
+const $755_20b = site('raftkvs.tla', 755, 20, 'm.mcmd.type');
+const $755_20c = site('raftkvs.tla', 755, 20, 'm.mcmd.type = ChangeServer');
+const $759_28 = site('raftkvs.tla', 759, 28, 'm.mcmd');
+const $759_39 = site('raftkvs.tla', 759, 39, 'TermAt(xlog, committed) = currentTerm[srvId]');
+const $762_30 = site('raftkvs.tla', 762, 30, 'Append(reads, m)');
+const $766_74 = site('raftkvs.tla', 766, 74, 'm.msource');
+const $766_93 = site('raftkvs.tla', 766, 93, 'm.mcmd');
+const $768_39 = site('raftkvs.tla', 768, 39, 'Cardinality(members[srvId].voters)');
+const $768_39b = site('raftkvs.tla', 768, 39, 'Cardinality(members[srvId].voters) = 1');
+const $768_51 = site('raftkvs.tla', 768, 51, 'members[srvId].voters');
+const $771_29 = site('raftkvs.tla', 771, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $771_38 = site('raftkvs.tla', 771, 38, '1..Len(matched)');
+const $771_41 = site('raftkvs.tla', 771, 41, 'Len(matched)');
+const $771_56 = site('raftkvs.tla', 771, 56, 'matched[j]');
+const $771_56b = site('raftkvs.tla', 771, 56, 'matched[j] = LastIndex(xlog)');
+const $771_89 = site('raftkvs.tla', 771, 89, 'j # srvId');
+const $782_41 = site('raftkvs.tla', 782, 41, 'm.mprevLogIndex');
+const $782_68 = site('raftkvs.tla', 782, 68, 'm.mentries');
+const $783_36 = site('raftkvs.tla', 783, 36, 'm.mprevLogTerm');
+const $787_28 = site('raftkvs.tla', 787, 28, 'prev + Len(entries)');
+const $787_35 = site('raftkvs.tla', 787, 35, 'Len(entries)');
+const $789_40 = site('raftkvs.tla', 789, 40, 'm.mcommitIndex');
+const $791_25 = site('raftkvs.tla', 791, 25, 'agreed < last');
+const $793_35 = site('raftkvs.tla', 793, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $793_51 = site('raftkvs.tla', 793, 51, 'agreed - prev');
+const $793_51b = site('raftkvs.tla', 793, 51, 'agreed - prev + 1');
+const $793_70 = site('raftkvs.tla', 793, 70, 'Len(entries)');
+const $796_33 = site('raftkvs.tla', 796, 33, 'agreed < LastIndex(xlog)');
+const $797_73 = site('raftkvs.tla', 797, 73, 'LastIndex(xlog) - agreed');
+const $801_33 = site('raftkvs.tla', 801, 33, 'members[srvId].index');
+const $801_33b = site('raftkvs.tla', 801, 33, 'members[srvId].index > agreed');
+const $802_71 = site('raftkvs.tla', 802, 71, 'snapshot[srvId].members');
+const $807_25 = site('raftkvs.tla', 807, 25, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
+const $807_51 = site('raftkvs.tla', 807, 51, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
+const $807_75 = site('raftkvs.tla', 807, 75, 'Len(entries)');
+const $807_75b = site('raftkvs.tla', 807, 75, 'Len(entries) = 0');
+const $808_32 = site('raftkvs.tla', 808, 32, 'committed + 1');
+const $810_25 = site('raftkvs.tla', 810, 25, 'isLearner[srvId]');
+const $813_32 = site('raftkvs.tla', 813, 32, 'versions.old');
+const $813_32b = site('raftkvs.tla', 813, 32, 'versions.old # {}');
+const $813_53 = site('raftkvs.tla', 813, 53, 'members[srvId].index');
+const $813_53b = site('raftkvs.tla', 813, 53, 'members[srvId].index = 0');
+const $814_32 = site('raftkvs.tla', 814, 32, 'last >= m.mcommitIndex');
+const $814_40 = site('raftkvs.tla', 814, 40, 'm.mcommitIndex');
+const $815_32 = site('raftkvs.tla', 815, 32, 'last = 0');
+const $815_44 = site('raftkvs.tla', 815, 44, 'LastTerm(log[srvId]) = m.mterm');
+const $815_67 = site('raftkvs.tla', 815, 67, 'm.mterm');
+const $819_52 = site('raftkvs.tla', 819, 52, 'm.mterm');
+const $819_86 = site('raftkvs.tla', 819, 86, 'm.msource');
+const $822_48 = site('raftkvs.tla', 822, 48, 'm.mterm');
+const $823_61 = site('raftkvs.tla', 823, 61, 'm.msource');
+const $832_17 = site('raftkvs.tla', 832, 17, 'name # Unknown');
+const $833_21 = site('raftkvs.tla', 833, 21, 'j \\in DOMAIN learners');
+const $833_27 = site('raftkvs.tla', 833, 27, 'DOMAIN learners');
+const $833_46 = site('raftkvs.tla', 833, 46, 'learners[j]');
+const $833_46b = site('raftkvs.tla', 833, 46, 'learners[j].name');
+const $833_46c = site('raftkvs.tla', 833, 46, 'learners[j].name # name');
+const $834_39 = site('raftkvs.tla', 834, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $835_42 = site('raftkvs.tla', 835, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $837_24 = site('raftkvs.tla', 837, 24, 'j \\in DOMAIN learners');
+const $837_30 = site('raftkvs.tla', 837, 30, 'DOMAIN learners');
+const $837_49 = site('raftkvs.tla', 837, 49, 'm.msuccess');
+const $837_63 = site('raftkvs.tla', 837, 63, 'm.mmatchIndex');
+const $837_63b = site('raftkvs.tla', 837, 63, 'm.mmatchIndex > learners[j].since');
+const $837_79 = site('raftkvs.tla', 837, 79, 'learners[j]');
+const $837_79b = site('raftkvs.tla', 837, 79, 'learners[j].since');
+const $844_21 = site('raftkvs.tla', 844, 21, 'm.msource');
+const $845_19 = site('raftkvs.tla', 845, 19, 'm.msource');
+const $846_17 = site('raftkvs.tla', 846, 17, 'm.msuccess');
+const $848_25 = site('raftkvs.tla', 848, 25, 'j \\in DOMAIN under');
+const $848_31 = site('raftkvs.tla', 848, 31, 'DOMAIN under');
+const $848_47 = site('raftkvs.tla', 848, 47, 'm.mmatchIndex');
+const $848_47b = site('raftkvs.tla', 848, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
+const $848_71 = site('raftkvs.tla', 848, 71, 'under[j]');
+const $848_71b = site('raftkvs.tla', 848, 71, 'under[j].snapshot');
+const $848_71c = site('raftkvs.tla', 848, 71, 'under[j].snapshot.index');
+const $848_96 = site('raftkvs.tla', 848, 96, 'xlog.index');
+const $853_21 = site('raftkvs.tla', 853, 21, 'm.mmatchIndex');
+const $853_21b = site('raftkvs.tla', 853, 21, 'm.mmatchIndex > matched[j]');
+const $853_37 = site('raftkvs.tla', 853, 37, 'matched[j]');
+const $854_42 = site('raftkvs.tla', 854, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $854_65 = site('raftkvs.tla', 854, 65, 'm.mmatchIndex');
+const $855_25 = site('raftkvs.tla', 855, 25, 'm.mmatchIndex');
+const $855_25b = site('raftkvs.tla', 855, 25, 'm.mmatchIndex >= nexts[j] - 1');
+const $855_42 = site('raftkvs.tla', 855, 42, 'nexts[j]');
+const $855_42b = site('raftkvs.tla', 855, 42, 'nexts[j] - 1');
+const $857_29 = site('raftkvs.tla', 857, 29, 'm.mmatchIndex');
+const $857_29b = site('raftkvs.tla', 857, 29, 'm.mmatchIndex >= nexts[j]');
+const $857_46 = site('raftkvs.tla', 857, 46, 'nexts[j]');
+const $858_49 = site('raftkvs.tla', 858, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
+const $858_70 = site('raftkvs.tla', 858, 70, 'm.mmatchIndex');
+const $858_70b = site('raftkvs.tla', 858, 70, 'm.mmatchIndex + 1');
+const $860_29 = site('raftkvs.tla', 860, 29, 'LastIndex(xlog) > m.mmatchIndex');
+const $860_47 = site('raftkvs.tla', 860, 47, 'm.mmatchIndex');
+const $862_28 = site('raftkvs.tla', 862, 28, 'asked # <<>>');
+const $862_44 = site('raftkvs.tla', 862, 44, 'j \\notin confirmed');
+const $864_42 = site('raftkvs.tla', 864, 42, 'm.mterm');
+const $866_24 = site('raftkvs.tla', 866, 24, 'm.mprevLogIndex');
+const $866_24b = site('raftkvs.tla', 866, 24, 'm.mprevLogIndex > 0');
+const $870_32 = site('raftkvs.tla', 870, 32, 'm.mprevLogIndex');
+const $870_32b = site('raftkvs.tla', 870, 32, 'm.mprevLogIndex > matched[j]');
+const $870_50 = site('raftkvs.tla', 870, 50, 'matched[j]');
+const $870_66 = site('raftkvs.tla', 870, 66, 'matched[j]');
+const $871_36 = site('raftkvs.tla', 871, 36, 'm.mmatchIndex');
+const $872_34 = site('raftkvs.tla', 872, 34, 'prev < xlog.index');
+const $872_41 = site('raftkvs.tla', 872, 41, 'xlog.index');
+const $874_25 = site('raftkvs.tla', 874, 25, 'known < matched[j]');
+const $874_33 = site('raftkvs.tla', 874, 33, 'matched[j]');
+const $874_68 = site('raftkvs.tla', 874, 68, '[matched EXCEPT ![j] = known]');
+const $875_41 = site('raftkvs.tla', 875, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
+const $875_62 = site('raftkvs.tla', 875, 62, 'prev + Len(entries)');
+const $875_62b = site('raftkvs.tla', 875, 62, 'prev + Len(entries) + 1');
+const $875_69 = site('raftkvs.tla', 875, 69, 'Len(entries)');
+const $876_25 = site('raftkvs.tla', 876, 25, 'prev >= xlog.index');
+const $876_33 = site('raftkvs.tla', 876, 33, 'xlog.index');
+const $877_50 = site('raftkvs.tla', 877, 50, 'm.mterm');
+const $878_32 = site('raftkvs.tla', 878, 32, 'j \\notin DOMAIN transfers[srvId]');
+const $878_41 = site('raftkvs.tla', 878, 41, 'DOMAIN transfers[srvId]');
+const $879_52 = site('raftkvs.tla', 879, 52, 'm.mterm');
+const $888_13 = site('raftkvs.tla', 888, 13, 'm.msource');
+const $888_13b = site('raftkvs.tla', 888, 13, 'm.msource \\notin DOMAIN origins[srvId]');
+const $888_30 = site('raftkvs.tla', 888, 30, 'DOMAIN origins[srvId]');
+const $888_55 = site('raftkvs.tla', 888, 55, 'origin = "data"');
+const $889_31 = site('raftkvs.tla', 889, 31, '(m.msource :> origin) @@ origins[srvId]');
+const $889_32 = site('raftkvs.tla', 889, 32, 'm.msource');
+const $896_24 = site('raftkvs.tla', 896, 24, 'm.mterm');
+const $896_24b = site('raftkvs.tla', 896, 24, 'm.mterm = currentTerm[srvId]');
+const $897_24 = site('raftkvs.tla', 897, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $897_44 = site('raftkvs.tla', 897, 44, '{Nil, m.msource}');
+const $897_50 = site('raftkvs.tla', 897, 50, 'm.msource');
+const $901_36 = site('raftkvs.tla', 901, 36, 'm.msource');
+const $904_63 = site('raftkvs.tla', 904, 63, 'm.msource');
+const $906_13 = site('raftkvs.tla', 906, 13, 'isLearner[srvId]');
+const $908_17 = site('raftkvs.tla', 908, 17, 'm.msource');
+const $908_17b = site('raftkvs.tla', 908, 17, 'm.msource \\in versions.old');
+const $908_31 = site('raftkvs.tla', 908, 31, 'versions.old');
+const $908_61 = site('raftkvs.tla', 908, 61, 'm.mlastLogIndex');
+const $908_61b = site('raftkvs.tla', 908, 61, 'm.mlastLogIndex = 0');
+const $913_13 = site('raftkvs.tla', 913, 13, 'LearnerOf(m) # Unknown');
+const $913_62 = site('raftkvs.tla', 913, 62, 'learnerVotes[srvId] \\cup {m.msource}');
+const $913_88 = site('raftkvs.tla', 913, 88, 'm.msource');
+const $917_13 = site('raftkvs.tla', 917, 13, 'm.mterm');
+const $917_13b = site('raftkvs.tla', 917, 13, 'm.mterm = currentTerm[srvId]');
+const $917_45 = site('raftkvs.tla', 917, 45, 'state[srvId] = Candidate');
+const $918_38 = site('raftkvs.tla', 918, 38, 'votesResponded[srvId] \\cup {m.msource}');
+const $918_66 = site('raftkvs.tla', 918, 66, 'm.msource');
+const $919_17 = site('raftkvs.tla', 919, 17, 'm.mvoteGranted');
+const $921_33 = site('raftkvs.tla', 921, 33, 'votesGranted[srvId] \\cup {m.msource}');
+const $921_59 = site('raftkvs.tla', 921, 59, 'm.msource');
+const $934_22 = site('raftkvs.tla', 934, 22, 'state[srvId] # Leader');
+const $934_48 = site('raftkvs.tla', 934, 48, 'leader[srvId] = Nil');
+const $934_71 = site('raftkvs.tla', 934, 71, 'leaseTimeout');
+const $935_31 = site('raftkvs.tla', 935, 31, 'm.mterm');
+const $935_31b = site('raftkvs.tla', 935, 31, 'm.mterm > currentTerm[srvId]');
+const $937_58 = site('raftkvs.tla', 937, 58, 'm.mterm');
+const $937_81 = site('raftkvs.tla', 937, 81, 'm.msource');
+const $942_13 = site('raftkvs.tla', 942, 13, 'm.mvoteGranted');
+const $942_31 = site('raftkvs.tla', 942, 31, 'm.masked');
+const $942_31b = site('raftkvs.tla', 942, 31, 'm.masked = currentTerm[srvId] + 1');
+const $942_42 = site('raftkvs.tla', 942, 42, 'currentTerm[srvId] + 1');
+const $942_68 = site('raftkvs.tla', 942, 68, 'preVotes[srvId] # {}');
+const $944_32 = site('raftkvs.tla', 944, 32, 'preVotes[srvId] \\cup {m.msource}');
+const $944_54 = site('raftkvs.tla', 944, 54, 'm.msource');
+const $951_22 = site('raftkvs.tla', 951, 22, 'incoming.index');
+const $951_22b = site('raftkvs.tla', 951, 22, 'incoming.index = m.mindex');
+const $951_39 = site('raftkvs.tla', 951, 39, 'm.mindex');
+const $951_51 = site('raftkvs.tla', 951, 51, 'incoming.term');
+const $951_51b = site('raftkvs.tla', 951, 51, 'incoming.term = m.mterm');
+const $951_67 = site('raftkvs.tla', 951, 67, 'm.mterm');
+const $952_34 = site('raftkvs.tla', 952, 34, 'm.mindex');
+const $952_44 = site('raftkvs.tla', 952, 44, 'm.mterm');
+const $953_40 = site('raftkvs.tla', 953, 40, 'm.mterm');
+const $953_55 = site('raftkvs.tla', 953, 55, 'm.mindex');
+const $953_65 = site('raftkvs.tla', 953, 65, 'm.mindex');
+const $953_82 = site('raftkvs.tla', 953, 82, 'm.msource');
+const $955_36 = site('raftkvs.tla', 955, 36, 'm.mindex');
+const $955_46 = site('raftkvs.tla', 955, 46, 'm.mindexTerm');
+const $957_24 = site('raftkvs.tla', 957, 24, 'm.mcontent');
+const $957_24b = site('raftkvs.tla', 957, 24, 'm.mcontent = <<>>');
+const $957_45 = site('raftkvs.tla', 957, 45, 'm.mpart');
+const $957_45b = site('raftkvs.tla', 957, 45, 'm.mpart # had.part + 1');
+const $957_55 = site('raftkvs.tla', 957, 55, 'had.part');
+const $957_55b = site('raftkvs.tla', 957, 55, 'had.part + 1');
+const $958_50 = site('raftkvs.tla', 958, 50, 'm.mterm');
+const $958_62 = site('raftkvs.tla', 958, 62, 'had.part');
+const $961_31 = site('raftkvs.tla', 961, 31, 'm.mcontent');
+const $961_31b = site('raftkvs.tla', 961, 31, 'm.mcontent[1]');
+const $962_37 = site('raftkvs.tla', 962, 37, 'had.data');
+const $962_37b = site('raftkvs.tla', 962, 37, 'had.data @@ content.data');
+const $962_49 = site('raftkvs.tla', 962, 49, 'content.data');
+const $962_76 = site('raftkvs.tla', 962, 76, 'had.sessions');
+const $962_76b = site('raftkvs.tla', 962, 76, 'had.sessions @@ content.sessions');
+const $962_92 = site('raftkvs.tla', 962, 92, 'content.sessions');
+const $963_39 = site('raftkvs.tla', 963, 39, 'm.mopened');
+const $964_40 = site('raftkvs.tla', 964, 40, 'm.mindex');
+const $964_59 = site('raftkvs.tla', 964, 59, 'm.mindexTerm');
+const $966_26 = site('raftkvs.tla', 966, 26, 'content.isLast');
+const $967_37 = site('raftkvs.tla', 967, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $967_58 = site('raftkvs.tla', 967, 58, 'm.mpart');
+const $967_76 = site('raftkvs.tla', 967, 76, 'new.data');
+const $967_99 = site('raftkvs.tla', 967, 99, 'new.sessions');
+const $968_58 = site('raftkvs.tla', 968, 58, 'm.mterm');
+const $968_70 = site('raftkvs.tla', 968, 70, 'm.mpart');
+const $970_71 = site('raftkvs.tla', 970, 71, 'm.mindex');
+const $971_39 = site('raftkvs.tla', 971, 39, 'start @@ [entries |-> <<>>]');
+const $972_44 = site('raftkvs.tla', 972, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
+const $972_83 = site('raftkvs.tla', 972, 83, 'm.mmembers');
+const $973_43 = site('raftkvs.tla', 973, 43, 'm.mmembers');
+const $975_44 = site('raftkvs.tla', 975, 44, 'DOMAIN new.data');
+const $975_51 = site('raftkvs.tla', 975, 51, 'new.data');
+const $976_47 = site('raftkvs.tla', 976, 47, 'm.mindex');
+const $989_17 = site('raftkvs.tla', 989, 17, 'm.msource');
+const $992_22 = site('raftkvs.tla', 992, 22, 'j \\in DOMAIN under');
+const $992_28 = site('raftkvs.tla', 992, 28, 'DOMAIN under');
+const $992_46 = site('raftkvs.tla', 992, 46, 'under[j]');
+const $994_17 = site('raftkvs.tla', 994, 17, 'nextIndex[srvId][j]');
+const $994_17b = site('raftkvs.tla', 994, 17, 'nextIndex[srvId][j] <= log[srvId].index');
+const $994_40 = site('raftkvs.tla', 994, 40, 'log[srvId].index');
+const $994_60 = site('raftkvs.tla', 994, 60, 'm.mindex');
+const $994_60b = site('raftkvs.tla', 994, 60, 'm.mindex = was.snapshot.index');
+const $994_71 = site('raftkvs.tla', 994, 71, 'was.snapshot');
+const $994_71b = site('raftkvs.tla', 994, 71, 'was.snapshot.index');
+const $994_93 = site('raftkvs.tla', 994, 93, 'm.masked');
+const $994_93b = site('raftkvs.tla', 994, 93, 'm.masked = was.part');
+const $994_104 = site('raftkvs.tla', 994, 104, 'was.part');
+const $997_34 = site('raftkvs.tla', 997, 34, 'm.mpart');
+const $997_34b = site('raftkvs.tla', 997, 34, 'm.mpart >= was.part');
+const $997_45 = site('raftkvs.tla', 997, 45, 'was.part');
+const $997_58 = site('raftkvs.tla', 997, 58, 'was.isLast');
+const $998_39 = site('raftkvs.tla', 998, 39, 'm.mpart');
+const $998_39b = site('raftkvs.tla', 998, 39, 'm.mpart = was.part - 1');
+const $998_49 = site('raftkvs.tla', 998, 49, 'was.part');
+const $998_49b = site('raftkvs.tla', 998, 49, 'was.part - 1');
+const $998_65 = site('raftkvs.tla', 998, 65, 'm.mpart');
+const $998_65b = site('raftkvs.tla', 998, 65, 'm.mpart > 0');
+const $999_36 = site('raftkvs.tla', 999, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
+const $999_57 = site('raftkvs.tla', 999, 57, 'm.mpart');
+const $999_73 = site('raftkvs.tla', 999, 73, 'was.from');
+const $1001_44 = site('raftkvs.tla', 1001, 44, 'arrived.snapshot');
+const $1001_44b = site('raftkvs.tla', 1001, 44, 'arrived.snapshot.sm');
+const $1001_65 = site('raftkvs.tla', 1001, 65, 'arrived.to');
+const $1002_28 = site('raftkvs.tla', 1002, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
+const $1002_53 = site('raftkvs.tla', 1002, 53, '@ + 1');
+const $1002_69 = site('raftkvs.tla', 1002, 69, 'arrived.to');
+const $1003_51 = site('raftkvs.tla', 1003, 51, 'content.last');
+const $1003_76 = site('raftkvs.tla', 1003, 76, 'content.isLast');
+const $1005_41 = site('raftkvs.tla', 1005, 41, '(j :> sent) @@ under');
+const $1006_48 = site('raftkvs.tla', 1006, 48, 'm.mterm');
+const $1006_57 = site('raftkvs.tla', 1006, 57, 'sent.snapshot');
+const $1006_72 = site('raftkvs.tla', 1006, 72, 'sent.part');
+const $1013_13 = site('raftkvs.tla', 1013, 13, 'isLearner[srvId]');
+const $1013_33 = site('raftkvs.tla', 1013, 33, 'm.mincarnation');
+const $1013_33b = site('raftkvs.tla', 1013, 33, 'm.mincarnation = incarnation[srvId]');
+const $1014_28 = site('raftkvs.tla', 1014, 28, 'm.misEmpty');
+const $1014_59 = site('raftkvs.tla', 1014, 59, 'LearnerOf(m) = Unknown');
+const $1223_21 = site('raftkvs.tla', 1223, 21, 'm.mtype');
+const $1223_21b = site('raftkvs.tla', 1223, 21, 'm.mtype \\in ClientRequests');
+const $1226_25 = site('raftkvs.tla', 1226, 25, 'm.mtype');
+const $1226_25b = site('raftkvs.tla', 1226, 25, 'm.mtype # PreVoteRequest');
+const $1226_64 = site('raftkvs.tla', 1226, 64, 'm.mterm');
+const $1228_25 = site('raftkvs.tla', 1228, 25, 'm.mtype');
+const $1228_25b = site('raftkvs.tla', 1228, 25, 'm.mtype \\in LeaderResponses');
+const $1229_32 = site('raftkvs.tla', 1229, 32, 'm.mterm');
+const $1229_32b = site('raftkvs.tla', 1229, 32, 'm.mterm = currentTerm[srvId]');
+const $1230_32 = site('raftkvs.tla', 1230, 32, 'state[srvId] = Leader');
+const $1231_32 = site('raftkvs.tla', 1231, 32, 'm.msource');
+const $1231_32b = site('raftkvs.tla', 1231, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1231_46 = site('raftkvs.tla', 1231, 46, 'DOMAIN matchIndex[srvId]');
+const $1232_33 = site('raftkvs.tla', 1232, 33, 'm.mtype');
+const $1232_33b = site('raftkvs.tla', 1232, 33, 'm.mtype = AppendEntriesResponse');
+const $1233_37 = site('raftkvs.tla', 1233, 37, 'm.mmatchIndex');
+const $1233_37b = site('raftkvs.tla', 1233, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1234_40 = site('raftkvs.tla', 1234, 40, 'm.mtype');
+const $1234_40b = site('raftkvs.tla', 1234, 40, 'm.mtype = InstallSnapshotResponse');
+const $1236_40 = site('raftkvs.tla', 1236, 40, 'm.mround');
+const $1236_40b = site('raftkvs.tla', 1236, 40, 'm.mround = 0');
+const $1237_49 = site('raftkvs.tla', 1237, 49, 'heard[srvId] \\cup {m.msource}');
+const $1237_68 = site('raftkvs.tla', 1237, 68, 'm.msource');
+const $1238_40 = site('raftkvs.tla', 1238, 40, 'm.mround');
+const $1238_40b = site('raftkvs.tla', 1238, 40, 'm.mround = round');
+const $1238_60 = site('raftkvs.tla', 1238, 60, 'LearnerOf(m) = Unknown');
+const $1239_46 = site('raftkvs.tla', 1239, 46, 'confirmed \\cup {m.msource}');
+const $1239_62 = site('raftkvs.tla', 1239, 62, 'm.msource');
 const $1242_32 = site('raftkvs.tla', 1242, 32, 'm.mtype');
-const $1242_32b = site('raftkvs.tla', 1242, 32, 'm.mtype = RequestVoteRequest');
-const $1244_32 = site('raftkvs.tla', 1244, 32, 'm.mtype');
-const $1244_32b = site('raftkvs.tla', 1244, 32, 'm.mtype = RequestVoteResponse');
-const $1246_32 = site('raftkvs.tla', 1246, 32, 'm.mtype');
-const $1246_32b = site('raftkvs.tla', 1246, 32, 'm.mtype = PreVoteRequest');
-const $1248_32 = site('raftkvs.tla', 1248, 32, 'm.mtype');
-const $1248_32b = site('raftkvs.tla', 1248, 32, 'm.mtype = PreVoteResponse');
-const $1250_32 = site('raftkvs.tla', 1250, 32, 'm.mtype');
-const $1250_32b = site('raftkvs.tla', 1250, 32, 'm.mtype = JoinRequest');
-const $1251_81 = site('raftkvs.tla', 1251, 81, 'LastIndex(log[srvId]) = 0');
-const $1252_54 = site('raftkvs.tla', 1252, 54, 'm.msource');
-const $1257_25 = site('raftkvs.tla', 1257, 25, 'Len(reply)');
-const $1257_25b = site('raftkvs.tla', 1257, 25, 'Len(reply) > 0');
-const $1258_30 = site('raftkvs.tla', 1258, 30, 'reply[1]');
-const $1268_23 = site('raftkvs.tla', 1268, 23, 'waiting # {}');
-const $1269_57 = site('raftkvs.tla', 1269, 57, 'Hints(srvId, leader[srvId], config)');
-const $1270_25 = site('raftkvs.tla', 1270, 25, 'hint # srvId');
-const $1270_48 = site('raftkvs.tla', 1270, 48, 'fd[hint]');
-const $1271_37 = site('raftkvs.tla', 1271, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1272_36 = site('raftkvs.tla', 1272, 36, 'waiting \\ {request}');
-const $1273_29 = site('raftkvs.tla', 1273, 29, 'request.msource');
-const $1280_23 = site('raftkvs.tla', 1280, 23, 'reads # <<>>');
-const $1280_39 = site('raftkvs.tla', 1280, 39, 'asked = <<>>');
-const $1282_27 = site('raftkvs.tla', 1282, 27, 'arrived = 0');
-const $1282_42 = site('raftkvs.tla', 1282, 42, 'Len(reads)');
-const $1282_42b = site('raftkvs.tla', 1282, 42, 'Len(reads) >= MaxAppendEntries');
-const $1286_26 = site('raftkvs.tla', 1286, 26, 'round + 1');
-const $1287_30 = site('raftkvs.tla', 1287, 30, '{srvId}');
-const $1291_24 = site('raftkvs.tla', 1291, 24, 'next <= Len(matchIndex[srvId])');
-const $1291_32 = site('raftkvs.tla', 1291, 32, 'Len(matchIndex[srvId])');
-const $1293_25 = site('raftkvs.tla', 1293, 25, 'next # srvId');
-const $1293_41 = site('raftkvs.tla', 1293, 41, 'next \\in members[srvId].voters');
-const $1293_50 = site('raftkvs.tla', 1293, 50, 'members[srvId].voters');
-const $1297_29 = site('raftkvs.tla', 1297, 29, 'next + 1');
-const $1301_23 = site('raftkvs.tla', 1301, 23, 'asked # <<>>');
-const $1304_24 = site('raftkvs.tla', 1304, 24, 'asked # <<>>');
-const $1306_37 = site('raftkvs.tla', 1306, 37, 'Head(asked)');
-const $1307_29 = site('raftkvs.tla', 1307, 29, 'request.msource');
-const $1307_62 = site('raftkvs.tla', 1307, 62, 'request.mcmd');
-const $1308_69 = site('raftkvs.tla', 1308, 69, 'request.msource');
-const $1310_30 = site('raftkvs.tla', 1310, 30, 'Tail(asked)');
-const $1316_23 = site('raftkvs.tla', 1316, 23, 'idx > 1');
-const $1317_62 = site('raftkvs.tla', 1317, 62, 'idx - 1');
-const $1317_71 = site('raftkvs.tla', 1317, 71, 'from + MaxApply');
-const $1318_25 = site('raftkvs.tla', 1318, 25, 'from < to');
-const $1319_62 = site('raftkvs.tla', 1319, 62, 'from + 1');
-const $1320_42 = site('raftkvs.tla', 1320, 42, 'applied[1]');
-const $1321_48 = site('raftkvs.tla', 1321, 48, 'applied[2]');
-const $1325_25 = site('raftkvs.tla', 1325, 25, 'to = idx - 1');
-const $1325_30 = site('raftkvs.tla', 1325, 30, 'idx - 1');
-const $1355_17 = site('raftkvs.tla', 1355, 17, 'state[srvId] = Leader');
-const $1358_23 = site('raftkvs.tla', 1358, 23, 'SendPulses');
-const $1358_37 = site('raftkvs.tla', 1358, 37, 'quorumTimeout');
-const $1359_23 = site('raftkvs.tla', 1359, 23, 'netLen[srvId] = 0');
-const $1360_48 = site('raftkvs.tla', 1360, 48, 'heard[srvId] \\cup {srvId}');
-const $1369_29 = site('raftkvs.tla', 1369, 29, 'srvId \\notin config.voters');
-const $1369_42 = site('raftkvs.tla', 1369, 42, 'config.voters');
-const $1370_35 = site('raftkvs.tla', 1370, 35, 'srvId \\in config.leaving');
-const $1370_45 = site('raftkvs.tla', 1370, 45, 'config.leaving');
-const $1370_63 = site('raftkvs.tla', 1370, 63, 'commitIndex[srvId] < config.index');
-const $1370_84 = site('raftkvs.tla', 1370, 84, 'config.index');
-const $1372_29 = site('raftkvs.tla', 1372, 29, 'learns');
-const $1372_45 = site('raftkvs.tla', 1372, 45, 'LastIndex(log[srvId]) > 0');
-const $1373_31 = site('raftkvs.tla', 1373, 31, 'leaderTimeout');
-const $1375_31 = site('raftkvs.tla', 1375, 31, 'netLen[srvId] = 0');
-const $1376_38 = site('raftkvs.tla', 1376, 38, 'config.index');
-const $1376_38b = site('raftkvs.tla', 1376, 38, 'config.index > 0');
-const $1376_58 = site('raftkvs.tla', 1376, 58, 'learns');
-const $1376_68 = site('raftkvs.tla', 1376, 68, 'versions.new');
-const $1376_68b = site('raftkvs.tla', 1376, 68, 'versions.new = Founders');
-const $1378_31 = site('raftkvs.tla', 1378, 31, 'preVotes[srvId] # {}');
-const $1378_55 = site('raftkvs.tla', 1378, 55, 'leader[srvId] = Nil');
-const $1378_78 = site('raftkvs.tla', 1378, 78, 'term = currentTerm[srvId] + 1');
-const $1378_85 = site('raftkvs.tla', 1378, 85, 'currentTerm[srvId] + 1');
-const $1383_29 = site('raftkvs.tla', 1383, 29, 'currentTerm[srvId] + 1');
-const $1387_47 = site('raftkvs.tla', 1387, 47, 'learns');
-const $1387_59 = site('raftkvs.tla', 1387, 59, '{srvId}');
-const $1388_25 = site('raftkvs.tla', 1388, 25, 'isPreVote');
-const $1390_44 = site('raftkvs.tla', 1390, 44, '{srvId}');
-const $1397_50 = site('raftkvs.tla', 1397, 50, '{srvId}');
-const $1398_48 = site('raftkvs.tla', 1398, 48, '{srvId}');
-const $1399_50 = site('raftkvs.tla', 1399, 50, '{srvId}');
-const $1406_20 = site('raftkvs.tla', 1406, 20, 'idx <= Max(Everybody(members[srvId]))');
-const $1408_21 = site('raftkvs.tla', 1408, 21, 'idx # srvId');
-const $1408_36 = site('raftkvs.tla', 1408, 36, 'idx \\in Everybody(members[srvId])');
-const $1409_25 = site('raftkvs.tla', 1409, 25, 'isPreVote');
-const $1411_32 = site('raftkvs.tla', 1411, 32, 'state[srvId] = Candidate');
-const $1411_60 = site('raftkvs.tla', 1411, 60, 'currentTerm[srvId] = term');
-const $1415_24 = site('raftkvs.tla', 1415, 24, 'idx + 1');
-const $1440_19 = site('raftkvs.tla', 1440, 19, 'state[srvId] = Leader');
-const $1442_18 = site('raftkvs.tla', 1442, 18, 'heartbeat');
-const $1446_27 = site('raftkvs.tla', 1446, 27, 'arrived = 0');
-const $1446_42 = site('raftkvs.tla', 1446, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1446_42b = site('raftkvs.tla', 1446, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1452_20 = site('raftkvs.tla', 1452, 20, 'idx <= Len(matchIndex[srvId])');
-const $1452_27 = site('raftkvs.tla', 1452, 27, 'Len(matchIndex[srvId])');
-const $1454_21 = site('raftkvs.tla', 1454, 21, 'idx # srvId');
-const $1454_36 = site('raftkvs.tla', 1454, 36, 'state[srvId] = Leader');
-const $1460_33 = site('raftkvs.tla', 1460, 33, 'matchIndex[srvId][idx]');
-const $1462_32 = site('raftkvs.tla', 1462, 32, 'next[idx]');
-const $1462_32b = site('raftkvs.tla', 1462, 32, 'next[idx] - 1');
-const $1465_55 = site('raftkvs.tla', 1465, 55, 'idx \\in config.leaving');
-const $1465_63 = site('raftkvs.tla', 1465, 63, 'config.leaving');
-const $1465_81 = site('raftkvs.tla', 1465, 81, 'match < config.index');
-const $1465_89 = site('raftkvs.tla', 1465, 89, 'config.index');
-const $1466_33 = site('raftkvs.tla', 1466, 33, 'heartbeat');
-const $1466_46 = site('raftkvs.tla', 1466, 46, 'SendPulses');
-const $1469_33 = site('raftkvs.tla', 1469, 33, 'prev >= xlog.index');
-const $1469_41 = site('raftkvs.tla', 1469, 41, 'xlog.index');
-const $1474_52 = site('raftkvs.tla', 1474, 52, 'match = prev');
-const $1475_41 = site('raftkvs.tla', 1475, 41, 'entries # <<>>');
-const $1476_61 = site('raftkvs.tla', 1476, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1476_83 = site('raftkvs.tla', 1476, 83, 'prev + Len(entries)');
-const $1476_83b = site('raftkvs.tla', 1476, 83, 'prev + Len(entries) + 1');
-const $1476_90 = site('raftkvs.tla', 1476, 90, 'Len(entries)');
-const $1478_41 = site('raftkvs.tla', 1478, 41, 'heartbeat');
-const $1478_54 = site('raftkvs.tla', 1478, 54, 'entries # <<>>');
-const $1484_40 = site('raftkvs.tla', 1484, 40, 'heartbeat');
-const $1488_47 = site('raftkvs.tla', 1488, 47, 'idx \\in DOMAIN under');
-const $1488_55 = site('raftkvs.tla', 1488, 55, 'DOMAIN under');
-const $1488_73 = site('raftkvs.tla', 1488, 73, 'under[idx]');
-const $1491_71 = site('raftkvs.tla', 1491, 71, 'sent.snapshot');
-const $1491_86 = site('raftkvs.tla', 1491, 86, 'sent.part');
-const $1498_24 = site('raftkvs.tla', 1498, 24, 'idx + 1');
-const $1502_17 = site('raftkvs.tla', 1502, 17, 'state[srvId] = Leader');
-const $1504_25 = site('raftkvs.tla', 1504, 25, 'matched[srvId]');
-const $1504_25b = site('raftkvs.tla', 1504, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1506_71 = site('raftkvs.tla', 1506, 71, 'matched[srvId]');
-const $1506_71b = site('raftkvs.tla', 1506, 71, 'matched[srvId] + 1');
-const $1507_46 = site('raftkvs.tla', 1507, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1533_19 = site('raftkvs.tla', 1533, 19, 'state[srvId] = Leader');
-const $1536_35 = site('raftkvs.tla', 1536, 35, 'members[srvId].voters');
-const $1539_32 = site('raftkvs.tla', 1539, 32, '[k \\in DOMAIN matched |-> matched[k] > committed]');
-const $1539_39 = site('raftkvs.tla', 1539, 39, 'DOMAIN matched');
-const $1539_58 = site('raftkvs.tla', 1539, 58, 'matched[k]');
-const $1539_58b = site('raftkvs.tla', 1539, 58, 'matched[k] > committed');
-const $1541_27 = site('raftkvs.tla', 1541, 27, 'agreed > committed');
-const $1543_27 = site('raftkvs.tla', 1543, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1551_20 = site('raftkvs.tla', 1551, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1557_50 = site('raftkvs.tla', 1557, 50, 'from + MaxApply');
-const $1558_29 = site('raftkvs.tla', 1558, 29, 'TermAt(xlog, far) < ownTerm');
-const $1558_71 = site('raftkvs.tla', 1558, 71, 'from + 1');
-const $1559_46 = site('raftkvs.tla', 1559, 46, 'from + 1');
-const $1562_34 = site('raftkvs.tla', 1562, 34, 'applied[1]');
-const $1563_40 = site('raftkvs.tla', 1563, 40, 'applied[2]');
-const $1565_25 = site('raftkvs.tla', 1565, 25, 'entry.term');
-const $1565_25b = site('raftkvs.tla', 1565, 25, 'entry.term = ownTerm');
-const $1566_63 = site('raftkvs.tla', 1566, 63, 'applied[1]');
-const $1566_75 = site('raftkvs.tla', 1566, 75, 'applied[2]');
-const $1567_33 = site('raftkvs.tla', 1567, 33, 'Len(answer)');
-const $1567_33b = site('raftkvs.tla', 1567, 33, 'Len(answer) > 0');
-const $1568_37 = site('raftkvs.tla', 1568, 37, 'entry.cmd');
-const $1568_37b = site('raftkvs.tla', 1568, 37, 'entry.cmd.type');
-const $1568_37c = site('raftkvs.tla', 1568, 37, 'entry.cmd.type = OpenSession');
-const $1568_69 = site('raftkvs.tla', 1568, 69, 'entry.cmd');
-const $1568_69b = site('raftkvs.tla', 1568, 69, 'entry.cmd.type');
-const $1568_69c = site('raftkvs.tla', 1568, 69, 'entry.cmd.type = ChangeServer');
-const $1569_41 = site('raftkvs.tla', 1569, 41, 'entry.client');
-const $1569_70 = site('raftkvs.tla', 1569, 70, 'answer[1]');
-const $1571_41 = site('raftkvs.tla', 1571, 41, 'entry.client');
-const $1571_58 = site('raftkvs.tla', 1571, 58, 'answer[1]');
-const $1580_20 = site('raftkvs.tla', 1580, 20, 'state[srvId] = Leader');
-const $1581_20 = site('raftkvs.tla', 1581, 20, 'srvId \\notin members[srvId].voters');
-const $1581_33 = site('raftkvs.tla', 1581, 33, 'members[srvId].voters');
-const $1582_20 = site('raftkvs.tla', 1582, 20, 'members[srvId].index');
-const $1582_20b = site('raftkvs.tla', 1582, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1608_24 = site('raftkvs.tla', 1608, 24, 'signal');
-const $1609_24 = site('raftkvs.tla', 1609, 24, 'state[srvId] = Candidate');
-const $1611_41 = site('raftkvs.tla', 1611, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1611_48 = site('raftkvs.tla', 1611, 48, 'DOMAIN config.servers');
-const $1611_55 = site('raftkvs.tla', 1611, 55, 'config.servers');
-const $1611_74 = site('raftkvs.tla', 1611, 74, 'LastIndex(xlog) + 1');
-const $1612_42 = site('raftkvs.tla', 1612, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1612_49 = site('raftkvs.tla', 1612, 49, 'DOMAIN config.servers');
-const $1612_56 = site('raftkvs.tla', 1612, 56, 'config.servers');
-const $1612_78 = site('raftkvs.tla', 1612, 78, 'j = srvId');
-const $1619_41 = site('raftkvs.tla', 1619, 41, 'config.voters');
-const $1621_25 = site('raftkvs.tla', 1621, 25, 'config.index');
-const $1621_25b = site('raftkvs.tla', 1621, 25, 'config.index > 0');
-const $1645_28 = site('raftkvs.tla', 1645, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1646_21 = site('raftkvs.tla', 1646, 21, 'state[srvId] # Leader');
-const $1648_27 = site('raftkvs.tla', 1648, 27, 'changesCh[srvId].msource');
-const $1648_27b = site('raftkvs.tla', 1648, 27, 'changesCh[srvId].msource # Nil');
-const $1649_28 = site('raftkvs.tla', 1649, 28, 'config.index');
-const $1649_28b = site('raftkvs.tla', 1649, 28, 'config.index = 0');
-const $1653_31 = site('raftkvs.tla', 1653, 31, 'known.old');
-const $1653_31b = site('raftkvs.tla', 1653, 31, 'known.old = {}');
-const $1654_29 = site('raftkvs.tla', 1654, 29, 'known.new');
-const $1654_29b = site('raftkvs.tla', 1654, 29, 'known.new # Founders');
-const $1654_59 = site('raftkvs.tla', 1654, 59, 'LastIndex(log[srvId]) = 0');
-const $1656_35 = site('raftkvs.tla', 1656, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1659_65 = site('raftkvs.tla', 1659, 65, 'request.mcmd');
-const $1662_43 = site('raftkvs.tla', 1662, 43, '(reachable[srvId] \\cup heard[srvId] \\cup {srvId}) \\ DOMAIN joining[sr...');
-const $1662_44 = site('raftkvs.tla', 1662, 44, 'reachable[srvId] \\cup heard[srvId]');
-const $1662_44b = site('raftkvs.tla', 1662, 44, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1662_95 = site('raftkvs.tla', 1662, 95, 'DOMAIN joining[srvId]');
-const $1663_59 = site('raftkvs.tla', 1663, 59, 'cmd.server');
-const $1663_71 = site('raftkvs.tla', 1663, 71, 'cmd.value');
-const $1664_41 = site('raftkvs.tla', 1664, 41, 'refusal = NoValue');
-const $1664_80 = site('raftkvs.tla', 1664, 80, 'request.msource');
-const $1664_97 = site('raftkvs.tla', 1664, 97, 'sm[srvId].sessions');
-const $1666_80 = site('raftkvs.tla', 1666, 80, 'cmd.server');
-const $1666_92 = site('raftkvs.tla', 1666, 92, 'cmd.value');
-const $1667_47 = site('raftkvs.tla', 1667, 47, 'request.msource');
-const $1667_64 = site('raftkvs.tla', 1667, 64, 'cmd @@ [refusal |-> refusal]');
-const $1672_37 = site('raftkvs.tla', 1672, 37, 'DOMAIN joining[srvId]');
-const $1672_67 = site('raftkvs.tla', 1672, 67, 'joining[srvId][j]');
-const $1672_67b = site('raftkvs.tla', 1672, 67, 'joining[srvId][j].name');
-const $1673_58 = site('raftkvs.tla', 1673, 58, 'config.incarnations');
-const $1673_58b = site('raftkvs.tla', 1673, 58, 'config.incarnations[j]');
-const $1673_58c = site('raftkvs.tla', 1673, 58, 'config.incarnations[j].name');
-const $1673_58d = site('raftkvs.tla', 1673, 58, 'config.incarnations[j].name # name');
-const $1675_72 = site('raftkvs.tla', 1675, 72, 'LastIndex(log[srvId]) + 1');
-const $1676_47 = site('raftkvs.tla', 1676, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1681_37 = site('raftkvs.tla', 1681, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1681_44 = site('raftkvs.tla', 1681, 44, 'DOMAIN config.servers');
-const $1681_44b = site('raftkvs.tla', 1681, 44, 'DOMAIN config.servers \\ config.voters');
-const $1681_51 = site('raftkvs.tla', 1681, 51, 'config.servers');
-const $1681_68 = site('raftkvs.tla', 1681, 68, 'config.voters');
-const $1683_35 = site('raftkvs.tla', 1683, 35, 'j \\in DOMAIN joining[srvId]');
-const $1683_41 = site('raftkvs.tla', 1683, 41, 'DOMAIN joining[srvId]');
-const $1683_66 = site('raftkvs.tla', 1683, 66, 'joining[srvId][j]');
-const $1683_66b = site('raftkvs.tla', 1683, 66, 'joining[srvId][j].name');
-const $1683_66c = site('raftkvs.tla', 1683, 66, 'joining[srvId][j].name = config.incarnations[j].name');
-const $1683_91 = site('raftkvs.tla', 1683, 91, 'config.incarnations');
-const $1683_91b = site('raftkvs.tla', 1683, 91, 'config.incarnations[j]');
-const $1683_91c = site('raftkvs.tla', 1683, 91, 'config.incarnations[j].name');
-const $1684_35 = site('raftkvs.tla', 1684, 35, 'matchIndex[srvId][j]');
-const $1684_35b = site('raftkvs.tla', 1684, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1684_67 = site('raftkvs.tla', 1684, 67, 'config.index');
-const $1684_81 = site('raftkvs.tla', 1684, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1685_43 = site('raftkvs.tla', 1685, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1685_69 = site('raftkvs.tla', 1685, 69, '@ \\cup {j}');
-const $1709_27 = site('raftkvs.tla', 1709, 27, 'cluster[srvId] = Unknown');
-const $1709_55 = site('raftkvs.tla', 1709, 55, 'config.cluster');
-const $1709_55b = site('raftkvs.tla', 1709, 55, 'config.cluster # Unknown');
-const $1710_27 = site('raftkvs.tla', 1710, 27, 'commitIndex[srvId] >= config.index');
-const $1710_49 = site('raftkvs.tla', 1710, 49, 'config.index');
-const $1711_39 = site('raftkvs.tla', 1711, 39, 'config.cluster');
-const $1714_27 = site('raftkvs.tla', 1714, 27, 'isLearner[srvId]');
-const $1714_47 = site('raftkvs.tla', 1714, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1714_57 = site('raftkvs.tla', 1714, 57, 'DOMAIN config.incarnations');
-const $1714_64 = site('raftkvs.tla', 1714, 64, 'config.incarnations');
-const $1715_27 = site('raftkvs.tla', 1715, 27, 'config.incarnations');
-const $1715_27b = site('raftkvs.tla', 1715, 27, 'config.incarnations[srvId]');
-const $1715_27c = site('raftkvs.tla', 1715, 27, 'config.incarnations[srvId].name');
-const $1715_27d = site('raftkvs.tla', 1715, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1716_27 = site('raftkvs.tla', 1716, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1716_49 = site('raftkvs.tla', 1716, 49, 'config.incarnations');
-const $1716_49b = site('raftkvs.tla', 1716, 49, 'config.incarnations[srvId]');
-const $1716_49c = site('raftkvs.tla', 1716, 49, 'config.incarnations[srvId].index');
-const $1720_27 = site('raftkvs.tla', 1720, 27, 'isLearner[srvId]');
-const $1720_47 = site('raftkvs.tla', 1720, 47, 'isVouchedFor[srvId]');
-const $1725_27 = site('raftkvs.tla', 1725, 27, 'isLearner[srvId]');
-const $1725_47 = site('raftkvs.tla', 1725, 47, 'srvId \\in Founders');
-const $1726_27 = site('raftkvs.tla', 1726, 27, 'LastIndex(log[srvId]) = 0');
-const $1727_35 = site('raftkvs.tla', 1727, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1728_31 = site('raftkvs.tla', 1728, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1728_40 = site('raftkvs.tla', 1728, 40, 'DOMAIN known');
-const $1728_55 = site('raftkvs.tla', 1728, 55, 'known[j]');
-const $1728_55b = site('raftkvs.tla', 1728, 55, 'known[j] # "data"');
-const $1729_29 = site('raftkvs.tla', 1729, 29, 'Contacts \\subseteq DOMAIN known');
-const $1729_48 = site('raftkvs.tla', 1729, 48, 'DOMAIN known');
-const $1734_57 = site('raftkvs.tla', 1734, 57, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1734_64 = site('raftkvs.tla', 1734, 64, 'DOMAIN known');
-const $1734_79 = site('raftkvs.tla', 1734, 79, 'known[j]');
-const $1734_79b = site('raftkvs.tla', 1734, 79, 'known[j] = "new"');
-const $1735_39 = site('raftkvs.tla', 1735, 39, 'foundingTimeout');
-const $1739_45 = site('raftkvs.tla', 1739, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
-const $1739_57 = site('raftkvs.tla', 1739, 57, 'DOMAIN known');
-const $1739_57b = site('raftkvs.tla', 1739, 57, 'DOMAIN known \\cup greeted');
-const $1742_48 = site('raftkvs.tla', 1742, 48, 'greeted \\cup {j}');
-const $1746_39 = site('raftkvs.tla', 1746, 39, 'greeted # {}');
-const $1746_55 = site('raftkvs.tla', 1746, 55, 'joinTimeout');
-const $1768_23 = site('raftkvs.tla', 1768, 23, 'config.index');
-const $1768_23b = site('raftkvs.tla', 1768, 23, 'config.index > 0');
-const $1772_34 = site('raftkvs.tla', 1772, 34, 'state[srvId] = Leader');
-const $1772_61 = site('raftkvs.tla', 1772, 61, 'matchIndex[srvId][srvId]');
-const $1779_27 = site('raftkvs.tla', 1779, 27, 'start > xlog.index');
-const $1779_35 = site('raftkvs.tla', 1779, 35, 'xlog.index');
-const $1779_49 = site('raftkvs.tla', 1779, 49, 'written >= committed');
-const $1779_73 = site('raftkvs.tla', 1779, 73, 'config.index');
-const $1779_73b = site('raftkvs.tla', 1779, 73, 'config.index <= committed');
-const $1785_62 = site('raftkvs.tla', 1785, 62, 'start - xlog.index');
-const $1785_70 = site('raftkvs.tla', 1785, 70, 'xlog.index');
-const $1786_25 = site('raftkvs.tla', 1786, 25, 'state[srvId] = Leader');
-const $1786_50 = site('raftkvs.tla', 1786, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1786_50b = site('raftkvs.tla', 1786, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1786_62 = site('raftkvs.tla', 1786, 62, 'DOMAIN now.sessions');
-const $1786_69 = site('raftkvs.tla', 1786, 69, 'now.sessions');
-const $1789_94 = site('raftkvs.tla', 1789, 94, 'before.sm');
-const $1819_23 = site('raftkvs.tla', 1819, 23, 'reqIdx + 1');
-const $1822_17 = site('raftkvs.tla', 1822, 17, 'leader = Nil');
-const $1823_29 = site('raftkvs.tla', 1823, 29, 'servers');
-const $1825_37 = site('raftkvs.tla', 1825, 37, 'fd[i]');
-const $1825_57 = site('raftkvs.tla', 1825, 57, 'timeout');
-const $1829_17 = site('raftkvs.tla', 1829, 17, 'session = Nil');
-const $1830_21 = site('raftkvs.tla', 1830, 21, 'leader \\in versions.old');
-const $1830_32 = site('raftkvs.tla', 1830, 32, 'versions.old');
-const $1830_59 = site('raftkvs.tla', 1830, 59, 'req.session');
-const $1832_17 = site('raftkvs.tla', 1832, 17, 'session # Nil');
-const $1832_34 = site('raftkvs.tla', 1832, 34, 'req.type');
-const $1832_34b = site('raftkvs.tla', 1832, 34, 'req.type \\in {Put, Get}');
-const $1832_47 = site('raftkvs.tla', 1832, 47, '{Put, Get}');
-const $1837_25 = site('raftkvs.tla', 1837, 25, 'session = Nil');
-const $1837_88 = site('raftkvs.tla', 1837, 88, 'req.nonce');
-const $1842_23 = site('raftkvs.tla', 1842, 23, 'timeout');
-const $1851_48 = site('raftkvs.tla', 1851, 48, 'message.mresponse');
-const $1853_25 = site('raftkvs.tla', 1853, 25, 'result.session');
-const $1853_25b = site('raftkvs.tla', 1853, 25, 'result.session # session');
-const $1853_53 = site('raftkvs.tla', 1853, 53, 'result.idx');
-const $1853_53b = site('raftkvs.tla', 1853, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $1853_70 = site('raftkvs.tla', 1853, 70, 'session = Nil');
-const $1853_89 = site('raftkvs.tla', 1853, 89, 'req.nonce');
-const $1857_35 = site('raftkvs.tla', 1857, 35, 'message.mleaderHint');
-const $1858_29 = site('raftkvs.tla', 1858, 29, '"mservers" \\in DOMAIN message');
-const $1858_44 = site('raftkvs.tla', 1858, 44, 'DOMAIN message');
-const $1859_40 = site('raftkvs.tla', 1859, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
-const $1859_53 = site('raftkvs.tla', 1859, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
-const $1859_60 = site('raftkvs.tla', 1859, 60, 'DOMAIN message.mservers');
-const $1859_67 = site('raftkvs.tla', 1859, 67, 'message.mservers');
-const $1859_86 = site('raftkvs.tla', 1859, 86, 'message.mservers');
-const $1859_86b = site('raftkvs.tla', 1859, 86, 'message.mservers[j]');
-const $1859_86c = site('raftkvs.tla', 1859, 86, 'message.mservers[j] # Removed');
-const $1861_30 = site('raftkvs.tla', 1861, 30, 'message.msuccess');
-const $1861_50 = site('raftkvs.tla', 1861, 50, 'leader # Nil');
-const $1863_36 = site('raftkvs.tla', 1863, 36, 'session = Nil');
-const $1864_43 = site('raftkvs.tla', 1864, 43, 'result.opened');
-const $1864_43b = site('raftkvs.tla', 1864, 43, 'result.opened = Nil');
-const $1864_68 = site('raftkvs.tla', 1864, 68, 'req.session');
-const $1864_85 = site('raftkvs.tla', 1864, 85, 'result.opened');
-const $1868_34 = site('raftkvs.tla', 1868, 34, 'message.msuccess');
-const $1874_23 = site('raftkvs.tla', 1874, 23, 'fd[leader]');
-const $1875_23 = site('raftkvs.tla', 1875, 23, 'netLen[self] = 0');
-const $1879_23 = site('raftkvs.tla', 1879, 23, 'timeout');
-const $2343_40 = site('raftkvs.tla', 2343, 40, '6 * NumServers');
-const $2343_40b = site('raftkvs.tla', 2343, 40, '6 * NumServers + 1');
-const $2345_33 = site('raftkvs.tla', 2345, 33, '"old" \\o ToString(number)');
-const $2346_8 = site('raftkvs.tla', 2346, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2347_13 = site('raftkvs.tla', 2347, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2347_45 = site('raftkvs.tla', 2347, 45, 'i = 1');
-const $2348_50 = site('raftkvs.tla', 2348, 50, 'i = 2');
-const $2353_5 = site('raftkvs.tla', 2353, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2354_9 = site('raftkvs.tla', 2354, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2355_13 = site('raftkvs.tla', 2355, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2355_34 = site('raftkvs.tla', 2355, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2355_67 = site('raftkvs.tla', 2355, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2356_46 = site('raftkvs.tla', 2356, 46, '6 * NumServers');
-const $2356_46b = site('raftkvs.tla', 2356, 46, '6 * NumServers + 1');
-const $2358_26 = site('raftkvs.tla', 2358, 26, 'i = 1');
-const $2358_47 = site('raftkvs.tla', 2358, 47, 'i = 2');
+const $1242_32b = site('raftkvs.tla', 1242, 32, 'm.mtype \\in LeaderRequests');
+const $1243_29 = site('raftkvs.tla', 1243, 29, 'm.mterm');
+const $1243_29b = site('raftkvs.tla', 1243, 29, 'm.mterm < currentTerm[srvId]');
+const $1245_100 = site('raftkvs.tla', 1245, 100, 'm.msource');
+const $1247_39 = site('raftkvs.tla', 1247, 39, 'm.msource');
+const $1248_33 = site('raftkvs.tla', 1248, 33, 'm.mtype');
+const $1248_33b = site('raftkvs.tla', 1248, 33, 'm.mtype = AppendEntriesRequest');
+const $1250_40 = site('raftkvs.tla', 1250, 40, 'm.mtype');
+const $1250_40b = site('raftkvs.tla', 1250, 40, 'm.mtype = ReadIndexRequest');
+const $1251_60 = site('raftkvs.tla', 1251, 60, 'm.mterm');
+const $1251_69 = site('raftkvs.tla', 1251, 69, 'm.mround');
+const $1251_86 = site('raftkvs.tla', 1251, 86, 'm.msource');
+const $1256_32 = site('raftkvs.tla', 1256, 32, 'm.mtype');
+const $1256_32b = site('raftkvs.tla', 1256, 32, 'm.mtype = RequestVoteRequest');
+const $1258_32 = site('raftkvs.tla', 1258, 32, 'm.mtype');
+const $1258_32b = site('raftkvs.tla', 1258, 32, 'm.mtype = RequestVoteResponse');
+const $1260_32 = site('raftkvs.tla', 1260, 32, 'm.mtype');
+const $1260_32b = site('raftkvs.tla', 1260, 32, 'm.mtype = PreVoteRequest');
+const $1262_32 = site('raftkvs.tla', 1262, 32, 'm.mtype');
+const $1262_32b = site('raftkvs.tla', 1262, 32, 'm.mtype = PreVoteResponse');
+const $1264_32 = site('raftkvs.tla', 1264, 32, 'm.mtype');
+const $1264_32b = site('raftkvs.tla', 1264, 32, 'm.mtype = JoinRequest');
+const $1265_81 = site('raftkvs.tla', 1265, 81, 'LastIndex(log[srvId]) = 0');
+const $1266_54 = site('raftkvs.tla', 1266, 54, 'm.msource');
+const $1271_25 = site('raftkvs.tla', 1271, 25, 'Len(reply)');
+const $1271_25b = site('raftkvs.tla', 1271, 25, 'Len(reply) > 0');
+const $1272_30 = site('raftkvs.tla', 1272, 30, 'reply[1]');
+const $1282_23 = site('raftkvs.tla', 1282, 23, 'waiting # {}');
+const $1283_57 = site('raftkvs.tla', 1283, 57, 'Hints(srvId, leader[srvId], config)');
+const $1284_25 = site('raftkvs.tla', 1284, 25, 'hint # srvId');
+const $1284_48 = site('raftkvs.tla', 1284, 48, 'fd[hint]');
+const $1285_37 = site('raftkvs.tla', 1285, 37, 'CHOOSE r \\in waiting : TRUE');
+const $1286_36 = site('raftkvs.tla', 1286, 36, 'waiting \\ {request}');
+const $1287_29 = site('raftkvs.tla', 1287, 29, 'request.msource');
+const $1294_23 = site('raftkvs.tla', 1294, 23, 'reads # <<>>');
+const $1294_39 = site('raftkvs.tla', 1294, 39, 'asked = <<>>');
+const $1296_27 = site('raftkvs.tla', 1296, 27, 'arrived = 0');
+const $1296_42 = site('raftkvs.tla', 1296, 42, 'Len(reads)');
+const $1296_42b = site('raftkvs.tla', 1296, 42, 'Len(reads) >= MaxAppendEntries');
+const $1300_26 = site('raftkvs.tla', 1300, 26, 'round + 1');
+const $1301_30 = site('raftkvs.tla', 1301, 30, '{srvId}');
+const $1305_24 = site('raftkvs.tla', 1305, 24, 'next <= Len(matchIndex[srvId])');
+const $1305_32 = site('raftkvs.tla', 1305, 32, 'Len(matchIndex[srvId])');
+const $1307_25 = site('raftkvs.tla', 1307, 25, 'next # srvId');
+const $1307_41 = site('raftkvs.tla', 1307, 41, 'next \\in members[srvId].voters');
+const $1307_50 = site('raftkvs.tla', 1307, 50, 'members[srvId].voters');
+const $1311_29 = site('raftkvs.tla', 1311, 29, 'next + 1');
+const $1315_23 = site('raftkvs.tla', 1315, 23, 'asked # <<>>');
+const $1318_24 = site('raftkvs.tla', 1318, 24, 'asked # <<>>');
+const $1320_37 = site('raftkvs.tla', 1320, 37, 'Head(asked)');
+const $1321_29 = site('raftkvs.tla', 1321, 29, 'request.msource');
+const $1321_62 = site('raftkvs.tla', 1321, 62, 'request.mcmd');
+const $1322_69 = site('raftkvs.tla', 1322, 69, 'request.msource');
+const $1324_30 = site('raftkvs.tla', 1324, 30, 'Tail(asked)');
+const $1330_23 = site('raftkvs.tla', 1330, 23, 'idx > 1');
+const $1331_62 = site('raftkvs.tla', 1331, 62, 'idx - 1');
+const $1331_71 = site('raftkvs.tla', 1331, 71, 'from + MaxApply');
+const $1332_25 = site('raftkvs.tla', 1332, 25, 'from < to');
+const $1333_62 = site('raftkvs.tla', 1333, 62, 'from + 1');
+const $1334_42 = site('raftkvs.tla', 1334, 42, 'applied[1]');
+const $1335_48 = site('raftkvs.tla', 1335, 48, 'applied[2]');
+const $1339_25 = site('raftkvs.tla', 1339, 25, 'to = idx - 1');
+const $1339_30 = site('raftkvs.tla', 1339, 30, 'idx - 1');
+const $1369_17 = site('raftkvs.tla', 1369, 17, 'state[srvId] = Leader');
+const $1372_23 = site('raftkvs.tla', 1372, 23, 'SendPulses');
+const $1372_37 = site('raftkvs.tla', 1372, 37, 'quorumTimeout');
+const $1373_23 = site('raftkvs.tla', 1373, 23, 'netLen[srvId] = 0');
+const $1374_48 = site('raftkvs.tla', 1374, 48, 'heard[srvId] \\cup {srvId}');
+const $1383_29 = site('raftkvs.tla', 1383, 29, 'srvId \\notin config.voters');
+const $1383_42 = site('raftkvs.tla', 1383, 42, 'config.voters');
+const $1384_35 = site('raftkvs.tla', 1384, 35, 'srvId \\in config.leaving');
+const $1384_45 = site('raftkvs.tla', 1384, 45, 'config.leaving');
+const $1384_63 = site('raftkvs.tla', 1384, 63, 'commitIndex[srvId] < config.index');
+const $1384_84 = site('raftkvs.tla', 1384, 84, 'config.index');
+const $1386_29 = site('raftkvs.tla', 1386, 29, 'learns');
+const $1386_45 = site('raftkvs.tla', 1386, 45, 'LastIndex(log[srvId]) > 0');
+const $1387_31 = site('raftkvs.tla', 1387, 31, 'leaderTimeout');
+const $1389_31 = site('raftkvs.tla', 1389, 31, 'netLen[srvId] = 0');
+const $1390_38 = site('raftkvs.tla', 1390, 38, 'config.index');
+const $1390_38b = site('raftkvs.tla', 1390, 38, 'config.index > 0');
+const $1390_58 = site('raftkvs.tla', 1390, 58, 'learns');
+const $1390_68 = site('raftkvs.tla', 1390, 68, 'versions.new');
+const $1390_68b = site('raftkvs.tla', 1390, 68, 'versions.new = Founders');
+const $1392_31 = site('raftkvs.tla', 1392, 31, 'preVotes[srvId] # {}');
+const $1392_55 = site('raftkvs.tla', 1392, 55, 'leader[srvId] = Nil');
+const $1392_78 = site('raftkvs.tla', 1392, 78, 'term = currentTerm[srvId] + 1');
+const $1392_85 = site('raftkvs.tla', 1392, 85, 'currentTerm[srvId] + 1');
+const $1397_29 = site('raftkvs.tla', 1397, 29, 'currentTerm[srvId] + 1');
+const $1401_47 = site('raftkvs.tla', 1401, 47, 'learns');
+const $1401_59 = site('raftkvs.tla', 1401, 59, '{srvId}');
+const $1402_25 = site('raftkvs.tla', 1402, 25, 'isPreVote');
+const $1404_44 = site('raftkvs.tla', 1404, 44, '{srvId}');
+const $1411_50 = site('raftkvs.tla', 1411, 50, '{srvId}');
+const $1412_48 = site('raftkvs.tla', 1412, 48, '{srvId}');
+const $1413_50 = site('raftkvs.tla', 1413, 50, '{srvId}');
+const $1420_20 = site('raftkvs.tla', 1420, 20, 'idx <= Max(Everybody(members[srvId]))');
+const $1422_21 = site('raftkvs.tla', 1422, 21, 'idx # srvId');
+const $1422_36 = site('raftkvs.tla', 1422, 36, 'idx \\in Everybody(members[srvId])');
+const $1423_25 = site('raftkvs.tla', 1423, 25, 'isPreVote');
+const $1425_32 = site('raftkvs.tla', 1425, 32, 'state[srvId] = Candidate');
+const $1425_60 = site('raftkvs.tla', 1425, 60, 'currentTerm[srvId] = term');
+const $1429_24 = site('raftkvs.tla', 1429, 24, 'idx + 1');
+const $1456_19 = site('raftkvs.tla', 1456, 19, 'state[srvId] = Leader');
+const $1457_17 = site('raftkvs.tla', 1457, 17, 'isOwing');
+const $1458_17 = site('raftkvs.tla', 1458, 17, 'inBulk');
+const $1459_18 = site('raftkvs.tla', 1459, 18, 'heartbeat');
+const $1459_32 = site('raftkvs.tla', 1459, 32, 'inBulk');
+const $1463_27 = site('raftkvs.tla', 1463, 27, 'arrived = 0');
+const $1463_42 = site('raftkvs.tla', 1463, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1463_42b = site('raftkvs.tla', 1463, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1469_20 = site('raftkvs.tla', 1469, 20, 'idx <= Len(matchIndex[srvId])');
+const $1469_27 = site('raftkvs.tla', 1469, 27, 'Len(matchIndex[srvId])');
+const $1471_21 = site('raftkvs.tla', 1471, 21, 'idx = srvId');
+const $1471_36 = site('raftkvs.tla', 1471, 36, 'state[srvId] # Leader');
+const $1473_28 = site('raftkvs.tla', 1473, 28, 'idx \\in spare[srvId]');
+const $1473_53 = site('raftkvs.tla', 1473, 53, 'heartbeat');
+const $1473_67 = site('raftkvs.tla', 1473, 67, 'inBulk');
+const $1475_26 = site('raftkvs.tla', 1475, 26, 'isOwing');
+const $1485_33 = site('raftkvs.tla', 1485, 33, 'matchIndex[srvId][idx]');
+const $1487_32 = site('raftkvs.tla', 1487, 32, 'next[idx]');
+const $1487_32b = site('raftkvs.tla', 1487, 32, 'next[idx] - 1');
+const $1490_55 = site('raftkvs.tla', 1490, 55, 'idx \\in config.leaving');
+const $1490_63 = site('raftkvs.tla', 1490, 63, 'config.leaving');
+const $1490_81 = site('raftkvs.tla', 1490, 81, 'match < config.index');
+const $1490_89 = site('raftkvs.tla', 1490, 89, 'config.index');
+const $1491_33 = site('raftkvs.tla', 1491, 33, 'heartbeat');
+const $1491_46 = site('raftkvs.tla', 1491, 46, 'SendPulses');
+const $1494_33 = site('raftkvs.tla', 1494, 33, 'prev >= xlog.index');
+const $1494_41 = site('raftkvs.tla', 1494, 41, 'xlog.index');
+const $1499_52 = site('raftkvs.tla', 1499, 52, 'match = prev');
+const $1500_41 = site('raftkvs.tla', 1500, 41, 'entries # <<>>');
+const $1501_61 = site('raftkvs.tla', 1501, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1501_83 = site('raftkvs.tla', 1501, 83, 'prev + Len(entries)');
+const $1501_83b = site('raftkvs.tla', 1501, 83, 'prev + Len(entries) + 1');
+const $1501_90 = site('raftkvs.tla', 1501, 90, 'Len(entries)');
+const $1503_41 = site('raftkvs.tla', 1503, 41, 'heartbeat');
+const $1503_54 = site('raftkvs.tla', 1503, 54, 'entries # <<>>');
+const $1509_40 = site('raftkvs.tla', 1509, 40, 'heartbeat');
+const $1513_47 = site('raftkvs.tla', 1513, 47, 'idx \\in DOMAIN under');
+const $1513_55 = site('raftkvs.tla', 1513, 55, 'DOMAIN under');
+const $1513_73 = site('raftkvs.tla', 1513, 73, 'under[idx]');
+const $1516_71 = site('raftkvs.tla', 1516, 71, 'sent.snapshot');
+const $1516_86 = site('raftkvs.tla', 1516, 86, 'sent.part');
+const $1523_24 = site('raftkvs.tla', 1523, 24, 'idx + 1');
+const $1528_17 = site('raftkvs.tla', 1528, 17, 'state[srvId] = Leader');
+const $1530_25 = site('raftkvs.tla', 1530, 25, 'matched[srvId]');
+const $1530_25b = site('raftkvs.tla', 1530, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1532_71 = site('raftkvs.tla', 1532, 71, 'matched[srvId]');
+const $1532_71b = site('raftkvs.tla', 1532, 71, 'matched[srvId] + 1');
+const $1533_46 = site('raftkvs.tla', 1533, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1559_19 = site('raftkvs.tla', 1559, 19, 'state[srvId] = Leader');
+const $1562_35 = site('raftkvs.tla', 1562, 35, 'members[srvId].voters');
+const $1565_23 = site('raftkvs.tla', 1565, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $1565_23b = site('raftkvs.tla', 1565, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $1565_23c = site('raftkvs.tla', 1565, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $1565_35 = site('raftkvs.tla', 1565, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $1565_42 = site('raftkvs.tla', 1565, 42, 'DOMAIN matched');
+const $1565_59 = site('raftkvs.tla', 1565, 59, 'matched[k]');
+const $1565_59b = site('raftkvs.tla', 1565, 59, 'matched[k] > committed');
+const $1565_91 = site('raftkvs.tla', 1565, 91, 'Cardinality(DOMAIN matched)');
+const $1565_103 = site('raftkvs.tla', 1565, 103, 'DOMAIN matched');
+const $1567_27 = site('raftkvs.tla', 1567, 27, 'agreed > committed');
+const $1569_27 = site('raftkvs.tla', 1569, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1571_25 = site('raftkvs.tla', 1571, 25, 'Thrifty');
+const $1571_52 = site('raftkvs.tla', 1571, 52, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $1571_59 = site('raftkvs.tla', 1571, 59, 'DOMAIN matched');
+const $1571_76 = site('raftkvs.tla', 1571, 76, 'matched[k]');
+const $1571_76b = site('raftkvs.tla', 1571, 76, 'matched[k] < agreed');
+const $1578_20 = site('raftkvs.tla', 1578, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1584_50 = site('raftkvs.tla', 1584, 50, 'from + MaxApply');
+const $1585_29 = site('raftkvs.tla', 1585, 29, 'TermAt(xlog, far) < ownTerm');
+const $1585_71 = site('raftkvs.tla', 1585, 71, 'from + 1');
+const $1586_46 = site('raftkvs.tla', 1586, 46, 'from + 1');
+const $1589_34 = site('raftkvs.tla', 1589, 34, 'applied[1]');
+const $1590_40 = site('raftkvs.tla', 1590, 40, 'applied[2]');
+const $1592_25 = site('raftkvs.tla', 1592, 25, 'entry.term');
+const $1592_25b = site('raftkvs.tla', 1592, 25, 'entry.term = ownTerm');
+const $1593_63 = site('raftkvs.tla', 1593, 63, 'applied[1]');
+const $1593_75 = site('raftkvs.tla', 1593, 75, 'applied[2]');
+const $1594_33 = site('raftkvs.tla', 1594, 33, 'Len(answer)');
+const $1594_33b = site('raftkvs.tla', 1594, 33, 'Len(answer) > 0');
+const $1595_37 = site('raftkvs.tla', 1595, 37, 'entry.cmd');
+const $1595_37b = site('raftkvs.tla', 1595, 37, 'entry.cmd.type');
+const $1595_37c = site('raftkvs.tla', 1595, 37, 'entry.cmd.type = OpenSession');
+const $1595_69 = site('raftkvs.tla', 1595, 69, 'entry.cmd');
+const $1595_69b = site('raftkvs.tla', 1595, 69, 'entry.cmd.type');
+const $1595_69c = site('raftkvs.tla', 1595, 69, 'entry.cmd.type = ChangeServer');
+const $1596_41 = site('raftkvs.tla', 1596, 41, 'entry.client');
+const $1596_70 = site('raftkvs.tla', 1596, 70, 'answer[1]');
+const $1598_41 = site('raftkvs.tla', 1598, 41, 'entry.client');
+const $1598_58 = site('raftkvs.tla', 1598, 58, 'answer[1]');
+const $1607_20 = site('raftkvs.tla', 1607, 20, 'state[srvId] = Leader');
+const $1608_20 = site('raftkvs.tla', 1608, 20, 'srvId \\notin members[srvId].voters');
+const $1608_33 = site('raftkvs.tla', 1608, 33, 'members[srvId].voters');
+const $1609_20 = site('raftkvs.tla', 1609, 20, 'members[srvId].index');
+const $1609_20b = site('raftkvs.tla', 1609, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1635_24 = site('raftkvs.tla', 1635, 24, 'signal');
+const $1636_24 = site('raftkvs.tla', 1636, 24, 'state[srvId] = Candidate');
+const $1638_41 = site('raftkvs.tla', 1638, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1638_48 = site('raftkvs.tla', 1638, 48, 'DOMAIN config.servers');
+const $1638_55 = site('raftkvs.tla', 1638, 55, 'config.servers');
+const $1638_74 = site('raftkvs.tla', 1638, 74, 'LastIndex(xlog) + 1');
+const $1639_42 = site('raftkvs.tla', 1639, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1639_49 = site('raftkvs.tla', 1639, 49, 'DOMAIN config.servers');
+const $1639_56 = site('raftkvs.tla', 1639, 56, 'config.servers');
+const $1639_78 = site('raftkvs.tla', 1639, 78, 'j = srvId');
+const $1646_41 = site('raftkvs.tla', 1646, 41, 'config.voters');
+const $1648_25 = site('raftkvs.tla', 1648, 25, 'config.index');
+const $1648_25b = site('raftkvs.tla', 1648, 25, 'config.index > 0');
+const $1672_28 = site('raftkvs.tla', 1672, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1673_21 = site('raftkvs.tla', 1673, 21, 'state[srvId] # Leader');
+const $1675_27 = site('raftkvs.tla', 1675, 27, 'changesCh[srvId].msource');
+const $1675_27b = site('raftkvs.tla', 1675, 27, 'changesCh[srvId].msource # Nil');
+const $1676_28 = site('raftkvs.tla', 1676, 28, 'config.index');
+const $1676_28b = site('raftkvs.tla', 1676, 28, 'config.index = 0');
+const $1680_31 = site('raftkvs.tla', 1680, 31, 'known.old');
+const $1680_31b = site('raftkvs.tla', 1680, 31, 'known.old = {}');
+const $1681_29 = site('raftkvs.tla', 1681, 29, 'known.new');
+const $1681_29b = site('raftkvs.tla', 1681, 29, 'known.new # Founders');
+const $1681_59 = site('raftkvs.tla', 1681, 59, 'LastIndex(log[srvId]) = 0');
+const $1683_35 = site('raftkvs.tla', 1683, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1686_65 = site('raftkvs.tla', 1686, 65, 'request.mcmd');
+const $1689_43 = site('raftkvs.tla', 1689, 43, '(reachable[srvId] \\cup heard[srvId] \\cup {srvId}) \\ DOMAIN joining[sr...');
+const $1689_44 = site('raftkvs.tla', 1689, 44, 'reachable[srvId] \\cup heard[srvId]');
+const $1689_44b = site('raftkvs.tla', 1689, 44, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1689_95 = site('raftkvs.tla', 1689, 95, 'DOMAIN joining[srvId]');
+const $1690_59 = site('raftkvs.tla', 1690, 59, 'cmd.server');
+const $1690_71 = site('raftkvs.tla', 1690, 71, 'cmd.value');
+const $1691_41 = site('raftkvs.tla', 1691, 41, 'refusal = NoValue');
+const $1691_80 = site('raftkvs.tla', 1691, 80, 'request.msource');
+const $1691_97 = site('raftkvs.tla', 1691, 97, 'sm[srvId].sessions');
+const $1693_80 = site('raftkvs.tla', 1693, 80, 'cmd.server');
+const $1693_92 = site('raftkvs.tla', 1693, 92, 'cmd.value');
+const $1694_47 = site('raftkvs.tla', 1694, 47, 'request.msource');
+const $1694_64 = site('raftkvs.tla', 1694, 64, 'cmd @@ [refusal |-> refusal]');
+const $1699_37 = site('raftkvs.tla', 1699, 37, 'DOMAIN joining[srvId]');
+const $1699_67 = site('raftkvs.tla', 1699, 67, 'joining[srvId][j]');
+const $1699_67b = site('raftkvs.tla', 1699, 67, 'joining[srvId][j].name');
+const $1700_58 = site('raftkvs.tla', 1700, 58, 'config.incarnations');
+const $1700_58b = site('raftkvs.tla', 1700, 58, 'config.incarnations[j]');
+const $1700_58c = site('raftkvs.tla', 1700, 58, 'config.incarnations[j].name');
+const $1700_58d = site('raftkvs.tla', 1700, 58, 'config.incarnations[j].name # name');
+const $1702_72 = site('raftkvs.tla', 1702, 72, 'LastIndex(log[srvId]) + 1');
+const $1703_47 = site('raftkvs.tla', 1703, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1708_37 = site('raftkvs.tla', 1708, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1708_44 = site('raftkvs.tla', 1708, 44, 'DOMAIN config.servers');
+const $1708_44b = site('raftkvs.tla', 1708, 44, 'DOMAIN config.servers \\ config.voters');
+const $1708_51 = site('raftkvs.tla', 1708, 51, 'config.servers');
+const $1708_68 = site('raftkvs.tla', 1708, 68, 'config.voters');
+const $1710_35 = site('raftkvs.tla', 1710, 35, 'j \\in DOMAIN joining[srvId]');
+const $1710_41 = site('raftkvs.tla', 1710, 41, 'DOMAIN joining[srvId]');
+const $1710_66 = site('raftkvs.tla', 1710, 66, 'joining[srvId][j]');
+const $1710_66b = site('raftkvs.tla', 1710, 66, 'joining[srvId][j].name');
+const $1710_66c = site('raftkvs.tla', 1710, 66, 'joining[srvId][j].name = config.incarnations[j].name');
+const $1710_91 = site('raftkvs.tla', 1710, 91, 'config.incarnations');
+const $1710_91b = site('raftkvs.tla', 1710, 91, 'config.incarnations[j]');
+const $1710_91c = site('raftkvs.tla', 1710, 91, 'config.incarnations[j].name');
+const $1711_35 = site('raftkvs.tla', 1711, 35, 'matchIndex[srvId][j]');
+const $1711_35b = site('raftkvs.tla', 1711, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1711_67 = site('raftkvs.tla', 1711, 67, 'config.index');
+const $1711_81 = site('raftkvs.tla', 1711, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1712_43 = site('raftkvs.tla', 1712, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1712_69 = site('raftkvs.tla', 1712, 69, '@ \\cup {j}');
+const $1736_27 = site('raftkvs.tla', 1736, 27, 'cluster[srvId] = Unknown');
+const $1736_55 = site('raftkvs.tla', 1736, 55, 'config.cluster');
+const $1736_55b = site('raftkvs.tla', 1736, 55, 'config.cluster # Unknown');
+const $1737_27 = site('raftkvs.tla', 1737, 27, 'commitIndex[srvId] >= config.index');
+const $1737_49 = site('raftkvs.tla', 1737, 49, 'config.index');
+const $1738_39 = site('raftkvs.tla', 1738, 39, 'config.cluster');
+const $1741_27 = site('raftkvs.tla', 1741, 27, 'isLearner[srvId]');
+const $1741_47 = site('raftkvs.tla', 1741, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1741_57 = site('raftkvs.tla', 1741, 57, 'DOMAIN config.incarnations');
+const $1741_64 = site('raftkvs.tla', 1741, 64, 'config.incarnations');
+const $1742_27 = site('raftkvs.tla', 1742, 27, 'config.incarnations');
+const $1742_27b = site('raftkvs.tla', 1742, 27, 'config.incarnations[srvId]');
+const $1742_27c = site('raftkvs.tla', 1742, 27, 'config.incarnations[srvId].name');
+const $1742_27d = site('raftkvs.tla', 1742, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1743_27 = site('raftkvs.tla', 1743, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1743_49 = site('raftkvs.tla', 1743, 49, 'config.incarnations');
+const $1743_49b = site('raftkvs.tla', 1743, 49, 'config.incarnations[srvId]');
+const $1743_49c = site('raftkvs.tla', 1743, 49, 'config.incarnations[srvId].index');
+const $1747_27 = site('raftkvs.tla', 1747, 27, 'isLearner[srvId]');
+const $1747_47 = site('raftkvs.tla', 1747, 47, 'isVouchedFor[srvId]');
+const $1752_27 = site('raftkvs.tla', 1752, 27, 'isLearner[srvId]');
+const $1752_47 = site('raftkvs.tla', 1752, 47, 'srvId \\in Founders');
+const $1753_27 = site('raftkvs.tla', 1753, 27, 'LastIndex(log[srvId]) = 0');
+const $1754_35 = site('raftkvs.tla', 1754, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1755_31 = site('raftkvs.tla', 1755, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1755_40 = site('raftkvs.tla', 1755, 40, 'DOMAIN known');
+const $1755_55 = site('raftkvs.tla', 1755, 55, 'known[j]');
+const $1755_55b = site('raftkvs.tla', 1755, 55, 'known[j] # "data"');
+const $1756_29 = site('raftkvs.tla', 1756, 29, 'Contacts \\subseteq DOMAIN known');
+const $1756_48 = site('raftkvs.tla', 1756, 48, 'DOMAIN known');
+const $1761_57 = site('raftkvs.tla', 1761, 57, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1761_64 = site('raftkvs.tla', 1761, 64, 'DOMAIN known');
+const $1761_79 = site('raftkvs.tla', 1761, 79, 'known[j]');
+const $1761_79b = site('raftkvs.tla', 1761, 79, 'known[j] = "new"');
+const $1762_39 = site('raftkvs.tla', 1762, 39, 'foundingTimeout');
+const $1766_45 = site('raftkvs.tla', 1766, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
+const $1766_57 = site('raftkvs.tla', 1766, 57, 'DOMAIN known');
+const $1766_57b = site('raftkvs.tla', 1766, 57, 'DOMAIN known \\cup greeted');
+const $1769_48 = site('raftkvs.tla', 1769, 48, 'greeted \\cup {j}');
+const $1773_39 = site('raftkvs.tla', 1773, 39, 'greeted # {}');
+const $1773_55 = site('raftkvs.tla', 1773, 55, 'joinTimeout');
+const $1795_23 = site('raftkvs.tla', 1795, 23, 'config.index');
+const $1795_23b = site('raftkvs.tla', 1795, 23, 'config.index > 0');
+const $1799_34 = site('raftkvs.tla', 1799, 34, 'state[srvId] = Leader');
+const $1799_61 = site('raftkvs.tla', 1799, 61, 'matchIndex[srvId][srvId]');
+const $1806_27 = site('raftkvs.tla', 1806, 27, 'start > xlog.index');
+const $1806_35 = site('raftkvs.tla', 1806, 35, 'xlog.index');
+const $1806_49 = site('raftkvs.tla', 1806, 49, 'written >= committed');
+const $1806_73 = site('raftkvs.tla', 1806, 73, 'config.index');
+const $1806_73b = site('raftkvs.tla', 1806, 73, 'config.index <= committed');
+const $1812_62 = site('raftkvs.tla', 1812, 62, 'start - xlog.index');
+const $1812_70 = site('raftkvs.tla', 1812, 70, 'xlog.index');
+const $1813_25 = site('raftkvs.tla', 1813, 25, 'state[srvId] = Leader');
+const $1813_50 = site('raftkvs.tla', 1813, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1813_50b = site('raftkvs.tla', 1813, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1813_62 = site('raftkvs.tla', 1813, 62, 'DOMAIN now.sessions');
+const $1813_69 = site('raftkvs.tla', 1813, 69, 'now.sessions');
+const $1816_94 = site('raftkvs.tla', 1816, 94, 'before.sm');
+const $1846_23 = site('raftkvs.tla', 1846, 23, 'reqIdx + 1');
+const $1849_17 = site('raftkvs.tla', 1849, 17, 'leader = Nil');
+const $1850_29 = site('raftkvs.tla', 1850, 29, 'servers');
+const $1852_37 = site('raftkvs.tla', 1852, 37, 'fd[i]');
+const $1852_57 = site('raftkvs.tla', 1852, 57, 'timeout');
+const $1856_17 = site('raftkvs.tla', 1856, 17, 'session = Nil');
+const $1857_21 = site('raftkvs.tla', 1857, 21, 'leader \\in versions.old');
+const $1857_32 = site('raftkvs.tla', 1857, 32, 'versions.old');
+const $1857_59 = site('raftkvs.tla', 1857, 59, 'req.session');
+const $1859_17 = site('raftkvs.tla', 1859, 17, 'session # Nil');
+const $1864_25 = site('raftkvs.tla', 1864, 25, 'session = Nil');
+const $1864_88 = site('raftkvs.tla', 1864, 88, 'req.nonce');
+const $1869_23 = site('raftkvs.tla', 1869, 23, 'timeout');
+const $1878_48 = site('raftkvs.tla', 1878, 48, 'message.mresponse');
+const $1880_25 = site('raftkvs.tla', 1880, 25, 'result.session');
+const $1880_25b = site('raftkvs.tla', 1880, 25, 'result.session # session');
+const $1880_53 = site('raftkvs.tla', 1880, 53, 'result.idx');
+const $1880_53b = site('raftkvs.tla', 1880, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $1880_70 = site('raftkvs.tla', 1880, 70, 'session = Nil');
+const $1880_89 = site('raftkvs.tla', 1880, 89, 'req.nonce');
+const $1884_35 = site('raftkvs.tla', 1884, 35, 'message.mleaderHint');
+const $1885_29 = site('raftkvs.tla', 1885, 29, '"mservers" \\in DOMAIN message');
+const $1885_44 = site('raftkvs.tla', 1885, 44, 'DOMAIN message');
+const $1886_40 = site('raftkvs.tla', 1886, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
+const $1886_53 = site('raftkvs.tla', 1886, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
+const $1886_60 = site('raftkvs.tla', 1886, 60, 'DOMAIN message.mservers');
+const $1886_67 = site('raftkvs.tla', 1886, 67, 'message.mservers');
+const $1886_86 = site('raftkvs.tla', 1886, 86, 'message.mservers');
+const $1886_86b = site('raftkvs.tla', 1886, 86, 'message.mservers[j]');
+const $1886_86c = site('raftkvs.tla', 1886, 86, 'message.mservers[j] # Removed');
+const $1888_30 = site('raftkvs.tla', 1888, 30, 'message.msuccess');
+const $1888_50 = site('raftkvs.tla', 1888, 50, 'leader # Nil');
+const $1890_36 = site('raftkvs.tla', 1890, 36, 'session = Nil');
+const $1891_43 = site('raftkvs.tla', 1891, 43, 'result.opened');
+const $1891_43b = site('raftkvs.tla', 1891, 43, 'result.opened = Nil');
+const $1891_68 = site('raftkvs.tla', 1891, 68, 'req.session');
+const $1891_85 = site('raftkvs.tla', 1891, 85, 'result.opened');
+const $1895_34 = site('raftkvs.tla', 1895, 34, 'message.msuccess');
+const $1901_23 = site('raftkvs.tla', 1901, 23, 'fd[leader]');
+const $1902_23 = site('raftkvs.tla', 1902, 23, 'netLen[self] = 0');
+const $1906_23 = site('raftkvs.tla', 1906, 23, 'timeout');
+const $2373_40 = site('raftkvs.tla', 2373, 40, '6 * NumServers');
+const $2373_40b = site('raftkvs.tla', 2373, 40, '6 * NumServers + 1');
+const $2375_33 = site('raftkvs.tla', 2375, 33, '"old" \\o ToString(number)');
+const $2376_8 = site('raftkvs.tla', 2376, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2377_13 = site('raftkvs.tla', 2377, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2377_45 = site('raftkvs.tla', 2377, 45, 'i = 1');
+const $2378_50 = site('raftkvs.tla', 2378, 50, 'i = 2');
+const $2383_5 = site('raftkvs.tla', 2383, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2384_9 = site('raftkvs.tla', 2384, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2385_13 = site('raftkvs.tla', 2385, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2385_34 = site('raftkvs.tla', 2385, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2385_67 = site('raftkvs.tla', 2385, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2386_46 = site('raftkvs.tla', 2386, 46, '6 * NumServers');
+const $2386_46b = site('raftkvs.tla', 2386, 46, '6 * NumServers + 1');
+const $2388_26 = site('raftkvs.tla', 2388, 26, 'i = 1');
+const $2388_47 = site('raftkvs.tla', 2388, 47, 'i = 2');
 //# sourceMappingURL=raftkvs.ts.map

@@ -28,6 +28,7 @@ CONSTANTS
     MaxSessions,         \* sessions that are kept; those not used for long make room for others
     AddedServers,        \* servers beyond NumServers that the configuration file lists
     SendPulses,          \* TRUE: a small urgent message goes with every heartbeat
+    Thrifty,             \* TRUE: followers that the last commit did not need get their entries in bulk
     Debug,               \* TRUE: print elections
 
     \* What the resources of the implementation understand.
@@ -121,6 +122,10 @@ InstallSnapshotResponse == "isp"
 JoinRequest             == "jnq"
 JoinResponse            == "jnp"
 
+ClientRequests  == {ClientPutRequest, ClientGetRequest, ClientCommandRequest}
+LeaderRequests  == {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}
+LeaderResponses == {AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}
+
 (* Commands. A request of a client carries [session, idx, type, key, value], and more for some types. *)
 
 Get == "get"
@@ -134,6 +139,9 @@ ChangeServer  == "server"   \* .server: its id; .value: its address, or Removed
 Members       == "members"  \* an entry of the cluster's own, as are the next two: .members: who belongs to it
 NoOperation   == "noop"
 EndSessions   == "end"      \* .unused: clients with the idx of their last request
+
+IsRead(cmd)           == cmd.type = Get \/ cmd.type = List
+IsOfFirstVersion(cmd) == cmd.type = Get \/ cmd.type = Put
 
 Key1   == "key1"
 Key2   == "key2"
@@ -308,7 +316,8 @@ WinsElection(members, granted, learners) ==
 
 \* The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
 Counted(voters, matched, joining) ==
-    [k \in voters |-> IF k \in DOMAIN joining THEN Min({matched[j] : j \in voters}) ELSE matched[k]]
+    IF Len(matched) = Cardinality(voters) /\ joining = <<>> THEN matched
+    ELSE [k \in voters |-> IF k \in DOMAIN joining THEN Min({matched[j] : j \in voters}) ELSE matched[k]]
 
 \* The configuration after an operator's change. A new server votes once it has the log.
 WithServer(members, server, address) ==
@@ -382,7 +391,8 @@ ApplyLogEntry(xentry, xsm, xsmDomain) ==
        ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)
        THEN <<xsm, xsmDomain>>
        ELSE IF cmd.type = Put \/ (cmd.type = CompareAndSet /\ IsAsExpected(cmd, xsm.data))
-       THEN <<AfterRequest(xentry, xsm, (cmd.key :> cmd.value) @@ xsm.data, TRUE), xsmDomain \cup {cmd.key}>>
+       THEN <<AfterRequest(xentry, xsm, (cmd.key :> cmd.value) @@ xsm.data, TRUE),
+              IF cmd.key \in DOMAIN xsm.data THEN xsmDomain ELSE xsmDomain \cup {cmd.key}>>
        ELSE IF cmd.type = Delete /\ cmd.key \in xsmDomain
        THEN <<AfterRequest(xentry, xsm, WithoutKey(xsm.data, cmd.key), TRUE), xsmDomain \ {cmd.key}>>
        ELSE <<AfterRequest(xentry, xsm, xsm.data, cmd.type = ChangeServer /\ cmd.refusal = NoValue), xsmDomain>>
@@ -513,7 +523,7 @@ ClientRequest(req, session, idx, source, dest) ==
     IN [mtype |-> CASE req.type = Put -> ClientPutRequest
                     [] req.type = Get -> ClientGetRequest
                     [] OTHER -> ClientCommandRequest,
-        mcmd  |-> IF req.type \in {Put, Get} THEN common ELSE common @@ Without(req, "nonce"),
+        mcmd  |-> IF IsOfFirstVersion(req) THEN common ELSE common @@ Without(req, "nonce"),
         msource |-> source, mdest |-> dest]
 
 ResponseTag(type) ==
@@ -540,8 +550,9 @@ Answer(client, req, response) ==
 
 \* The answer to a request that reads.
 ReadResponse(cmd, xsm, xsmDomain, source, dest) ==
-    LET response == ClientResponse(cmd, TRUE, IF cmd.type = List THEN NoValue ELSE ValueOf(cmd.key, xsm, xsmDomain),
-                                   cmd.key \in xsmDomain, source, source, dest)
+    LET found    == cmd.type = Get /\ cmd.key \in DOMAIN xsm.data
+        response == ClientResponse(cmd, TRUE, IF found THEN xsm.data[cmd.key] ELSE NoValue,
+                                   found, source, source, dest)
     IN IF cmd.type = List
        THEN [response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]]
        ELSE response
@@ -568,7 +579,7 @@ AppliedResponse(entry, xsm, xsmDomain, source) ==
         client == entry.client
         Ended  == <<ClientResponse(cmd, FALSE, NoValue, FALSE, Nil, source, client)>>
     IN IF client = Nil THEN <<>>
-       ELSE IF cmd.type = Get \/ cmd.type = List THEN <<ReadResponse(cmd, xsm, xsmDomain, source, client)>>
+       ELSE IF IsRead(cmd) THEN <<ReadResponse(cmd, xsm, xsmDomain, source, client)>>
        ELSE IF client \notin DOMAIN xsm.sessions THEN Ended
        ELSE LET last  == xsm.sessions[client]
                 \* Clients of the first version expect their value back.
@@ -745,7 +756,7 @@ ModelRequest(type, key, n) ==
             changesCh[srvId] := m;
         } else {
             with (xlog = log[srvId], committed = commitIndex[srvId]) {
-                if (m.mcmd.type \in {Get, List} /\ TermAt(xlog, committed) = currentTerm[srvId]) {
+                if (IsRead(m.mcmd) /\ TermAt(xlog, committed) = currentTerm[srvId]) {
                     \* Section 8: a leader that has committed an entry of its term has applied all that
                     \* was ever answered, if it still is the leader.
                     reads := Append(reads, m);
@@ -792,7 +803,10 @@ ModelRequest(type, key, n) ==
                             };
                         };
                     };
-                    if (committed >= idx /\ committed > commitIndex[srvId]) { idx := committed + 1; };
+                    \* Nobody waits for a follower to apply: it does so in bulk, or at the next heartbeat.
+                    if (committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply)) {
+                        idx := committed + 1;
+                    };
                     if (isLearner[srvId]) {
                         \* A cluster with a server of the first version cannot commit that a learner is
                         \* back. There it counts as soon as it has all that is committed.
@@ -1206,12 +1220,12 @@ ModelRequest(type, key, n) ==
             either {
                 m := net[srvId];
 
-                if (m.mtype \in {ClientPutRequest, ClientGetRequest, ClientCommandRequest}) {
+                if (m.mtype \in ClientRequests) {
                     OnClientRequest();
                 } else if (~IsForeign(m, cluster[srvId])) {
                     if (m.mtype # PreVoteRequest) { FollowInto(m.mterm); };
 
-                    if (m.mtype \in {AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}) {
+                    if (m.mtype \in LeaderResponses) {
                         if (/\ m.mterm = currentTerm[srvId]
                             /\ state[srvId] = Leader
                             /\ m.msource \in DOMAIN matchIndex[srvId]) {
@@ -1225,7 +1239,7 @@ ModelRequest(type, key, n) ==
                                 confirmed := confirmed \cup {m.msource};
                             };
                         };
-                    } else if (m.mtype \in {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}) {
+                    } else if (m.mtype \in LeaderRequests) {
                         if (m.mterm < currentTerm[srvId]) {
                             \* From a leader of the past, which has only the term to learn.
                             reply := <<AppendEntriesAnswer(currentTerm[srvId], FALSE, 0, 0, srvId, m.msource)>>;
@@ -1428,18 +1442,21 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_]
+        ref bulkTimeout, ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_], ref spare[_]
     )
     variables
         idx,                 \* the next server to send to
+        isOwing = FALSE,     \* TRUE: entries are held back from a spare follower
+        inBulk = FALSE,      \* TRUE: they are sent now
         heartbeat = FALSE;   \* TRUE: to every follower, whether or not there are new entries
     {
     serverAppendEntriesLoop:
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
             await state[srvId] = Leader;
-            heartbeat := appendEntriesCh[srvId];
-            if (~heartbeat) {
+            if (isOwing) { inBulk := bulkTimeout; };
+            if (inBulk) { isOwing := FALSE; } else { heartbeat := appendEntriesCh[srvId]; };
+            if (~heartbeat /\ ~inBulk) {
                 \* Requests that have arrived already go into the same message, unless there are
                 \* enough for one.
                 with (arrived = netLen[srvId]) {
@@ -1451,7 +1468,15 @@ ModelRequest(type, key, n) ==
         appendEntriesLoop:
             while (idx <= Len(matchIndex[srvId])) {
                 StopIfCrashed(netEnabled, srvId);
-                if (idx # srvId /\ state[srvId] = Leader) {
+                if (idx = srvId \/ state[srvId] # Leader) {
+                    skip;
+                } else if (idx \in spare[srvId] /\ ~heartbeat /\ ~inBulk) {
+                    \* The other followers will probably commit without this one. If not, little time is lost.
+                    if (~isOwing) {
+                        isOwing := TRUE;
+                        bulkTimeout := LeaderTimeoutReset;
+                    };
+                } else {
                     with (
                         config = members[srvId],
                         name = cluster[srvId],
@@ -1498,6 +1523,7 @@ ModelRequest(type, key, n) ==
                 idx := idx + 1;
             };
             heartbeat := FALSE;
+            inBulk := FALSE;
             \* The messages are on their way: now the leader's own disk.
             if (state[srvId] = Leader) {
                 with (xlog = log[srvId], matched = matchIndex[srvId]) {
@@ -1522,7 +1548,7 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_]
+        ref members[_], ref joining[_], ref spare[_]
     )
     variables
         newCommitIndex = 0;
@@ -1536,12 +1562,13 @@ ModelRequest(type, key, n) ==
                 matched = Counted(members[srvId].voters, matchIndex[srvId], joining[srvId])
             ) {
                 \* Nothing new can be agreed on without these, whatever the log is.
-                await IsQuorum([k \in DOMAIN matched |-> matched[k] > committed]);
+                await Cardinality({k \in DOMAIN matched : matched[k] > committed}) * 2 >= Cardinality(DOMAIN matched);
                 with (xlog = log[srvId], agreed = FindMaxAgreeIndex(xlog, srvId, matched)) {
                     await agreed > committed;
                     \* Section 5.4.2: only entries of the leader's term are committed by counting.
                     await TermAt(xlog, agreed) = currentTerm[srvId];
                     newCommitIndex := agreed;
+                    if (Thrifty) { spare[srvId] := {k \in DOMAIN matched : matched[k] < agreed}; };
                 };
             };
 
@@ -1829,7 +1856,7 @@ ModelRequest(type, key, n) ==
             if (session = Nil) {
                 if (leader \in versions.old) { session := req.session; };
             };
-            if (session # Nil /\ req.type \in {Put, Get}) {
+            if (session # Nil /\ IsOfFirstVersion(req)) {
                 Send(net, fd, leader, ClientRequest(req, session, reqIdx, self, leader));
                 timeout := TRUE;
             } else if (IsNew(versions, leader)) {
@@ -1903,6 +1930,7 @@ ModelRequest(type, key, n) ==
         leaseTimeout   = TRUE;
         quorumTimeout  = TRUE;
         joinTimeout    = TRUE;
+        bulkTimeout    = TRUE;
         foundingTimeout = FALSE;
         versions       = IF AllAreNew THEN [old |-> {}, new |-> Founders] ELSE [old |-> Founders, new |-> {}];
         members        = [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)];
@@ -1914,6 +1942,7 @@ ModelRequest(type, key, n) ==
         joining        = [i \in ServerSet |-> <<>>];
         heard          = [i \in ServerSet |-> {}];  \* who has answered a pulse since the leader last counted
         reachable      = [i \in ServerSet |-> Founders];  \* who had when it did
+        spare          = [i \in ServerSet |-> {}];  \* the voters that the leader's last commit did not need
         changesCh      = [i \in ServerSet |-> <<>>];
         learnerVotes   = [i \in ServerSet |-> {}];
         preVotes       = [i \in ServerSet |-> {}];
@@ -1990,7 +2019,7 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_]
+        ref bulkTimeout, ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_], ref spare[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -1999,7 +2028,8 @@ ModelRequest(type, key, n) ==
         mapping @9[_] via PersistentLog
         mapping @19 via LeaderTimeout
         mapping @20[_] via CustomInChan
-        mapping @21[_] via Channel;
+        mapping @21[_] via Channel
+        mapping @22 via Timer;
 
     fair process (serverAdvanceCommitIndex \in ServerAdvanceCommitIndexSet) == instance AServerAdvanceCommitIndex(
         serverAdvanceCommitIndex - 3 * NumServers,
@@ -2012,7 +2042,7 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_]
+        ref members[_], ref joining[_], ref spare[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -2375,7 +2405,7 @@ LoopsAtOnce ==
 \* Clients ask leaders only.
 LeadersAsked ==
     \A i \in ServerSet : \A message \in BagToSet(network[i].bag) :
-        message.mtype \in {ClientPutRequest, ClientGetRequest, ClientCommandRequest} => state[i] = Leader
+        message.mtype \in ClientRequests => state[i] = Leader
 
 \* Two servers stand for election, and take turns; the others vote.
 TwoCandidates ==

@@ -68,6 +68,7 @@ export function clusterConstants(config: RaftkvsConfig, addedServers: readonly n
     defineConstantValue('MaxSessions', maxSessions),
     defineConstantValue('AddedServers', makeSet([...addedServers])),
     defineConstantValue('SendPulses', true),
+    defineConstantValue('Thrifty', true),
     defineConstantValue('LogDrop', logDrop),
     defineConstantValue('LogReset', logReset),
     defineConstantOperator('Fitting', fittingEntries),

@@ -32,6 +32,9 @@ const signalCapacity = 65_536;
 /** A majority of new servers waits so many election time-outs for the others before it founds a cluster. */
 const foundingTimeouts = 10;
 
+/** A follower that the last commit did not need gets its entries at most so much later. */
+const bulkMilliseconds = 10;
+
 /** A leader counts the followers it has heard at most this often: a busy machine pauses a process for less. */
 const shortestQuorumMilliseconds = 1_000;
 
@@ -77,6 +80,7 @@ export function serverParameters(
     // Longer than the gap between heartbeats, and over before the first follower stands for election.
     leaseTimeout: timer(timeout - (timeout - heartbeat) / 4),
     quorumTimeout: timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),
+    bulkTimeout: timer(bulkMilliseconds),
     joinTimeout: timer(heartbeat),
     foundingTimeout: timer(foundingTimeouts * timeout),
   };

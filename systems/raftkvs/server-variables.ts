@@ -31,6 +31,7 @@ type VariableName =
   | 'members'
   | 'joining'
   | 'origins'
+  | 'spare'
   | 'heard'
   | 'reachable'
   | 'transfers';
@@ -73,6 +74,7 @@ export function newServerVariables(
     members,
     joining: emptyTuple,
     origins: emptyTuple,
+    spare: emptySet,
     heard: emptySet,
     reachable: fieldOf(members, 'voters'),
     transfers: emptyTuple,

@@ -107,6 +107,7 @@ function constants({
     defineConstantValue('Debug', false),
     defineConstantValue('ExploreFail', false),
     defineConstantValue('SendPulses', true),
+    defineConstantValue('Thrifty', true),
     defineConstantValue('AddedServers', interval(numServers + 1, numServers + numSpares)),
     defineConstantValue('LeaderTimeoutReset', true),
     defineConstantValue('LogConcat', logCommands.concat),

@@ -25,12 +25,14 @@ export const mutants: readonly Mutant[] = [
       ['if (agreed < last) {', 'if (agreed < last \\/ agreed < LastIndex(xlog)) {'],
     ],
     caughtBy: ['CommittedOnQuorum', 'LeaderStateOK', 'ApplyLogOK'],
+    from: 2,
   },
   {
     name: 'no-sessions',
     defect: 'every entry of the log is applied',
     edits: [['ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)', 'ELSE IF FALSE']],
     caughtBy: ['ApplyLogOK', 'Linearizability'],
+    from: 2,
   },
   {
     name: 'merge-order',
@@ -54,13 +56,14 @@ export const mutants: readonly Mutant[] = [
     defect: 'a vote is granted though another was',
     edits: [['/\\ votedFor[srvId] \\in {Nil, m.msource}\n', '\n']],
     caughtBy: ['ElectionSafety'],
+    from: 5,
   },
   {
     name: 'vote-forgotten',
     defect: 'the vote is not remembered',
     edits: [['votedFor[srvId] := m.msource;', 'skip;']],
     caughtBy: ['ElectionSafety'],
-    from: 7,
+    from: 9,
   },
   {
     name: 'stale-log-vote',
@@ -74,7 +77,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await TermAt(xlog, agreed) = currentTerm[srvId];', 'skip;']],
     caughtBy: ['LeaderCompleteness', 'CommittedOnQuorum', 'StateMachineSafety'],
     under: 'turmoil',
-    from: 11,
+    from: 16,
   },
   {
     name: 'half-quorum',
@@ -108,6 +111,7 @@ export const mutants: readonly Mutant[] = [
       ],
     ],
     caughtBy: ['StateMachineSafety', 'CommittedOnQuorum', 'ApplyLogOK'],
+    from: 12,
   },
   {
     name: 'hint-as-match',
@@ -119,7 +123,7 @@ export const mutants: readonly Mutant[] = [
       ],
     ],
     caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'],
-    from: 24,
+    from: 20,
   },
   {
     name: 'match-shrinks',
@@ -132,7 +136,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'AppendEntries is accepted whatever the entry before',
     edits: [['if (Agrees(xlog, prev, m.mprevLogTerm)) {', 'if (prev <= LastIndex(xlog)) {']],
     caughtBy: ['LogMatching', 'LeaderStateOK', 'StateMachineSafety', 'CommittedOnQuorum'],
-    from: 6,
+    from: 3,
   },
   {
     name: 'stale-votes',
@@ -142,6 +146,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['ElectionSafety'],
     under: 'elections',
+    from: 39,
   },
   {
     name: 'log-not-cut-on-disk',
@@ -166,20 +171,17 @@ export const mutants: readonly Mutant[] = [
     edits: [['await asked # <<>> /\\ HasQuorum(members[srvId], confirmed);', 'await asked # <<>>;']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
-    from: 117,
+    from: 49,
   },
   {
     name: 'read-too-early',
     defect: 'a leader reads before it has committed an entry of its term',
     edits: [
-      [
-        'if (m.mcmd.type \\in {Get, List} /\\ TermAt(xlog, committed) = currentTerm[srvId]) {',
-        'if (m.mcmd.type \\in {Get, List}) {',
-      ],
+      ['if (IsRead(m.mcmd) /\\ TermAt(xlog, committed) = currentTerm[srvId]) {', 'if (IsRead(m.mcmd)) {'],
     ],
     caughtBy: ['Linearizability'],
     under: 'elections',
-    from: 5,
+    from: 3,
   },
   {
     name: 'confirmed-for-ever',
@@ -187,14 +189,14 @@ export const mutants: readonly Mutant[] = [
     edits: [['                confirmed := {srvId};\n', '']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
-    from: 66,
+    from: 173,
   },
   {
     name: 'never-asked-again',
     defect: 'the question who leads is lost for ever',
     edits: [['} else if (asked # <<>> /\\ j \\notin confirmed) {', '} else if (FALSE) {']],
     caughtBy: ['Progress'],
-    from: 11,
+    from: 12,
   },
   {
     name: 'leader-not-written',
@@ -212,7 +214,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'a leader that steps down leaves its persistent log behind',
     edits: [['if (written < LastIndex(xlog)) {', 'if (FALSE) {']],
     caughtBy: ['plogOK'],
-    from: 12,
+    from: 10,
   },
   {
     name: 'heartbeat-silent',
@@ -232,6 +234,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['HasQuorum(members, granted \\ learners)', 'HasQuorum(members, granted)']],
     caughtBy: lostWrites,
     under: 'dataLosses',
+    from: 2,
   },
   {
     name: 'learner-counts-early',
@@ -241,6 +244,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: lostWrites,
     under: 'dataLosses',
+    from: 2,
   },
   {
     name: 'learner-founds-anew',
@@ -248,6 +252,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await \\A j \\in DOMAIN known : known[j] # "data";', 'skip;']],
     caughtBy: lostWrites,
     under: 'dataLosses',
+    from: 2,
   },
   {
     name: 'learner-commits',
@@ -272,7 +277,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['Progress'],
     under: 'dataLosses',
-    from: 2,
+    from: 9,
   },
   {
     name: 'changes-overlap',
@@ -280,6 +285,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await config.index > 0 /\\ config.index <= commitIndex[srvId];', 'skip;']],
     caughtBy: ['OneChangeAtATime'],
     under: 'everything',
+    from: 3,
   },
   {
     name: 'members-ignored',
@@ -294,7 +300,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'HasMembers(new)']],
     caughtBy: ['MembersOK'],
     under: 'everything',
-    from: 6,
+    from: 3,
   },
   {
     name: 'snapshot-loses-parts',
@@ -309,7 +315,6 @@ export const mutants: readonly Mutant[] = [
     edits: [['had.sessions @@ content.sessions', 'had.sessions']],
     caughtBy: ['ApplyLogOK', 'Linearizability'],
     under: 'snapshots',
-    from: 6,
   },
   {
     name: 'session-reopened',

@@ -247,7 +247,12 @@ export class SafetyMonitor {
     });
     const learner = index < this.committed.length ? 0 : acceptedBy(entry, index + 1);
     const others = voters.filter((id) => id !== learner && !lacking.includes(id));
-    if (learner > 0 && lacking.length > 0 && others.length * 2 <= voters.length) {
+    if (
+      learner > 0 &&
+      disks[learner - 1] === undefined &&
+      lacking.length > 0 &&
+      others.length * 2 <= voters.length
+    ) {
       throw new SafetyViolation('AcceptedByOthers', `server ${learner} helped to commit that it is back`);
     }
     // A majority of the next configuration may be only half of this one.
