@@ -1004,68 +1004,99 @@ export function agrees(iface: ArchetypeInterface, xlog: Value, index: Value, ter
 }
 
 /**
- * IsUpToDate, raftkvs.tla:225
+ * IsPending, raftkvs.tla:225
+ * A request is in the log already, and the leader of the given term will answer it. Looking pays only for long values.
+ */
+export function isPending(
+  iface: ArchetypeInterface,
+  request: Value,
+  xlog: Value,
+  committed: Value,
+  term: Value
+): boolean {
+  return exists(
+    interval(add(committed, 1, $226_15), lastIndex(iface, xlog), $226_14),
+    (k) => equals(
+      entryAt(iface, xlog, k),
+      record$1(
+        /* term: */ term,
+        /* client: */ fieldOf(request, 'msource', $227_55),
+        /* cmd: */ fieldOf(request, 'mcmd', $227_80)
+      ),
+      $227_9
+    ),
+    $226_5
+  );
+}
+
+/** LongValue, raftkvs.tla:229 */
+export function longValue(_iface: ArchetypeInterface): Value {
+  return 10000;
+}
+
+/**
+ * IsUpToDate, raftkvs.tla:232
  * Section 5.4.1: a voter's log must not be ahead of the candidate's.
  */
 export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
-  return greaterThan(fieldOf(request, 'mlastLogTerm', $226_8), lastTerm(iface, xlog), $226_8b) ||
-    (equals(fieldOf(request, 'mlastLogTerm', $227_8), lastTerm(iface, xlog), $227_8b) &&
-      greaterOrEqual(fieldOf(request, 'mlastLogIndex', $227_49), lastIndex(iface, xlog), $227_49b));
+  return greaterThan(fieldOf(request, 'mlastLogTerm', $233_8), lastTerm(iface, xlog), $233_8b) ||
+    (equals(fieldOf(request, 'mlastLogTerm', $234_8), lastTerm(iface, xlog), $234_8b) &&
+      greaterOrEqual(fieldOf(request, 'mlastLogIndex', $234_49), lastIndex(iface, xlog), $234_49b));
 }
 
-/** LastAgreed, raftkvs.tla:232 */
+/** LastAgreed, raftkvs.tla:239 */
 export function lastAgreed(iface: ArchetypeInterface, xlog: Value, prev: Value, entries: Value, known: Value): Value {
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $233_16), $233_8)) {
-      return add(prev, known, $233_34);
+    if (equals(known, len(entries, $240_16), $240_8)) {
+      return add(prev, known, $240_34);
     }
-    if (equals(add(prev, known, $234_13), lastIndex(iface, xlog), $234_13b)) {
-      return add(prev, known, $234_49);
+    if (equals(add(prev, known, $241_13), lastIndex(iface, xlog), $241_13b)) {
+      return add(prev, known, $241_49);
     }
-    if (greaterOrEqual(add(prev, known, $235_13), fieldOf(xlog, 'index', $235_29), $235_13b) &&
+    if (greaterOrEqual(add(prev, known, $242_13), fieldOf(xlog, 'index', $242_29), $242_13b) &&
       notEquals(
-        fieldOf(entryAt(iface, xlog, add(add(prev, known, $235_57), 1, $235_57b)), 'term', $235_43),
-        fieldOf(applyFunction(entries, add(known, 1, $235_90), $235_82), 'term', $235_82b),
-        $235_43b
+        fieldOf(entryAt(iface, xlog, add(add(prev, known, $242_57), 1, $242_57b)), 'term', $242_43),
+        fieldOf(applyFunction(entries, add(known, 1, $242_90), $242_82), 'term', $242_82b),
+        $242_43b
       )) {
-      return add(prev, known, $236_10);
+      return add(prev, known, $243_10);
     }
-    next_known = add(known, 1, $237_42);
+    next_known = add(known, 1, $244_42);
     continue;
   }
 }
 
-/** LastOfOtherTerm, raftkvs.tla:241 */
+/** LastOfOtherTerm, raftkvs.tla:248 */
 export function lastOfOtherTerm(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value, low: Value): Value {
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $242_8)) {
+    if (lessOrEqual(index, low, $249_8)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog, index), term, $243_13)) {
+    if (notEquals(termAt(iface, xlog, index), term, $250_13)) {
       return index;
     }
-    next_index = subtract(index, 1, $244_32);
+    next_index = subtract(index, 1, $251_32);
     continue;
   }
 }
 
 /**
- * AgreementHint, raftkvs.tla:249
+ * AgreementHint, raftkvs.tla:256
  * How far a log without the leader's entry at prev may agree with the leader's log: not in what
  * it does not have, and not in the term of the entry it has there instead (end of section 5.3).
  * What is committed, up to low, agrees.
  */
 export function agreementHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, lastIndex(iface, xlog), $250_8)
+  return greaterThan(prev, lastIndex(iface, xlog), $257_8)
     ? lastIndex(iface, xlog)
     : lastOfOtherTerm$lazy(iface, () => xlog, prev, lazy(() => termAt(iface, xlog, prev)), low);
 }
 
-/** FindMaxAgreeIndexRec, raftkvs.tla:258 */
+/** FindMaxAgreeIndexRec, raftkvs.tla:265 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -1076,196 +1107,196 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $259_8)) {
+    if (equals(index, 0, $266_8)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $260_29),
-        (k) => greaterOrEqual(applyFunction(matchIndex, k, $260_51), index, $260_51b),
-        $260_22
+        domain(matchIndex, $267_29),
+        (k) => greaterOrEqual(applyFunction(matchIndex, k, $267_51), index, $267_51b),
+        $267_22
       )
     )) {
       return index;
     }
-    const ends = setMap(domain(matchIndex, $261_45), (k) => applyFunction(matchIndex, k, $261_23), $261_22);
+    const ends = setMap(domain(matchIndex, $268_45), (k) => applyFunction(matchIndex, k, $268_23), $268_22);
     next_index = max(
       iface,
-      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $262_86), $262_72), $262_63)
+      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $269_86), $269_72), $269_63)
     );
     continue;
   }
 }
 
-/** FindMaxAgreeIndex, raftkvs.tla:264 */
+/** FindMaxAgreeIndex, raftkvs.tla:271 */
 export function findMaxAgreeIndex(iface: ArchetypeInterface, logLocal: Value, i: Value, matchIndex: Value): Value {
   return findMaxAgreeIndexRec(iface, logLocal, i, matchIndex, lastIndex(iface, logLocal));
 }
 
-/** Removed, raftkvs.tla:280 */
+/** Removed, raftkvs.tla:287 */
 export function removed(_iface: ArchetypeInterface): Value {
   return 'removed';
 }
 
-/** Unknown, raftkvs.tla:281 */
+/** Unknown, raftkvs.tla:288 */
 export function unknown_(_iface: ArchetypeInterface): Value {
   return '';
 }
 
 /**
- * NoIncarnation, raftkvs.tla:284
+ * NoIncarnation, raftkvs.tla:291
  * An incarnation, and the index of the entry that accepted it.
  */
 export function noIncarnation(iface: ArchetypeInterface): Value {
   return (iface.memo[19] ??= record$3(/* name: */ unknown_(iface), /* index: */ 0));
 }
 
-/** InitialMembers, raftkvs.tla:286 */
+/** InitialMembers, raftkvs.tla:293 */
 export function initialMembers(iface: ArchetypeInterface): Value {
   return (iface.memo[20] ??= record$4(
     /* index: */ 0,
     /* cluster: */ unknown_(iface),
-    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $289_23),
-    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $290_23),
+    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $296_23),
+    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $297_23),
     /* voters: */ founders(iface),
     /* leaving: */ emptySet
   ));
 }
 
-/** IsMembersEntry, raftkvs.tla:294 */
+/** IsMembersEntry, raftkvs.tla:301 */
 export function isMembersEntry(iface: ArchetypeInterface, entry: Value): boolean {
-  return equals(fieldOf(fieldOf(entry, 'cmd', $294_26), 'type', $294_26b), members(iface), $294_26c) ||
-    equals(fieldOf(fieldOf(entry, 'cmd', $294_54), 'type', $294_54b), changeServer(iface), $294_54c);
+  return equals(fieldOf(fieldOf(entry, 'cmd', $301_26), 'type', $301_26b), members(iface), $301_26c) ||
+    equals(fieldOf(fieldOf(entry, 'cmd', $301_54), 'type', $301_54b), changeServer(iface), $301_54c);
 }
 
-/** HasMembers, raftkvs.tla:296 */
+/** HasMembers, raftkvs.tla:303 */
 export function hasMembers(iface: ArchetypeInterface, entries: Value): boolean {
   return exists(
-    interval(1, len(entries, $296_36), $296_33),
-    (k) => isMembersEntry(iface, applyFunction(entries, k, $296_66)),
-    $296_24
+    interval(1, len(entries, $303_36), $303_33),
+    (k) => isMembersEntry(iface, applyFunction(entries, k, $303_66)),
+    $303_24
   );
 }
 
 /**
- * LastMembers, raftkvs.tla:300
+ * LastMembers, raftkvs.tla:307
  * The last configuration in a log; `known` if there is none. A server uses it as soon as it has the entry,
  * committed or not.
  */
 export function lastMembers(iface: ArchetypeInterface, xlog: Value, known: Value): Value {
-  const found = selectSeq(fieldOf(xlog, 'entries', $301_28), (a) => isMembersEntry(iface, a), $301_18);
-  return equals(found, emptyTuple, $302_11)
+  const found = selectSeq(fieldOf(xlog, 'entries', $308_28), (a) => isMembersEntry(iface, a), $308_18);
+  return equals(found, emptyTuple, $309_11)
     ? known
     : fieldOf(
-      fieldOf(applyFunction(found, len(found, $302_46), $302_40), 'cmd', $302_40b),
+      fieldOf(applyFunction(found, len(found, $309_46), $309_40), 'cmd', $309_40b),
       'members',
-      $302_40c
+      $309_40c
     );
 }
 
-/** IsMember, raftkvs.tla:304 */
+/** IsMember, raftkvs.tla:311 */
 export function isMember(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
-  return inDomain(server, fieldOf(members_2, 'servers', $304_49), $304_42, $304_31) &&
+  return inDomain(server, fieldOf(members_2, 'servers', $311_49), $311_42, $311_31) &&
     notEquals(
-      applyFunction(fieldOf(members_2, 'servers', $304_68), server, $304_68b),
+      applyFunction(fieldOf(members_2, 'servers', $311_68), server, $311_68b),
       removed(iface),
-      $304_68c
+      $311_68c
     );
 }
 
-/** IsRemoved, raftkvs.tla:305 */
+/** IsRemoved, raftkvs.tla:312 */
 export function isRemoved(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
-  return inDomain(server, fieldOf(members_2, 'servers', $305_49), $305_42, $305_31) &&
-    equals(applyFunction(fieldOf(members_2, 'servers', $305_68), server, $305_68b), removed(iface), $305_68c);
+  return inDomain(server, fieldOf(members_2, 'servers', $312_49), $312_42, $312_31) &&
+    equals(applyFunction(fieldOf(members_2, 'servers', $312_68), server, $312_68b), removed(iface), $312_68c);
 }
 
 /**
- * HasQuorum, raftkvs.tla:308
+ * HasQuorum, raftkvs.tla:315
  * A majority of the voters is in a set.
  */
 export function hasQuorum(_iface: ArchetypeInterface, members_2: Value, s: Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(fieldOf(members_2, 'voters', $308_45), (k) => memberOf(k, s, $308_62), $308_38, $308_26),
+      countWhere(fieldOf(members_2, 'voters', $315_45), (k) => memberOf(k, s, $315_62), $315_38, $315_26),
       2,
-      $308_26b
+      $315_26b
     ),
-    cardinality(fieldOf(members_2, 'voters', $308_90), $308_78),
-    $308_26c
+    cardinality(fieldOf(members_2, 'voters', $315_90), $315_78),
+    $315_26c
   );
 }
 
 /**
- * Everybody, raftkvs.tla:311
+ * Everybody, raftkvs.tla:318
  * Every server that may hold data, as far as one with this configuration can tell.
  */
 export function everybody(iface: ArchetypeInterface, members_2: Value): Value {
   return union(
-    fieldOf(members_2, 'voters', $311_23),
-    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $311_43),
-    $311_23b
+    fieldOf(members_2, 'voters', $318_23),
+    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $318_43),
+    $318_23b
   );
 }
 
 /**
- * WinsElection, raftkvs.tla:314
+ * WinsElection, raftkvs.tla:321
  * Votes of learners count only in a unanimous election: its winner has the best log that is left anywhere.
  */
 export function winsElection(iface: ArchetypeInterface, members_2: Value, granted: Value, learners: Value): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $315_24))) ||
-    subsetOf(everybody(iface, members_2), granted, $315_47);
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $322_24))) ||
+    subsetOf(everybody(iface, members_2), granted, $322_47);
 }
 
 /**
- * Counted, raftkvs.tla:318
+ * Counted, raftkvs.tla:325
  * The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
  */
 export function counted(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
-  return equals(len(matched, $319_8), cardinality(voters, $319_23), $319_8b) &&
-    equals(joining, emptyTuple, $319_46)
+  return equals(len(matched, $326_8), cardinality(voters, $326_23), $326_8b) &&
+    equals(joining, emptyTuple, $326_46)
     ? matched
     : makeFunction(
       voters,
-      (k) => inDomain(k, joining, $320_37, $320_31)
-        ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $320_62), $320_61))
-        : applyFunction(matched, k, $320_95),
-      $320_10
+      (k) => inDomain(k, joining, $327_37, $327_31)
+        ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $327_62), $327_61))
+        : applyFunction(matched, k, $327_95),
+      $327_10
     );
 }
 
 /**
- * WithServer, raftkvs.tla:323
+ * WithServer, raftkvs.tla:330
  * The configuration after an operator's change. A new server votes once it has the log.
  */
 export function withServer(iface: ArchetypeInterface, members_2: Value, server: Value, address: Value): Value {
-  return equals(address, removed(iface), $324_8)
+  return equals(address, removed(iface), $331_8)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server], removed(iface), $325_10),
+        exceptPath(members_2, ['servers', server], removed(iface), $332_10),
         'voters',
-        (old) => differenceWith(old, server, $325_66),
-        $325_10
+        (old) => differenceWith(old, server, $332_66),
+        $332_10
       ),
       'leaving',
-      () => makeSet([server], $325_92),
-      $325_10
+      () => makeSet([server], $332_92),
+      $332_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server, removed(iface)), server, address, $326_43),
-        $326_10
+        (old) => except(padded(iface, old, server, removed(iface)), server, address, $333_43),
+        $333_10
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server, lazy(() => noIncarnation(iface))),
-      $326_10
+      $333_10
     );
 }
 
 /**
- * Refusal, raftkvs.tla:330
+ * Refusal, raftkvs.tla:337
  * Why an operator's change is refused; NoValue if it is not. `working` are the servers that run and count.
  */
 export function refusal(
@@ -1275,9 +1306,9 @@ export function refusal(
   address: Value,
   working: Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $331_22, $331_8)
+  return !inInterval(server, 1, maxServerId(iface), $338_22, $338_8)
     ? 'id'
-    : notEquals(address, removed(iface), $332_13)
+    : notEquals(address, removed(iface), $339_13)
       ? isMember(iface, members_2, server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2, server)
         ? 'stranger'
@@ -1287,45 +1318,45 @@ export function refusal(
 }
 
 /**
- * IsNew, raftkvs.tla:338
+ * IsNew, raftkvs.tla:345
  * versions.old are the founders known to be of the first version, versions.new those known not to be.
  */
 export function isNew(iface: ArchetypeInterface, versions: Value, server: Value): boolean {
-  return memberOf(server, fieldOf(versions, 'new', $338_39), $338_28) ||
-    notMemberOf(server, founders(iface), $338_55);
+  return memberOf(server, fieldOf(versions, 'new', $345_39), $345_28) ||
+    notMemberOf(server, founders(iface), $345_55);
 }
 
-/** EmptyStateMachine, raftkvs.tla:351 */
+/** EmptyStateMachine, raftkvs.tla:358 */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
   return literal$3;
 }
 
-/** IsNewRequest, raftkvs.tla:353 */
+/** IsNewRequest, raftkvs.tla:360 */
 export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $354_19, $354_8)) {
-    const last = applyFunction(sessions, client, $355_22);
-    return (equals(fieldOf(cmd, 'session', $356_16), fieldOf(last, 'session', $356_30), $356_16b) &&
-      greaterThan(fieldOf(cmd, 'idx', $356_46), fieldOf(last, 'idx', $356_56), $356_46b)) ||
-      (greaterThan(fieldOf(cmd, 'session', $357_16), fieldOf(last, 'session', $357_30), $357_16b) &&
-        greaterOrEqual(fieldOf(cmd, 'session', $357_46), 0, $357_46b));
+  if (inDomain(client, sessions, $361_19, $361_8)) {
+    const last = applyFunction(sessions, client, $362_22);
+    return (equals(fieldOf(cmd, 'session', $363_16), fieldOf(last, 'session', $363_30), $363_16b) &&
+      greaterThan(fieldOf(cmd, 'idx', $363_46), fieldOf(last, 'idx', $363_56), $363_46b)) ||
+      (greaterThan(fieldOf(cmd, 'session', $364_16), fieldOf(last, 'session', $364_30), $364_16b) &&
+        greaterOrEqual(fieldOf(cmd, 'session', $364_46), 0, $364_46b));
   }
-  return greaterOrEqual(fieldOf(cmd, 'session', $358_10), 0, $358_10b);
+  return greaterOrEqual(fieldOf(cmd, 'session', $365_10), 0, $365_10b);
 }
 
 /**
- * WithSession, raftkvs.tla:361
+ * WithSession, raftkvs.tla:368
  * The state machine after an OpenSession command, whose value says whether the client is a guest.
  */
 export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): Value {
-  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $362_38), $362_31, $362_20);
+  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $369_38), $369_31, $369_20);
   const number_ = lazy(
-    () => equals(fieldOf(cmd, 'value', $363_23), 'guest', $363_23b)
-      ? negate(add(fieldOf(xsm, 'opened', $363_50), 1, $363_50b), $363_48)
+    () => equals(fieldOf(cmd, 'value', $370_23), 'guest', $370_23b)
+      ? negate(add(fieldOf(xsm, 'opened', $370_50), 1, $370_50b), $370_48)
       : isKnown
         ? add(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $364_41), client, $364_41b), 'session', $364_41c),
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $371_41), client, $371_41b), 'session', $371_41c),
           1,
-          $364_41d
+          $371_41d
         )
         : 1
   );
@@ -1334,59 +1365,59 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
-      /* nonce: */ fieldOf(cmd, 'idx', $365_75)
+      /* nonce: */ fieldOf(cmd, 'idx', $372_75)
     )
   );
   return isKnown &&
     equals(
-      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $366_22), client, $366_22b), 'nonce', $366_22c),
-      fieldOf(cmd, 'idx', $366_51),
-      $366_22d
+      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $373_22), client, $373_22b), 'nonce', $373_22c),
+      fieldOf(cmd, 'idx', $373_51),
+      $373_22d
     )
     ? xsm
     : except(
       except(
         xsm,
         'sessions',
-        (old) => mergeFunctions(singletonFunction(client, session()), old, $367_38),
-        $367_13
+        (old) => mergeFunctions(singletonFunction(client, session()), old, $374_38),
+        $374_13
       ),
       'opened',
-      (old) => add(old, 1, $367_75),
-      $367_13
+      (old) => add(old, 1, $374_75),
+      $374_13
     );
 }
 
-/** WithoutSessions, raftkvs.tla:369 */
+/** WithoutSessions, raftkvs.tla:376 */
 export function withoutSessions(_iface: ArchetypeInterface, unused: Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $370_31), $370_24),
-      (c) => !inDomain(c, unused, $370_52, $370_46) ||
+      domain(fieldOf(xsm, 'sessions', $377_31), $377_24),
+      (c) => !inDomain(c, unused, $377_52, $377_46) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $370_69), c, $370_69b), 'idx', $370_69c),
-          applyFunction(unused, c, $370_91),
-          $370_69d
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $377_69), c, $377_69b), 'idx', $377_69c),
+          applyFunction(unused, c, $377_91),
+          $377_69d
         ),
-      $370_17
+      $377_17
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $371_49), c, $371_49b), $371_33),
-    $371_8
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $378_49), c, $378_49b), $378_33),
+    $378_8
   );
 }
 
 /**
- * AfterRequest, raftkvs.tla:374
+ * AfterRequest, raftkvs.tla:381
  * The state machine after a new request, with the given data and result.
  */
 export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Value, data: Value, ok: Value): Value {
-  const client = fieldOf(xentry, 'client', $375_19);
-  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $376_40), $376_33, $376_22)
-    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $376_58), client, $376_58b), 'nonce', $376_58c)
+  const client = fieldOf(xentry, 'client', $382_19);
+  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $383_40), $383_33, $383_22)
+    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $383_58), client, $383_58b), 'nonce', $383_58c)
     : nil(iface);
   return record$6(
     /* data: */ data,
@@ -1394,92 +1425,92 @@ export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Valu
       singletonFunction(
         client,
         record$5(
-          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $378_46), 'session', $378_46b),
-          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $378_74), 'idx', $378_74b),
+          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $385_46), 'session', $385_46b),
+          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $385_74), 'idx', $385_74b),
           /* ok: */ ok,
           /* nonce: */ nonce
         )
       ),
-      fieldOf(xsm, 'sessions', $379_66),
-      $378_22
+      fieldOf(xsm, 'sessions', $386_66),
+      $385_22
     ),
-    /* opened: */ fieldOf(xsm, 'opened', $380_22)
+    /* opened: */ fieldOf(xsm, 'opened', $387_22)
   );
 }
 
-/** IsAsExpected, raftkvs.tla:382 */
+/** IsAsExpected, raftkvs.tla:389 */
 export function isAsExpected(_iface: ArchetypeInterface, cmd: Value, data: Value): boolean {
   return equals(
-    fieldOf(cmd, 'expected', $382_28),
-    inDomain(fieldOf(cmd, 'key', $382_47), data, $382_59, $382_47b)
-      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $382_83), $382_78))
+    fieldOf(cmd, 'expected', $389_28),
+    inDomain(fieldOf(cmd, 'key', $389_47), data, $389_59, $389_47b)
+      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $389_83), $389_78))
       : emptyTuple,
-    $382_28b
+    $389_28b
   );
 }
 
 /**
- * ApplyLogEntry, raftkvs.tla:385
+ * ApplyLogEntry, raftkvs.tla:392
  * The pair of the new state machine and the new domain.
  */
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $386_16);
-  return equals(fieldOf(xentry, 'client', $387_11), nil(iface), $387_11b)
+  const cmd = fieldOf(xentry, 'cmd', $393_16);
+  return equals(fieldOf(xentry, 'client', $394_11), nil(iface), $394_11b)
     ? makeTuple(
-      equals(fieldOf(cmd, 'type', $388_18), endSessions(iface), $388_18b)
-        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $388_62)), xsm)
+      equals(fieldOf(cmd, 'type', $395_18), endSessions(iface), $395_18b)
+        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $395_62)), xsm)
         : xsm,
       xsmDomain
     )
-    : equals(fieldOf(cmd, 'type', $389_16), openSession(iface), $389_16b)
-      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $390_32), xsm), xsmDomain)
-      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $391_35), fieldOf(xsm, 'sessions', $391_50))
+    : equals(fieldOf(cmd, 'type', $396_16), openSession(iface), $396_16b)
+      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $397_32), xsm), xsmDomain)
+      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $398_35), fieldOf(xsm, 'sessions', $398_50))
         ? makeTuple(xsm, xsmDomain)
-        : equals(fieldOf(cmd, 'type', $393_16), put(iface), $393_16b) ||
-          (equals(fieldOf(cmd, 'type', $393_35), compareAndSet(iface), $393_35b) &&
-            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $393_81)))
+        : equals(fieldOf(cmd, 'type', $400_16), put(iface), $400_16b) ||
+          (equals(fieldOf(cmd, 'type', $400_35), compareAndSet(iface), $400_35b) &&
+            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $400_81)))
           ? makeTuple(
             afterRequest(
               iface,
               xentry,
               xsm,
               mergeFunctions(
-                singletonFunction(fieldOf(cmd, 'key', $394_42), fieldOf(cmd, 'value', $394_53)),
-                fieldOf(xsm, 'data', $394_67),
-                $394_41
+                singletonFunction(fieldOf(cmd, 'key', $401_42), fieldOf(cmd, 'value', $401_53)),
+                fieldOf(xsm, 'data', $401_67),
+                $401_41
               ),
               true
             ),
-            inDomain(fieldOf(cmd, 'key', $395_18), fieldOf(xsm, 'data', $395_37), $395_30, $395_18b)
+            inDomain(fieldOf(cmd, 'key', $402_18), fieldOf(xsm, 'data', $402_37), $402_30, $402_18b)
               ? xsmDomain
-              : unionWith(xsmDomain, fieldOf(cmd, 'key', $395_82), $395_66)
+              : unionWith(xsmDomain, fieldOf(cmd, 'key', $402_82), $402_66)
           )
-          : equals(fieldOf(cmd, 'type', $396_16), delete_(iface), $396_16b) &&
-            memberOf(fieldOf(cmd, 'key', $396_37), xsmDomain, $396_37b)
+          : equals(fieldOf(cmd, 'type', $403_16), delete_(iface), $403_16b) &&
+            memberOf(fieldOf(cmd, 'key', $403_37), xsmDomain, $403_37b)
             ? makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                withoutKey(iface, fieldOf(xsm, 'data', $397_52), fieldOf(cmd, 'key', $397_62)),
+                withoutKey(iface, fieldOf(xsm, 'data', $404_52), fieldOf(cmd, 'key', $404_62)),
                 true
               ),
-              differenceWith(xsmDomain, fieldOf(cmd, 'key', $397_92), $397_79)
+              differenceWith(xsmDomain, fieldOf(cmd, 'key', $404_92), $404_79)
             )
             : makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                fieldOf(xsm, 'data', $398_41),
-                equals(fieldOf(cmd, 'type', $398_51), changeServer(iface), $398_51b) &&
-                  equals(fieldOf(cmd, 'refusal', $398_78), noValue(iface), $398_78b)
+                fieldOf(xsm, 'data', $405_41),
+                equals(fieldOf(cmd, 'type', $405_51), changeServer(iface), $405_51b) &&
+                  equals(fieldOf(cmd, 'refusal', $405_78), noValue(iface), $405_78b)
               ),
               xsmDomain
             );
 }
 
-/** ApplyLog, raftkvs.tla:401 */
+/** ApplyLog, raftkvs.tla:408 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -1495,28 +1526,28 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $402_8)) {
+    if (greaterThan(start, end, $409_8)) {
       return makeTuple(xsm, xsmDomain);
     }
     const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-    next_start = add(start, 1, $404_28);
-    next_xsm = applyFunction(applied, 1, $404_44);
-    next_xsmDomain = applyFunction(applied, 2, $404_56);
+    next_start = add(start, 1, $411_28);
+    next_xsm = applyFunction(applied, 1, $411_44);
+    next_xsmDomain = applyFunction(applied, 2, $411_56);
     continue;
   }
 }
 
 /**
- * ValueOf, raftkvs.tla:407
+ * ValueOf, raftkvs.tla:414
  * The value of a key, as a read finds it.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $407_36)
-    ? applyFunction(fieldOf(xsm, 'data', $407_59), key, $407_59b)
+  return memberOf(key, xsmDomain, $414_36)
+    ? applyFunction(fieldOf(xsm, 'data', $414_59), key, $414_59b)
     : noValue(iface);
 }
 
-/** EmptySnapshot, raftkvs.tla:416 */
+/** EmptySnapshot, raftkvs.tla:423 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
   return (iface.memo[21] ??= record$7(
     /* index: */ 0,
@@ -1528,7 +1559,7 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 }
 
 /**
- * NewTransfer, raftkvs.tla:421
+ * NewTransfer, raftkvs.tla:428
  * A snapshot on its way to a follower. Part number `part`, which begins behind `from` and ends at `to`, was sent last.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
@@ -1542,24 +1573,24 @@ export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value 
 }
 
 /**
- * InitialTerm, raftkvs.tla:424
+ * InitialTerm, raftkvs.tla:431
  * What servers start with. Models may have them start anew with what they wrote before, some with a new data directory.
  */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, raftkvs.tla:425 */
+/** InitialLogs, raftkvs.tla:432 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $425_19));
+  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $432_19));
 }
 
-/** EmptiedServers, raftkvs.tla:426 */
+/** EmptiedServers, raftkvs.tla:433 */
 export function emptiedServers(_iface: ArchetypeInterface): Value {
   return emptySet;
 }
 
-/** Command, raftkvs.tla:430 */
+/** Command, raftkvs.tla:437 */
 export function command(iface: ArchetypeInterface, type_: Value): Value {
   return record$9(
     /* session: */ 0,
@@ -1570,59 +1601,59 @@ export function command(iface: ArchetypeInterface, type_: Value): Value {
   );
 }
 
-/** NoOperationCommand, raftkvs.tla:432 */
+/** NoOperationCommand, raftkvs.tla:439 */
 export function noOperationCommand(iface: ArchetypeInterface): Value {
   return (iface.memo[23] ??= command(iface, noOperation(iface)));
 }
 
-/** OpenSessionCommand, raftkvs.tla:434 */
+/** OpenSessionCommand, raftkvs.tla:441 */
 export function openSessionCommand(iface: ArchetypeInterface, req: Value): Value {
   return except(
     command(iface, openSession(iface)),
     'value',
-    () => equals(fieldOf(req, 'session', $434_70), nil(iface), $434_70b) ? 'guest' : noValue(iface),
-    $434_28
+    () => equals(fieldOf(req, 'session', $441_70), nil(iface), $441_70b) ? 'guest' : noValue(iface),
+    $441_28
   );
 }
 
 /**
- * EndSessionsCommand, raftkvs.tla:437
+ * EndSessionsCommand, raftkvs.tla:444
  * Ends the sessions that the cluster opened and nobody used between two states.
  */
 export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now: Value): Value {
   const unused = setFilter(
     intersection(
-      domain(fieldOf(before, 'sessions', $438_33), $438_26),
-      domain(fieldOf(now, 'sessions', $438_61), $438_54),
-      $438_26b
+      domain(fieldOf(before, 'sessions', $445_33), $445_26),
+      domain(fieldOf(now, 'sessions', $445_61), $445_54),
+      $445_26b
     ),
     (c) => lessThan(
-      fieldOf(applyFunction(fieldOf(now, 'sessions', $439_23), c, $439_23b), 'session', $439_23c),
+      fieldOf(applyFunction(fieldOf(now, 'sessions', $446_23), c, $446_23b), 'session', $446_23c),
       0,
-      $439_23d
+      $446_23d
     ) &&
       equals(
-        applyFunction(fieldOf(now, 'sessions', $439_54), c, $439_54b),
-        applyFunction(fieldOf(before, 'sessions', $439_72), c, $439_72b),
-        $439_54c
+        applyFunction(fieldOf(now, 'sessions', $446_54), c, $446_54b),
+        applyFunction(fieldOf(before, 'sessions', $446_72), c, $446_72b),
+        $446_54c
       ),
-    $438_19
+    $445_19
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
     record$10(
       /* unused: */ makeFunction(
         unused,
-        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $440_62), c, $440_62b), 'idx', $440_62c),
-        $440_44
+        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $447_62), c, $447_62b), 'idx', $447_62c),
+        $447_44
       )
     ),
-    $440_8
+    $447_8
   );
 }
 
 /**
- * NothingOf, raftkvs.tla:443
+ * NothingOf, raftkvs.tla:450
  * What a follower has of a snapshot that a leader sends: parts up to number `part`.
  */
 export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value): Value {
@@ -1636,30 +1667,30 @@ export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value)
 }
 
 /**
- * Signed, raftkvs.tla:448
+ * Signed, raftkvs.tla:455
  * A message between servers names the sender's cluster once that is known, and its incarnation while it is a learner.
  */
 export function signed(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
-  return equals(cluster, unknown_(iface), $449_8) && equals(learner, unknown_(iface), $449_29)
+  return equals(cluster, unknown_(iface), $456_8) && equals(learner, unknown_(iface), $456_29)
     ? message
-    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $450_10);
+    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $457_10);
 }
 
-/** LearnerOf, raftkvs.tla:452 */
+/** LearnerOf, raftkvs.tla:459 */
 export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mlearner', message, $452_41, $452_26)
-    ? fieldOf(message, 'mlearner', $452_61)
+  return inDomain('mlearner', message, $459_41, $459_26)
+    ? fieldOf(message, 'mlearner', $459_61)
     : unknown_(iface);
 }
 
-/** IsForeign, raftkvs.tla:454 */
+/** IsForeign, raftkvs.tla:461 */
 export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
-  return inDomain('mcluster', message, $455_20, $455_5) &&
-    notEquals(fieldOf(message, 'mcluster', $455_38), cluster, $455_38b) &&
-    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $455_84), cluster], $455_83), $455_68);
+  return inDomain('mcluster', message, $462_20, $462_5) &&
+    notEquals(fieldOf(message, 'mcluster', $462_38), cluster, $462_38b) &&
+    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $462_84), cluster], $462_83), $462_68);
 }
 
-/** RequestVote, raftkvs.tla:457 */
+/** RequestVote, raftkvs.tla:464 */
 export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
   return record$13(
     /* mtype: */ requestVoteRequest(iface),
@@ -1671,7 +1702,7 @@ export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value,
   );
 }
 
-/** Vote, raftkvs.tla:462 */
+/** Vote, raftkvs.tla:469 */
 export function vote(iface: ArchetypeInterface, term: Value, granted: Value, source: Value, dest: Value): Value {
   return record$14(
     /* mtype: */ requestVoteResponse(iface),
@@ -1683,7 +1714,7 @@ export function vote(iface: ArchetypeInterface, term: Value, granted: Value, sou
 }
 
 /**
- * PreVote, raftkvs.tla:467
+ * PreVote, raftkvs.tla:474
  * Asks whether an election in the given term would be won (thesis, section 9.6).
  */
 export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
@@ -1698,7 +1729,7 @@ export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, sou
 }
 
 /**
- * PreVoteAnswer, raftkvs.tla:473
+ * PreVoteAnswer, raftkvs.tla:480
  * masked: the term that was asked about.
  */
 export function preVoteAnswer(
@@ -1720,7 +1751,7 @@ export function preVoteAnswer(
 }
 
 /**
- * AppendEntries, raftkvs.tla:478
+ * AppendEntries, raftkvs.tla:485
  * entries follow prev in the leader's log.
  */
 export function appendEntries(
@@ -1746,7 +1777,7 @@ export function appendEntries(
 }
 
 /**
- * AppendEntriesAnswer, raftkvs.tla:486
+ * AppendEntriesAnswer, raftkvs.tla:493
  * mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
  * mprevLogIndex: where the logs were compared.
  */
@@ -1771,7 +1802,7 @@ export function appendEntriesAnswer(
 }
 
 /**
- * InstallSnapshot, raftkvs.tla:492
+ * InstallSnapshot, raftkvs.tla:499
  * content: <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
  */
 export function installSnapshot(
@@ -1786,10 +1817,10 @@ export function installSnapshot(
   return record$18(
     /* mtype: */ installSnapshotRequest(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(snapshot, 'index', $494_17),
-    /* mindexTerm: */ fieldOf(snapshot, 'term', $494_48),
-    /* mmembers: */ fieldOf(snapshot, 'members', $494_76),
-    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $495_18), 'opened', $495_18b),
+    /* mindex: */ fieldOf(snapshot, 'index', $501_17),
+    /* mindexTerm: */ fieldOf(snapshot, 'term', $501_48),
+    /* mmembers: */ fieldOf(snapshot, 'members', $501_76),
+    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $502_18), 'opened', $502_18b),
     /* mpart: */ part,
     /* mcontent: */ content,
     /* msource: */ source,
@@ -1798,23 +1829,23 @@ export function installSnapshot(
 }
 
 /**
- * InstallSnapshotAnswer, raftkvs.tla:499
+ * InstallSnapshotAnswer, raftkvs.tla:506
  * The parts up to `part` have arrived. masked: the part that the request was about.
  */
 export function installSnapshotAnswer(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
   return record$19(
     /* mtype: */ installSnapshotResponse(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(request, 'mindex', $500_68),
+    /* mindex: */ fieldOf(request, 'mindex', $507_68),
     /* mpart: */ part,
-    /* masked: */ fieldOf(request, 'mpart', $501_33),
-    /* msource: */ fieldOf(request, 'mdest', $501_60),
-    /* mdest: */ fieldOf(request, 'msource', $501_85)
+    /* masked: */ fieldOf(request, 'mpart', $508_33),
+    /* msource: */ fieldOf(request, 'mdest', $508_60),
+    /* mdest: */ fieldOf(request, 'msource', $508_85)
   );
 }
 
 /**
- * Join, raftkvs.tla:504
+ * Join, raftkvs.tla:511
  * A learner without a log asks whether the cluster is new.
  */
 export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
@@ -1822,7 +1853,7 @@ export function join(iface: ArchetypeInterface, source: Value, dest: Value): Val
 }
 
 /**
- * JoinAnswer, raftkvs.tla:507
+ * JoinAnswer, raftkvs.tla:514
  * incarnation: that of the server which asked. isEmpty: the sender has no log either.
  */
 export function joinAnswer(
@@ -1844,7 +1875,7 @@ export function joinAnswer(
 }
 
 /**
- * ReadIndex, raftkvs.tla:513
+ * ReadIndex, raftkvs.tla:520
  * Asks whether the sender is still the leader. Round 0 is a pulse: it says only that the sender is alive, so it
  * need wait neither behind entries nor for the disk.
  */
@@ -1858,7 +1889,7 @@ export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, 
   );
 }
 
-/** ReadIndexAnswer, raftkvs.tla:517 */
+/** ReadIndexAnswer, raftkvs.tla:524 */
 export function readIndexAnswer(
   iface: ArchetypeInterface,
   term: Value,
@@ -1875,7 +1906,7 @@ export function readIndexAnswer(
   );
 }
 
-/** ClientRequest, raftkvs.tla:521 */
+/** ClientRequest, raftkvs.tla:528 */
 export function clientRequest(
   iface: ArchetypeInterface,
   req: Value,
@@ -1887,33 +1918,33 @@ export function clientRequest(
   const common = record$9(
     /* session: */ session,
     /* idx: */ idx,
-    /* type: */ fieldOf(req, 'type', $522_63),
-    /* key: */ fieldOf(req, 'key', $522_81),
-    /* value: */ fieldOf(req, 'value', $522_100)
+    /* type: */ fieldOf(req, 'type', $529_63),
+    /* key: */ fieldOf(req, 'key', $529_81),
+    /* value: */ fieldOf(req, 'value', $529_100)
   );
   return record$23(
-    /* mtype: */ equals(fieldOf(req, 'type', $523_24), put(iface), $523_24b)
+    /* mtype: */ equals(fieldOf(req, 'type', $530_24), put(iface), $530_24b)
       ? clientPutRequest(iface)
-      : equals(fieldOf(req, 'type', $524_24), get_(iface), $524_24b)
+      : equals(fieldOf(req, 'type', $531_24), get_(iface), $531_24b)
         ? clientGetRequest(iface)
         : clientCommandRequest(iface),
     /* mcmd: */ isOfFirstVersion(iface, req)
       ? common
-      : mergeFunctions(common, without(iface, req, 'nonce'), $526_61),
+      : mergeFunctions(common, without(iface, req, 'nonce'), $533_61),
     /* msource: */ source,
     /* mdest: */ dest
   );
 }
 
-/** ResponseTag, raftkvs.tla:529 */
+/** ResponseTag, raftkvs.tla:536 */
 export function responseTag(iface: ArchetypeInterface, type_: Value): Value {
-  return equals(type_, put(iface), $530_10)
+  return equals(type_, put(iface), $537_10)
     ? clientPutResponse(iface)
-    : equals(type_, get_(iface), $530_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
+    : equals(type_, get_(iface), $537_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
 }
 
 /**
- * ClientResponse, raftkvs.tla:533
+ * ClientResponse, raftkvs.tla:540
  * Without success, the client should try the server mleaderHint.
  */
 export function clientResponse(
@@ -1927,12 +1958,12 @@ export function clientResponse(
   dest: Value
 ): Value {
   return record$24(
-    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $534_28)),
+    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $541_28)),
     /* msuccess: */ success,
     /* mresponse: */ record$25(
-      /* session: */ fieldOf(cmd, 'session', $536_33),
-      /* idx: */ fieldOf(cmd, 'idx', $536_54),
-      /* key: */ fieldOf(cmd, 'key', $537_29),
+      /* session: */ fieldOf(cmd, 'session', $543_33),
+      /* idx: */ fieldOf(cmd, 'idx', $543_54),
+      /* key: */ fieldOf(cmd, 'key', $544_29),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -1943,31 +1974,31 @@ export function clientResponse(
 }
 
 /**
- * Answer, raftkvs.tla:542
+ * Answer, raftkvs.tla:549
  * What a client tells its user. ended: the session was not open any more; the request may have taken effect or not.
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $543_19);
+  const result = fieldOf(response, 'mresponse', $550_19);
   const common = record$27(
     /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $544_51),
-    /* idx: */ fieldOf(result, 'idx', $544_75),
-    /* type: */ fieldOf(req, 'type', $545_29),
-    /* key: */ fieldOf(req, 'key', $545_47),
-    /* ok: */ fieldOf(result, 'ok', $545_63),
-    /* value: */ equals(fieldOf(req, 'type', $546_33), put(iface), $546_33b)
-      ? fieldOf(req, 'value', $546_53)
-      : fieldOf(result, 'value', $546_68)
+    /* session: */ fieldOf(result, 'session', $551_51),
+    /* idx: */ fieldOf(result, 'idx', $551_75),
+    /* type: */ fieldOf(req, 'type', $552_29),
+    /* key: */ fieldOf(req, 'key', $552_47),
+    /* ok: */ fieldOf(result, 'ok', $552_63),
+    /* value: */ equals(fieldOf(req, 'type', $553_33), put(iface), $553_33b)
+      ? fieldOf(req, 'value', $553_53)
+      : fieldOf(result, 'value', $553_68)
   );
-  return !asBoolean(fieldOf(response, 'msuccess', $547_12), $547_12)
-    ? mergeFunctions(common, literal$5, $547_35)
-    : equals(fieldOf(req, 'type', $548_16), list(iface), $548_16b)
-      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $548_58)), $548_37)
+  return !asBoolean(fieldOf(response, 'msuccess', $554_12), $554_12)
+    ? mergeFunctions(common, literal$5, $554_35)
+    : equals(fieldOf(req, 'type', $555_16), list(iface), $555_16b)
+      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $555_58)), $555_37)
       : common;
 }
 
 /**
- * ReadResponse, raftkvs.tla:552
+ * ReadResponse, raftkvs.tla:559
  * The answer to a request that reads.
  */
 export function readResponse(
@@ -1978,74 +2009,74 @@ export function readResponse(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $553_21), get_(iface), $553_21b) &&
-    inDomain(fieldOf(cmd, 'key', $553_39), fieldOf(xsm, 'data', $553_58), $553_51, $553_39b);
+  const found = equals(fieldOf(cmd, 'type', $560_21), get_(iface), $560_21b) &&
+    inDomain(fieldOf(cmd, 'key', $560_39), fieldOf(xsm, 'data', $560_58), $560_51, $560_39b);
   const response = clientResponse(
     iface,
     cmd,
     true,
     found
-      ? applyFunction(fieldOf(xsm, 'data', $554_61), fieldOf(cmd, 'key', $554_70), $554_61b)
+      ? applyFunction(fieldOf(xsm, 'data', $561_61), fieldOf(cmd, 'key', $561_70), $561_61b)
       : noValue(iface),
     found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $556_11), list(iface), $556_11b)
+  return equals(fieldOf(cmd, 'type', $563_11), list(iface), $563_11b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $557_73), xsmDomain)),
-        $557_44
+        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $564_73), xsmDomain)),
+        $564_44
       ),
-      $557_13
+      $564_13
     )
     : response;
 }
 
 /**
- * WithServers, raftkvs.tla:561
+ * WithServers, raftkvs.tla:568
  * Adds the addresses of the servers to a response, if there are some that the client's file may lack.
  */
 export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
-  return equals(domain(fieldOf(members_2, 'servers', $562_15), $562_8), founders(iface), $562_8b)
+  return equals(domain(fieldOf(members_2, 'servers', $569_15), $569_8), founders(iface), $569_8b)
     ? response
-    : mergeFunctions(response, record$28(/* mservers: */ fieldOf(members_2, 'servers', $562_87)), $562_61);
+    : mergeFunctions(response, record$28(/* mservers: */ fieldOf(members_2, 'servers', $569_87)), $569_61);
 }
 
 /**
- * Hints, raftkvs.tla:565
+ * Hints, raftkvs.tla:572
  * The servers that a server may send clients to. One that was removed hears of no leader any more.
  */
 export function hints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
   return isRemoved(iface, members_2, server)
-    ? fieldOf(members_2, 'voters', $565_69)
-    : differenceWith(makeSet([known], $565_89), nil(iface), $565_89b);
+    ? fieldOf(members_2, 'voters', $572_69)
+    : differenceWith(makeSet([known], $572_89), nil(iface), $572_89b);
 }
 
 /**
- * Redirection, raftkvs.tla:568
+ * Redirection, raftkvs.tla:575
  * Sends a client to another server.
  */
 export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
   const response = clientResponse(
     iface,
-    fieldOf(request, 'mcmd', $569_36),
+    fieldOf(request, 'mcmd', $576_36),
     false,
     noValue(iface),
     false,
     hint,
-    fieldOf(request, 'mdest', $569_79),
-    fieldOf(request, 'msource', $569_94)
+    fieldOf(request, 'mdest', $576_79),
+    fieldOf(request, 'msource', $576_94)
   );
-  return memberOf(hint, founders(iface), $570_11) ? response : withServers(iface, response, members_2);
+  return memberOf(hint, founders(iface), $577_11) ? response : withServers(iface, response, members_2);
 }
 
 /**
- * OpenedResponse, raftkvs.tla:573
+ * OpenedResponse, raftkvs.tla:580
  * The answer to OpenSession. session is Nil if the cluster cannot open sessions yet.
  */
 export function openedResponse(
@@ -2058,13 +2089,13 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$29(/* opened: */ session), $574_90),
-    $574_5
+    (old) => mergeFunctions(old, record$29(/* opened: */ session), $581_90),
+    $581_5
   );
 }
 
 /**
- * AppliedResponse, raftkvs.tla:577
+ * AppliedResponse, raftkvs.tla:584
  * The answer to a request whose entry has been applied, <<message>>; <<>> if nobody waits for it any more.
  */
 export function appliedResponse(
@@ -2074,44 +2105,44 @@ export function appliedResponse(
   xsmDomain: Value,
   source: Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $578_19));
-  const client = fieldOf(entry, 'client', $579_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $585_19));
+  const client = fieldOf(entry, 'client', $586_19);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source, client))
   );
-  if (equals(client, nil(iface), $581_11)) {
+  if (equals(client, nil(iface), $588_11)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client));
   }
-  if (!inDomain(client, fieldOf(xsm, 'sessions', $583_37), $583_30, $583_16)) {
+  if (!inDomain(client, fieldOf(xsm, 'sessions', $590_37), $590_30, $590_16)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $584_26), client, $584_26b));
+  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $591_26), client, $591_26b));
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $586_29), changeServer(iface), $586_29b)
-      ? fieldOf(cmd(), 'refusal', $586_58)
-      : equals(fieldOf(last(), 'nonce', $587_34), nil(iface), $587_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $587_54), fieldOf(xsm, 'opened', $587_68), $587_54b)
-        ? fieldOf(cmd(), 'value', $587_84)
+    () => equals(fieldOf(cmd(), 'type', $593_29), changeServer(iface), $593_29b)
+      ? fieldOf(cmd(), 'refusal', $593_58)
+      : equals(fieldOf(last(), 'nonce', $594_34), nil(iface), $594_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $594_54), fieldOf(xsm, 'opened', $594_68), $594_54b)
+        ? fieldOf(cmd(), 'value', $594_84)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $588_19), openSession(iface), $588_19b)
+  return equals(fieldOf(cmd(), 'type', $595_19), openSession(iface), $595_19b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $588_69)), source, client)
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $595_69)), source, client)
     )
-    : notEquals(fieldOf(last(), 'session', $589_24), fieldOf(cmd(), 'session', $589_39), $589_24b)
-      ? greaterThan(fieldOf(xsm, 'opened', $589_60), 0, $589_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $590_24), fieldOf(cmd(), 'idx', $590_35), $590_24b)
+    : notEquals(fieldOf(last(), 'session', $596_24), fieldOf(cmd(), 'session', $596_39), $596_24b)
+      ? greaterThan(fieldOf(xsm, 'opened', $596_60), 0, $596_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $597_24), fieldOf(cmd(), 'idx', $597_35), $597_24b)
         ? makeTuple(
-          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $590_83), source, source, client)
+          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $597_83), source, source, client)
         )
         : emptyTuple;
 }
 
 /**
- * AllAreNew, raftkvs.tla:598
+ * AllAreNew, raftkvs.tla:605
  * TRUE: no server is of the first version.
  */
 export function allAreNew(_iface: ArchetypeInterface): boolean {
@@ -2119,7 +2150,7 @@ export function allAreNew(_iface: ArchetypeInterface): boolean {
 }
 
 /**
- * CompactUpTo, raftkvs.tla:601
+ * CompactUpTo, raftkvs.tla:608
  * The last index up to which a log may be replaced by a snapshot; 0: there are no snapshots.
  */
 export function compactUpTo(_iface: ArchetypeInterface): Value {
@@ -2127,81 +2158,81 @@ export function compactUpTo(_iface: ArchetypeInterface): Value {
 }
 
 /**
- * Always, raftkvs.tla:604
+ * Always, raftkvs.tla:611
  * For these and for sets of servers.
  */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** FirstServer, raftkvs.tla:605 */
+/** FirstServer, raftkvs.tla:612 */
 export function firstServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** SecondServer, raftkvs.tla:606 */
+/** SecondServer, raftkvs.tla:613 */
 export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$7;
 }
 
-/** AllServers, raftkvs.tla:607 */
+/** AllServers, raftkvs.tla:614 */
 export function allServers(iface: ArchetypeInterface): Value {
   return (iface.memo[24] ??= serverSet(iface));
 }
 
-/** ModelFitting, raftkvs.tla:609 */
+/** ModelFitting, raftkvs.tla:616 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $609_26);
+  return len(entries, $616_26);
 }
 
 /**
- * ModelPart, raftkvs.tla:612
+ * ModelPart, raftkvs.tla:619
  * The data in one message, the sessions in another.
  */
 export function modelPart(_iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $613_8)
+  return equals(after, emptyTuple, $620_8)
     ? record$30(
-      /* data: */ fieldOf(xsm, 'data', $614_20),
+      /* data: */ fieldOf(xsm, 'data', $621_20),
       /* sessions: */ emptyTuple,
       /* last: */ literal$8,
       /* isLast: */ false
     )
     : record$30(
       /* data: */ emptyTuple,
-      /* sessions: */ fieldOf(xsm, 'sessions', $615_39),
+      /* sessions: */ fieldOf(xsm, 'sessions', $622_39),
       /* last: */ literal$9,
       /* isLast: */ true
     );
 }
 
 /**
- * ModelListing, raftkvs.tla:618
+ * ModelListing, raftkvs.tla:625
  * All keys begin with the only prefix there is, NoValue.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $619_54) &&
-      (!equals(k, key1(iface), $619_74) || notEquals(fieldOf(cmd, 'from', $619_86), key2(iface), $619_86b)),
-    $619_17
+    (k) => memberOf(k, xsmDomain, $626_54) &&
+      (!equals(k, key1(iface), $626_74) || notEquals(fieldOf(cmd, 'from', $626_86), key2(iface), $626_86b)),
+    $626_17
   );
   return makeFunction(
-    interval(1, lesser(iface, fieldOf(cmd, 'limit', $620_25), len(keys, $620_36)), $620_15),
+    interval(1, lesser(iface, fieldOf(cmd, 'limit', $627_25), len(keys, $627_36)), $627_15),
     (k) => makeTuple(
-      applyFunction(keys, k, $620_53),
-      applyFunction(data, applyFunction(keys, k, $620_67), $620_62)
+      applyFunction(keys, k, $627_53),
+      applyFunction(data, applyFunction(keys, k, $627_67), $627_62)
     ),
-    $620_8
+    $627_8
   );
 }
 
-/** ModelWithoutKey, raftkvs.tla:622 */
+/** ModelWithoutKey, raftkvs.tla:629 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
 /**
- * ModelRequest, raftkvs.tla:625
+ * ModelRequest, raftkvs.tla:632
  * Request number n of the users. One that changes a server adds the last one, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
@@ -2210,31 +2241,31 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
     /* nonce: */ 1,
     /* type: */ type_,
     /* key: */ key,
-    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $627_43), $627_34)
-      ? concat(value1(iface), toStringOf(n), $627_69)
+    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $634_43), $634_34)
+      ? concat(value1(iface), toStringOf(n), $634_69)
       : noValue(iface)
   );
-  return equals(type_, compareAndSet(iface), $628_13)
-    ? mergeFunctions(request, literal$10, $628_37)
-    : equals(type_, list(iface), $629_13)
+  return equals(type_, compareAndSet(iface), $635_13)
+    ? mergeFunctions(request, literal$10, $635_37)
+    : equals(type_, list(iface), $636_13)
       ? mergeFunctions(
-        except(request, 'key', noValue(iface), $629_28),
+        except(request, 'key', noValue(iface), $636_28),
         record$32(/* from: */ noValue(iface), /* limit: */ 2),
-        $629_28b
+        $636_28b
       )
-      : equals(type_, changeServer(iface), $630_13)
-        ? equals(n, 1, $630_39) && notMemberOf(numServers(iface), founders(iface), $630_48)
+      : equals(type_, changeServer(iface), $637_13)
+        ? equals(n, 1, $637_39) && notMemberOf(numServers(iface), founders(iface), $637_48)
           ? mergeFunctions(
             record$31(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
-            $631_41
+            $638_41
           )
-          : mergeFunctions(record$31(/* value: */ removed(iface), /* server: */ 1), request, $632_41)
+          : mergeFunctions(record$31(/* value: */ removed(iface), /* server: */ 1), request, $639_41)
         : request;
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2370
+ * DivergedTerm, raftkvs.tla:2379
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2242,18 +2273,18 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2371 */
+/** DivergedLogs, raftkvs.tla:2380 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2373_40), 1, $2373_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2382_40), 1, $2382_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2375_33)
+      /* value: */ concat('old', toStringOf(number_), $2384_33)
     )
   );
   return (iface.memo[25] ??= makeFunction(
@@ -2261,17 +2292,17 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2377_45)
+      () => equals(i, 1, $2386_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2378_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2377_13
+        : equals(i, 2, $2387_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2386_13
     ),
-    $2376_8
+    $2385_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2382
+ * LogsAfterLoss, raftkvs.tla:2391
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
@@ -2287,13 +2318,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2385_67)),
-              $2385_34
+              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2394_67)),
+              $2394_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2386_46), 1, $2386_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2395_46), 1, $2395_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2304,12 +2335,12 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2388_26) ? 2 : equals(i, 2, $2388_47) ? 0 : 1,
-        $2385_13
+        equals(i, 1, $2397_26) ? 2 : equals(i, 2, $2397_47) ? 0 : 1,
+        $2394_13
       ),
-      $2384_9
+      $2393_9
     ),
-    $2383_5
+    $2392_5
   ));
 }
 
@@ -2324,13 +2355,13 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $242_8)) {
+    if (lessOrEqual(index, low, $249_8)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog(), index), term(), $243_13)) {
+    if (notEquals(termAt(iface, xlog(), index), term(), $250_13)) {
       return index;
     }
-    next_index = subtract(index, 1, $244_32);
+    next_index = subtract(index, 1, $251_32);
     continue;
   }
 }
@@ -2339,12 +2370,12 @@ function lastOfOtherTerm$lazy(
 function hasQuorum$lazy(_iface: ArchetypeInterface, members_2: Value, s: () => Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(fieldOf(members_2, 'voters', $308_45), (k) => memberOf(k, s(), $308_62), $308_38, $308_26),
+      countWhere(fieldOf(members_2, 'voters', $315_45), (k) => memberOf(k, s(), $315_62), $315_38, $315_26),
       2,
-      $308_26b
+      $315_26b
     ),
-    cardinality(fieldOf(members_2, 'voters', $308_90), $308_78),
-    $308_26c
+    cardinality(fieldOf(members_2, 'voters', $315_90), $315_78),
+    $315_26c
   );
 }
 
@@ -2361,21 +2392,21 @@ function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () =
 function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $370_31), $370_24),
-      (c) => !inDomain(c, unused(), $370_52, $370_46) ||
+      domain(fieldOf(xsm, 'sessions', $377_31), $377_24),
+      (c) => !inDomain(c, unused(), $377_52, $377_46) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $370_69), c, $370_69b), 'idx', $370_69c),
-          applyFunction(unused(), c, $370_91),
-          $370_69d
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $377_69), c, $377_69b), 'idx', $377_69c),
+          applyFunction(unused(), c, $377_91),
+          $377_69d
         ),
-      $370_17
+      $377_17
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $371_49), c, $371_49b), $371_33),
-    $371_8
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $378_49), c, $378_49b), $378_33),
+    $378_8
   );
 }
 
@@ -2390,8 +2421,8 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$29(/* opened: */ session()), $574_90),
-    $574_5
+    (old) => mergeFunctions(old, record$29(/* opened: */ session()), $581_90),
+    $581_5
   );
 }
 
@@ -2423,13 +2454,13 @@ function logWith$lazy(_iface: ArchetypeInterface, xlog: Value, last: () => Value
 
 /** LastMembers, with arguments that are evaluated only when needed. */
 function lastMembers$lazy(iface: ArchetypeInterface, xlog: Value, known: () => Value): Value {
-  const found = selectSeq(fieldOf(xlog, 'entries', $301_28), (a) => isMembersEntry(iface, a), $301_18);
-  return equals(found, emptyTuple, $302_11)
+  const found = selectSeq(fieldOf(xlog, 'entries', $308_28), (a) => isMembersEntry(iface, a), $308_18);
+  return equals(found, emptyTuple, $309_11)
     ? known()
     : fieldOf(
-      fieldOf(applyFunction(found, len(found, $302_46), $302_40), 'cmd', $302_40b),
+      fieldOf(applyFunction(found, len(found, $309_46), $309_40), 'cmd', $309_40b),
       'members',
-      $302_40c
+      $309_40c
     );
 }
 
@@ -2440,8 +2471,8 @@ function winsElection$lazy(
   granted: () => Value,
   learners: () => Value
 ): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted(), learners(), $315_24))) ||
-    subsetOf(everybody(iface, members_2), granted(), $315_47);
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted(), learners(), $322_24))) ||
+    subsetOf(everybody(iface, members_2), granted(), $322_47);
 }
 
 /** AppliedResponse, with arguments that are evaluated only when needed. */
@@ -2452,43 +2483,43 @@ function appliedResponse$lazy(
   xsmDomain: () => Value,
   source: () => Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $578_19));
-  const client = fieldOf(entry, 'client', $579_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $585_19));
+  const client = fieldOf(entry, 'client', $586_19);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source(), client))
   );
-  if (equals(client, nil(iface), $581_11)) {
+  if (equals(client, nil(iface), $588_11)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain, source(), client));
   }
-  if (!inDomain(client, fieldOf(xsm(), 'sessions', $583_37), $583_30, $583_16)) {
+  if (!inDomain(client, fieldOf(xsm(), 'sessions', $590_37), $590_30, $590_16)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $584_26), client, $584_26b));
+  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $591_26), client, $591_26b));
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $586_29), changeServer(iface), $586_29b)
-      ? fieldOf(cmd(), 'refusal', $586_58)
-      : equals(fieldOf(last(), 'nonce', $587_34), nil(iface), $587_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $587_54), fieldOf(xsm(), 'opened', $587_68), $587_54b)
-        ? fieldOf(cmd(), 'value', $587_84)
+    () => equals(fieldOf(cmd(), 'type', $593_29), changeServer(iface), $593_29b)
+      ? fieldOf(cmd(), 'refusal', $593_58)
+      : equals(fieldOf(last(), 'nonce', $594_34), nil(iface), $594_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $594_54), fieldOf(xsm(), 'opened', $594_68), $594_54b)
+        ? fieldOf(cmd(), 'value', $594_84)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $588_19), openSession(iface), $588_19b)
+  return equals(fieldOf(cmd(), 'type', $595_19), openSession(iface), $595_19b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $588_69)), source(), client)
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $595_69)), source(), client)
     )
-    : notEquals(fieldOf(last(), 'session', $589_24), fieldOf(cmd(), 'session', $589_39), $589_24b)
-      ? greaterThan(fieldOf(xsm(), 'opened', $589_60), 0, $589_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $590_24), fieldOf(cmd(), 'idx', $590_35), $590_24b)
+    : notEquals(fieldOf(last(), 'session', $596_24), fieldOf(cmd(), 'session', $596_39), $596_24b)
+      ? greaterThan(fieldOf(xsm(), 'opened', $596_60), 0, $596_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $597_24), fieldOf(cmd(), 'idx', $597_35), $597_24b)
         ? makeTuple(
           clientResponse(
             iface,
             cmd(),
             true,
             value(),
-            fieldOf(last(), 'ok', $590_83),
+            fieldOf(last(), 'ok', $597_83),
             source(),
             source(),
             client
@@ -2505,9 +2536,9 @@ function refusal$lazy(
   address: () => Value,
   working: () => Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $331_22, $331_8)
+  return !inInterval(server, 1, maxServerId(iface), $338_22, $338_8)
     ? 'id'
-    : notEquals(address(), removed(iface), $332_13)
+    : notEquals(address(), removed(iface), $339_13)
       ? isMember(iface, members_2(), server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2(), server)
         ? 'stranger'
@@ -2518,28 +2549,28 @@ function refusal$lazy(
 
 /** WithServer, with arguments that are evaluated only when needed. */
 function withServer$lazy(iface: ArchetypeInterface, members_2: Value, server: () => Value, address: Value): Value {
-  return equals(address, removed(iface), $324_8)
+  return equals(address, removed(iface), $331_8)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server()], removed(iface), $325_10),
+        exceptPath(members_2, ['servers', server()], removed(iface), $332_10),
         'voters',
-        (old) => differenceWith(old, server(), $325_66),
-        $325_10
+        (old) => differenceWith(old, server(), $332_66),
+        $332_10
       ),
       'leaving',
-      () => makeSet([server()], $325_92),
-      $325_10
+      () => makeSet([server()], $332_92),
+      $332_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $326_43),
-        $326_10
+        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $333_43),
+        $333_10
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server(), lazy(() => noIncarnation(iface))),
-      $326_10
+      $333_10
     );
 }
 
@@ -2552,30 +2583,30 @@ function readResponse$lazy(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $553_21), get_(iface), $553_21b) &&
-    inDomain(fieldOf(cmd, 'key', $553_39), fieldOf(xsm(), 'data', $553_58), $553_51, $553_39b);
+  const found = equals(fieldOf(cmd, 'type', $560_21), get_(iface), $560_21b) &&
+    inDomain(fieldOf(cmd, 'key', $560_39), fieldOf(xsm(), 'data', $560_58), $560_51, $560_39b);
   const response = clientResponse(
     iface,
     cmd,
     true,
     found
-      ? applyFunction(fieldOf(xsm(), 'data', $554_61), fieldOf(cmd, 'key', $554_70), $554_61b)
+      ? applyFunction(fieldOf(xsm(), 'data', $561_61), fieldOf(cmd, 'key', $561_70), $561_61b)
       : noValue(iface),
     found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $556_11), list(iface), $556_11b)
+  return equals(fieldOf(cmd, 'type', $563_11), list(iface), $563_11b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $557_73), xsmDomain())),
-        $557_44
+        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $564_73), xsmDomain())),
+        $564_44
       ),
-      $557_13
+      $564_13
     )
     : response;
 }
@@ -2632,21 +2663,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1205
-  frame.idx = 1;
-  // raftkvs.tla:1207
-  frame.reply = emptyTuple;
-  // raftkvs.tla:1208
-  frame.waiting = emptySet;
-  // raftkvs.tla:1209
-  frame.reads = emptyTuple;
-  // raftkvs.tla:1210
-  frame.asked = emptyTuple;
-  // raftkvs.tla:1211
-  frame.round = 0;
   // raftkvs.tla:1212
-  frame.confirmed = emptySet;
+  frame.idx = 1;
   // raftkvs.tla:1214
+  frame.reply = emptyTuple;
+  // raftkvs.tla:1215
+  frame.waiting = emptySet;
+  // raftkvs.tla:1216
+  frame.reads = emptyTuple;
+  // raftkvs.tla:1217
+  frame.asked = emptyTuple;
+  // raftkvs.tla:1218
+  frame.round = 0;
+  // raftkvs.tla:1219
+  frame.confirmed = emptySet;
+  // raftkvs.tla:1221
   frame.incoming = nothingOf(iface, 0, 0);
 }
 
@@ -2662,139 +2693,149 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let confirmed = frame.confirmed;
   let next = frame.next;
   let incoming = frame.incoming;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1220
+  // raftkvs.tla:1227
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1221
+      // raftkvs.tla:1228
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1223
-      if (memberOf(fieldOf(m, 'mtype', $1223_21), clientRequests(iface), $1223_21b)) {
-        // raftkvs.tla:744
+      // raftkvs.tla:1230
+      if (memberOf(fieldOf(m, 'mtype', $1230_21), clientRequests(iface), $1230_21b)) {
+        // raftkvs.tla:751
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $744_13)) {
-          // raftkvs.tla:746
-          if (lessOrEqual(cardinality(waiting, $746_17), maxSessions(iface), $746_17b)) {
-            // raftkvs.tla:746
-            waiting = unionWith(waiting, m, $746_67);
+        if (notEquals(state, leader(iface), $751_13)) {
+          // raftkvs.tla:753
+          if (lessOrEqual(cardinality(waiting, $753_17), maxSessions(iface), $753_17b)) {
+            // raftkvs.tla:753
+            waiting = unionWith(waiting, m, $753_67);
           }
         } else {
-          // raftkvs.tla:747
+          // raftkvs.tla:754
           const members_2 = iface.readAt(frame.members, srvId);
           if (members_2 === undefined) return BLOCKED;
-          if (equals(fieldOf(m, 'mtype', $747_20), clientCommandRequest(iface), $747_20b) &&
-            equals(fieldOf(members_2, 'index', $747_54), 0, $747_54b)) {
-            // raftkvs.tla:750
+          if (equals(fieldOf(m, 'mtype', $754_20), clientCommandRequest(iface), $754_20b) &&
+            equals(fieldOf(members_2, 'index', $754_54), 0, $754_54b)) {
+            // raftkvs.tla:757
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:751
-            if (equals(fieldOf(fieldOf(m, 'mcmd', $751_21), 'type', $751_21b), openSession(iface), $751_21c) &&
-              notEquals(fieldOf(fieldOf(m, 'mcmd', $751_50), 'value', $751_50b), 'guest', $751_50c) &&
-              notEquals(fieldOf(known, 'new', $751_76), founders(iface), $751_76b)) {
-              // raftkvs.tla:752
+            // raftkvs.tla:758
+            if (equals(fieldOf(fieldOf(m, 'mcmd', $758_21), 'type', $758_21b), openSession(iface), $758_21c) &&
+              notEquals(fieldOf(fieldOf(m, 'mcmd', $758_50), 'value', $758_50b), 'guest', $758_50c) &&
+              notEquals(fieldOf(known, 'new', $758_76), founders(iface), $758_76b)) {
+              // raftkvs.tla:759
               if (!iface.writeAt(
                 frame.net,
-                fieldOf(m, 'msource', $752_25),
+                fieldOf(m, 'msource', $759_25),
                 openedResponse(
                   iface,
-                  fieldOf(m, 'mcmd', $752_54),
+                  fieldOf(m, 'mcmd', $759_54),
                   nil(iface),
                   srvId,
-                  fieldOf(m, 'msource', $752_74)
+                  fieldOf(m, 'msource', $759_74)
                 )
               ))
                 return BLOCKED;
             }
           } else if (equals(
-            fieldOf(fieldOf(m, 'mcmd', $755_20), 'type', $755_20b),
+            fieldOf(fieldOf(m, 'mcmd', $762_20), 'type', $762_20b),
             changeServer(iface),
-            $755_20c
+            $762_20c
           )) {
-            // raftkvs.tla:755
-            // raftkvs.tla:756
+            // raftkvs.tla:762
+            // raftkvs.tla:763
             if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
           } else {
-            // raftkvs.tla:758
+            // raftkvs.tla:765
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             const committed = iface.readAt(frame.commitIndex, srvId);
             if (committed === undefined) return BLOCKED;
-            // raftkvs.tla:759
+            // raftkvs.tla:766
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (isRead(iface, fieldOf(m, 'mcmd', $759_28)) &&
-              equals(termAt(iface, xlog, committed), currentTerm, $759_39)) {
-              // raftkvs.tla:762
-              reads = append(reads, m, $762_30);
+            if (isRead(iface, fieldOf(m, 'mcmd', $766_28)) &&
+              equals(termAt(iface, xlog, committed), currentTerm, $766_39)) {
+              // raftkvs.tla:769
+              reads = append(reads, m, $769_30);
             } else {
-              // raftkvs.tla:765
+              // raftkvs.tla:770
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
-              const entry = lazy(
-                () => record$1(
-                  /* term: */ currentTerm_2,
-                  /* client: */ fieldOf(m, 'msource', $766_74),
-                  /* cmd: */ fieldOf(m, 'mcmd', $766_93)
-                )
-              );
-              const matched = iface.readAt(frame.matchIndex, srvId);
-              if (matched === undefined) return BLOCKED;
-              const members_3 = iface.readAt(frame.members, srvId);
-              if (members_3 === undefined) return BLOCKED;
-              const isOnlyVoter = lazy(
-                () => equals(cardinality(fieldOf(members_3, 'voters', $768_51), $768_39), 1, $768_39b)
-              );
-              // raftkvs.tla:770
-              if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
-              // raftkvs.tla:771
-              if (exists(
-                interval(1, len(matched, $771_41), $771_38),
-                (j) => equals(applyFunction(matched, j, $771_56), lastIndex(iface, xlog), $771_56b) &&
-                  (notEquals(j, srvId, $771_89) || isOnlyVoter()),
-                $771_29
-              )) {
-                // raftkvs.tla:773
-                if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+              if (lessThan(
+                len(fieldOf(fieldOf(m, 'mcmd', $770_32), 'value', $770_32b), $770_28),
+                longValue(iface),
+                $770_28b
+              ) ||
+                !isPending(iface, m, xlog, committed, currentTerm_2)) {
+                // raftkvs.tla:772
+                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
+                if (currentTerm_3 === undefined) return BLOCKED;
+                const entry = lazy(
+                  () => record$1(
+                    /* term: */ currentTerm_3,
+                    /* client: */ fieldOf(m, 'msource', $773_74),
+                    /* cmd: */ fieldOf(m, 'mcmd', $773_93)
+                  )
+                );
+                const matched = iface.readAt(frame.matchIndex, srvId);
+                if (matched === undefined) return BLOCKED;
+                const members_3 = iface.readAt(frame.members, srvId);
+                if (members_3 === undefined) return BLOCKED;
+                const isOnlyVoter = lazy(
+                  () => equals(cardinality(fieldOf(members_3, 'voters', $775_51), $775_39), 1, $775_39b)
+                );
+                // raftkvs.tla:777
+                if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
+                // raftkvs.tla:778
+                if (exists(
+                  interval(1, len(matched, $778_41), $778_38),
+                  (j) => equals(applyFunction(matched, j, $778_56), lastIndex(iface, xlog), $778_56b) &&
+                    (notEquals(j, srvId, $778_89) || isOnlyVoter()),
+                  $778_29
+                )) {
+                  // raftkvs.tla:780
+                  if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                }
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:1225
+        // raftkvs.tla:1232
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (!isForeign(iface, m, cluster)) {
-          // raftkvs.tla:1226
-          if (notEquals(fieldOf(m, 'mtype', $1226_25), preVoteRequest(iface), $1226_25b)) {
-            // raftkvs.tla:687
+          // raftkvs.tla:1233
+          if (notEquals(fieldOf(m, 'mtype', $1233_25), preVoteRequest(iface), $1233_25b)) {
+            // raftkvs.tla:694
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1226_64), currentTerm, $687_13)) {
-              // raftkvs.tla:688
+            if (greaterThan(fieldOf(m, 'mterm', $1233_64), currentTerm, $694_13)) {
+              // raftkvs.tla:695
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (equals(state, leader(iface), $688_17)) {
-                // raftkvs.tla:690
+              if (equals(state, leader(iface), $695_17)) {
+                // raftkvs.tla:697
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                // raftkvs.tla:692
+                // raftkvs.tla:699
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
                 {
                   const matchIndex = iface.readAt(frame.matchIndex, srvId);
                   if (matchIndex === undefined) return BLOCKED;
-                  const written = applyFunction(matchIndex, srvId, $692_52);
-                  // raftkvs.tla:693
-                  if (lessThan(written, lastIndex(iface, xlog), $693_25)) {
-                    // raftkvs.tla:694
+                  const written = applyFunction(matchIndex, srvId, $699_52);
+                  // raftkvs.tla:700
+                  if (lessThan(written, lastIndex(iface, xlog), $700_25)) {
+                    // raftkvs.tla:701
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
@@ -2803,7 +2844,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         /* entries: */ entriesFrom(
                           iface,
                           xlog,
-                          add(written, 1, $695_71),
+                          add(written, 1, $702_71),
                           lastIndex(iface, xlog)
                         )
                       )
@@ -2811,85 +2852,85 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 }
-                // raftkvs.tla:699
+                // raftkvs.tla:706
                 const reads_2 = reads;
                 const asked_2 = asked;
                 waiting = union(
                   union(
                     waiting,
                     setMap(
-                      interval(1, len(reads_2, $699_62), $699_59),
-                      (k) => applyFunction(reads_2, k, $699_42),
-                      $699_41
+                      interval(1, len(reads_2, $706_62), $706_59),
+                      (k) => applyFunction(reads_2, k, $706_42),
+                      $706_41
                     ),
-                    $699_28
+                    $706_28
                   ),
                   setMap(
-                    interval(1, len(asked_2, $700_62), $700_59),
-                    (k) => applyFunction(asked_2, k, $700_42),
-                    $700_41
+                    interval(1, len(asked_2, $707_62), $707_59),
+                    (k) => applyFunction(asked_2, k, $707_42),
+                    $707_41
                   ),
-                  $699_28b
+                  $706_28b
                 );
-                // raftkvs.tla:701
+                // raftkvs.tla:708
                 reads = emptyTuple;
-                // raftkvs.tla:702
+                // raftkvs.tla:709
                 asked = emptyTuple;
-                // raftkvs.tla:703
+                // raftkvs.tla:710
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-                // raftkvs.tla:639
-                if (asBoolean(debug(iface), $639_13)) {
-                  // raftkvs.tla:639
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1226_64)));
+                // raftkvs.tla:646
+                if (asBoolean(debug(iface), $646_13)) {
+                  // raftkvs.tla:646
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1233_64)));
                 }
               }
-              // raftkvs.tla:706
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1226_64))) return BLOCKED;
-              // raftkvs.tla:707
+              // raftkvs.tla:713
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1233_64))) return BLOCKED;
+              // raftkvs.tla:714
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-              // raftkvs.tla:708
+              // raftkvs.tla:715
               if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-              // raftkvs.tla:709
+              // raftkvs.tla:716
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1228
-          if (memberOf(fieldOf(m, 'mtype', $1228_25), leaderResponses(iface), $1228_25b)) {
-            // raftkvs.tla:1229
+          // raftkvs.tla:1235
+          if (memberOf(fieldOf(m, 'mtype', $1235_25), leaderResponses(iface), $1235_25b)) {
+            // raftkvs.tla:1236
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1229_32), currentTerm, $1229_32b) &&
-              equals(state, leader(iface), $1230_32) &&
-              inDomain(fieldOf(m, 'msource', $1231_32), matchIndex, $1231_46, $1231_32b)) {
-              // raftkvs.tla:1232
-              if (equals(fieldOf(m, 'mtype', $1232_33), appendEntriesResponse(iface), $1232_33b)) {
-                // raftkvs.tla:1233
+            if (equals(fieldOf(m, 'mterm', $1236_32), currentTerm, $1236_32b) &&
+              equals(state, leader(iface), $1237_32) &&
+              inDomain(fieldOf(m, 'msource', $1238_32), matchIndex, $1238_46, $1238_32b)) {
+              // raftkvs.tla:1239
+              if (equals(fieldOf(m, 'mtype', $1239_33), appendEntriesResponse(iface), $1239_33b)) {
+                // raftkvs.tla:1240
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1233_37), lastIndex(iface, log), $1233_37b)) {
-                  // raftkvs.tla:831
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1240_37), lastIndex(iface, log), $1240_37b)) {
+                  // raftkvs.tla:838
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:832
-                    if (notEquals(name(), unknown_(iface), $832_17)) {
-                      // raftkvs.tla:833
-                      if (!inDomain(fieldOf(m, 'msource', $844_21), learners, $833_27, $833_21) ||
+                    // raftkvs.tla:839
+                    if (notEquals(name(), unknown_(iface), $839_17)) {
+                      // raftkvs.tla:840
+                      if (!inDomain(fieldOf(m, 'msource', $851_21), learners, $840_27, $840_21) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $844_21), $833_46),
+                            applyFunction(learners, fieldOf(m, 'msource', $851_21), $840_46),
                             'name',
-                            $833_46b
+                            $840_46b
                           ),
                           name(),
-                          $833_46c
+                          $840_46c
                         )) {
-                        // raftkvs.tla:834
+                        // raftkvs.tla:841
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -2897,171 +2938,171 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $844_21),
+                              fieldOf(m, 'msource', $851_21),
                               record$36(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $834_39
+                            $841_39
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:835
+                        // raftkvs.tla:842
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $844_21), 0, $835_42)
+                          except(matchIndex_2, fieldOf(m, 'msource', $851_21), 0, $842_42)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $844_21), learners, $837_30, $837_24) &&
-                      asBoolean(fieldOf(m, 'msuccess', $837_49), $837_49) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $851_21), learners, $844_30, $844_24) &&
+                      asBoolean(fieldOf(m, 'msuccess', $844_49), $844_49) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $837_63),
+                        fieldOf(m, 'mmatchIndex', $844_63),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $844_21), $837_79),
+                          applyFunction(learners, fieldOf(m, 'msource', $851_21), $844_79),
                           'since',
-                          $837_79b
+                          $844_79b
                         ),
-                        $837_63b
+                        $844_63b
                       )) {
-                      // raftkvs.tla:837
-                      // raftkvs.tla:838
+                      // raftkvs.tla:844
+                      // raftkvs.tla:845
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $844_21))
+                        without(iface, learners, fieldOf(m, 'msource', $851_21))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:845
-                  const j = lazy(() => fieldOf(m, 'msource', $845_19));
+                  // raftkvs.tla:852
+                  const j = lazy(() => fieldOf(m, 'msource', $852_19));
                   const xlog = iface.readAt(frame.log, srvId);
                   if (xlog === undefined) return BLOCKED;
                   const nexts = iface.readAt(frame.nextIndex, srvId);
                   if (nexts === undefined) return BLOCKED;
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
-                  // raftkvs.tla:846
-                  if (asBoolean(fieldOf(m, 'msuccess', $846_17), $846_17)) {
-                    // raftkvs.tla:847
+                  // raftkvs.tla:853
+                  if (asBoolean(fieldOf(m, 'msuccess', $853_17), $853_17)) {
+                    // raftkvs.tla:854
                     const under = iface.readAt(frame.transfers, srvId);
                     if (under === undefined) return BLOCKED;
                     {
-                      // raftkvs.tla:848
-                      if (inDomain(j(), under, $848_31, $848_25) &&
+                      // raftkvs.tla:855
+                      if (inDomain(j(), under, $855_31, $855_25) &&
                         greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $848_47),
+                          fieldOf(m, 'mmatchIndex', $855_47),
                           lesser(
                             iface,
                             fieldOf(
-                              fieldOf(applyFunction(under, j(), $848_71), 'snapshot', $848_71b),
+                              fieldOf(applyFunction(under, j(), $855_71), 'snapshot', $855_71b),
                               'index',
-                              $848_71c
+                              $855_71c
                             ),
-                            fieldOf(xlog, 'index', $848_96)
+                            fieldOf(xlog, 'index', $855_96)
                           ),
-                          $848_47b
+                          $855_47b
                         )) {
-                        // raftkvs.tla:849
+                        // raftkvs.tla:856
                         if (!iface.writeAt(frame.transfers, srvId, without(iface, under, j())))
                           return BLOCKED;
                       }
                     }
-                    // raftkvs.tla:853
+                    // raftkvs.tla:860
                     if (greaterThan(
-                      fieldOf(m, 'mmatchIndex', $853_21),
-                      applyFunction(matched, j(), $853_37),
-                      $853_21b
+                      fieldOf(m, 'mmatchIndex', $860_21),
+                      applyFunction(matched, j(), $860_37),
+                      $860_21b
                     )) {
-                      // raftkvs.tla:854
+                      // raftkvs.tla:861
                       if (!iface.writeAt(
                         frame.matchIndex,
                         srvId,
-                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $854_65), $854_42)
+                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $861_65), $861_42)
                       ))
                         return BLOCKED;
-                      // raftkvs.tla:855
+                      // raftkvs.tla:862
                       if (greaterOrEqual(
-                        fieldOf(m, 'mmatchIndex', $855_25),
-                        subtract(applyFunction(nexts, j(), $855_42), 1, $855_42b),
-                        $855_25b
+                        fieldOf(m, 'mmatchIndex', $862_25),
+                        subtract(applyFunction(nexts, j(), $862_42), 1, $862_42b),
+                        $862_25b
                       )) {
-                        // raftkvs.tla:857
+                        // raftkvs.tla:864
                         if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $857_29),
-                          applyFunction(nexts, j(), $857_46),
-                          $857_29b
+                          fieldOf(m, 'mmatchIndex', $864_29),
+                          applyFunction(nexts, j(), $864_46),
+                          $864_29b
                         )) {
-                          // raftkvs.tla:858
+                          // raftkvs.tla:865
                           if (!iface.writeAt(
                             frame.nextIndex,
                             srvId,
                             except(
                               nexts,
                               j(),
-                              () => add(fieldOf(m, 'mmatchIndex', $858_70), 1, $858_70b),
-                              $858_49
+                              () => add(fieldOf(m, 'mmatchIndex', $865_70), 1, $865_70b),
+                              $865_49
                             )
                           ))
                             return BLOCKED;
                         }
-                        // raftkvs.tla:860
-                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $860_47), $860_29)) {
-                          // raftkvs.tla:860
+                        // raftkvs.tla:867
+                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $867_47), $867_29)) {
+                          // raftkvs.tla:867
                           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                         }
                       }
-                    } else if (notEquals(asked, emptyTuple, $862_28) && notMemberOf(j(), confirmed, $862_44)) {
-                      // raftkvs.tla:862
-                      // raftkvs.tla:864
-                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $864_42), round, srvId, j()));
+                    } else if (notEquals(asked, emptyTuple, $869_28) && notMemberOf(j(), confirmed, $869_44)) {
+                      // raftkvs.tla:869
+                      // raftkvs.tla:871
+                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $871_42), round, srvId, j()));
                     }
-                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $866_24), 0, $866_24b)) {
-                    // raftkvs.tla:866
-                    // raftkvs.tla:869
+                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $873_24), 0, $873_24b)) {
+                    // raftkvs.tla:873
+                    // raftkvs.tla:876
                     const known = greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $870_32),
-                      applyFunction(matched, j(), $870_50),
-                      $870_32b
+                      fieldOf(m, 'mprevLogIndex', $877_32),
+                      applyFunction(matched, j(), $877_50),
+                      $877_32b
                     )
-                      ? applyFunction(matched, j(), $870_66)
+                      ? applyFunction(matched, j(), $877_66)
                       : 0;
-                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $871_36), known));
+                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $878_36), known));
                     const entries = lazy(
-                      () => lessThan(prev(), fieldOf(xlog, 'index', $872_41), $872_34)
+                      () => lessThan(prev(), fieldOf(xlog, 'index', $879_41), $879_34)
                         ? emptyTuple
                         : entriesAfter(iface, xlog, prev())
                     );
-                    // raftkvs.tla:874
-                    if (lessThan(known, applyFunction(matched, j(), $874_33), $874_25)) {
-                      // raftkvs.tla:874
-                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $874_68)))
+                    // raftkvs.tla:881
+                    if (lessThan(known, applyFunction(matched, j(), $881_33), $881_25)) {
+                      // raftkvs.tla:881
+                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $881_68)))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:875
+                    // raftkvs.tla:882
                     if (!iface.writeAt(
                       frame.nextIndex,
                       srvId,
                       except(
                         nexts,
                         j(),
-                        () => add(add(prev(), len(entries(), $875_69), $875_62), 1, $875_62b),
-                        $875_41
+                        () => add(add(prev(), len(entries(), $882_69), $882_62), 1, $882_62b),
+                        $882_41
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:876
-                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $876_33), $876_25)) {
-                      // raftkvs.tla:877
+                    // raftkvs.tla:883
+                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $883_33), $883_25)) {
+                      // raftkvs.tla:884
                       const commitIndex = iface.readAt(frame.commitIndex, srvId);
                       if (commitIndex === undefined) return BLOCKED;
                       reply = makeTuple(
                         appendEntries(
                           iface,
-                          fieldOf(m, 'mterm', $877_50),
+                          fieldOf(m, 'mterm', $884_50),
                           xlog,
                           prev(),
                           entries(),
@@ -3071,17 +3112,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         )
                       );
                     } else {
-                      // raftkvs.tla:878
+                      // raftkvs.tla:885
                       const transfers = iface.readAt(frame.transfers, srvId);
                       if (transfers === undefined) return BLOCKED;
-                      if (!inDomain(j(), transfers, $878_41, $878_32)) {
-                        // raftkvs.tla:879
+                      if (!inDomain(j(), transfers, $885_41, $885_32)) {
+                        // raftkvs.tla:886
                         const snapshot = iface.readAt(frame.snapshot, srvId);
                         if (snapshot === undefined) return BLOCKED;
                         reply = makeTuple(
                           installSnapshot(
                             iface,
-                            fieldOf(m, 'mterm', $879_52),
+                            fieldOf(m, 'mterm', $886_52),
                             snapshot,
                             0,
                             emptyTuple,
@@ -3093,123 +3134,123 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1234_40), installSnapshotResponse(iface), $1234_40b)) {
-                // raftkvs.tla:1234
-                // raftkvs.tla:988
-                const j = lazy(() => fieldOf(m, 'msource', $989_17));
+              } else if (equals(fieldOf(m, 'mtype', $1241_40), installSnapshotResponse(iface), $1241_40b)) {
+                // raftkvs.tla:1241
+                // raftkvs.tla:995
+                const j = lazy(() => fieldOf(m, 'msource', $996_17));
                 const under = iface.readAt(frame.transfers, srvId);
                 if (under === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), under, $992_28, $992_22) ? applyFunction(under, j(), $992_46) : fresh()
+                  () => inDomain(j(), under, $999_28, $999_22) ? applyFunction(under, j(), $999_46) : fresh()
                 );
-                // raftkvs.tla:994
+                // raftkvs.tla:1001
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $994_17),
-                  fieldOf(log, 'index', $994_40),
-                  $994_17b
+                  applyFunction(nextIndex, j(), $1001_17),
+                  fieldOf(log, 'index', $1001_40),
+                  $1001_17b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $994_60),
-                    fieldOf(fieldOf(was(), 'snapshot', $994_71), 'index', $994_71b),
-                    $994_60b
+                    fieldOf(m, 'mindex', $1001_60),
+                    fieldOf(fieldOf(was(), 'snapshot', $1001_71), 'index', $1001_71b),
+                    $1001_60b
                   ) &&
-                  equals(fieldOf(m, 'masked', $994_93), fieldOf(was(), 'part', $994_104), $994_93b)) {
-                  // raftkvs.tla:995
+                  equals(fieldOf(m, 'masked', $1001_93), fieldOf(was(), 'part', $1001_104), $1001_93b)) {
+                  // raftkvs.tla:1002
                   const arrived = greaterOrEqual(
-                    fieldOf(m, 'mpart', $997_34),
-                    fieldOf(was(), 'part', $997_45),
-                    $997_34b
+                    fieldOf(m, 'mpart', $1004_34),
+                    fieldOf(was(), 'part', $1004_45),
+                    $1004_34b
                   ) &&
-                    !asBoolean(fieldOf(was(), 'isLast', $997_58), $997_58)
+                    !asBoolean(fieldOf(was(), 'isLast', $1004_58), $1004_58)
                     ? was()
                     : equals(
-                      fieldOf(m, 'mpart', $998_39),
-                      subtract(fieldOf(was(), 'part', $998_49), 1, $998_49b),
-                      $998_39b
+                      fieldOf(m, 'mpart', $1005_39),
+                      subtract(fieldOf(was(), 'part', $1005_49), 1, $1005_49b),
+                      $1005_39b
                     ) &&
-                      greaterThan(fieldOf(m, 'mpart', $998_65), 0, $998_65b)
+                      greaterThan(fieldOf(m, 'mpart', $1005_65), 0, $1005_65b)
                       ? except(
-                        except(was(), 'part', () => fieldOf(m, 'mpart', $999_57), $999_36),
+                        except(was(), 'part', () => fieldOf(m, 'mpart', $1006_57), $1006_36),
                         'to',
-                        () => fieldOf(was(), 'from', $999_73),
-                        $999_36
+                        () => fieldOf(was(), 'from', $1006_73),
+                        $1006_36
                       )
                       : fresh();
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(arrived, 'snapshot', $1001_44), 'sm', $1001_44b),
-                      fieldOf(arrived, 'to', $1001_65)
+                      fieldOf(fieldOf(arrived, 'snapshot', $1008_44), 'sm', $1008_44b),
+                      fieldOf(arrived, 'to', $1008_65)
                     )
                   );
                   const sent = except(
                     except(
                       except(
-                        except(arrived, 'part', (old) => add(old, 1, $1002_53), $1002_28),
+                        except(arrived, 'part', (old) => add(old, 1, $1009_53), $1009_28),
                         'from',
-                        () => fieldOf(arrived, 'to', $1002_69),
-                        $1002_28
+                        () => fieldOf(arrived, 'to', $1009_69),
+                        $1009_28
                       ),
                       'to',
-                      () => fieldOf(content(), 'last', $1003_51),
-                      $1002_28
+                      () => fieldOf(content(), 'last', $1010_51),
+                      $1009_28
                     ),
                     'isLast',
-                    () => fieldOf(content(), 'isLast', $1003_76),
-                    $1002_28
+                    () => fieldOf(content(), 'isLast', $1010_76),
+                    $1009_28
                   );
-                  // raftkvs.tla:1005
+                  // raftkvs.tla:1012
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent), under, $1005_41)
+                    mergeFunctions(singletonFunction(j(), sent), under, $1012_41)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:1006
+                  // raftkvs.tla:1013
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $1006_48),
-                      fieldOf(sent, 'snapshot', $1006_57),
-                      fieldOf(sent, 'part', $1006_72),
+                      fieldOf(m, 'mterm', $1013_48),
+                      fieldOf(sent, 'snapshot', $1013_57),
+                      fieldOf(sent, 'part', $1013_72),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1236_40), 0, $1236_40b)) {
-                // raftkvs.tla:1236
-                // raftkvs.tla:1237
+              } else if (equals(fieldOf(m, 'mround', $1243_40), 0, $1243_40b)) {
+                // raftkvs.tla:1243
+                // raftkvs.tla:1244
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1237_68), $1237_49)
+                  unionWith(heard, fieldOf(m, 'msource', $1244_68), $1244_49)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1238_40), round, $1238_40b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1238_60)) {
-                // raftkvs.tla:1238
-                // raftkvs.tla:1239
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1239_62), $1239_46);
+              } else if (equals(fieldOf(m, 'mround', $1245_40), round, $1245_40b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1245_60)) {
+                // raftkvs.tla:1245
+                // raftkvs.tla:1246
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1246_62), $1246_46);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1242_32), leaderRequests(iface), $1242_32b)) {
-            // raftkvs.tla:1242
-            // raftkvs.tla:1243
+          } else if (memberOf(fieldOf(m, 'mtype', $1249_32), leaderRequests(iface), $1249_32b)) {
+            // raftkvs.tla:1249
+            // raftkvs.tla:1250
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1243_29), currentTerm, $1243_29b)) {
-              // raftkvs.tla:1245
+            if (lessThan(fieldOf(m, 'mterm', $1250_29), currentTerm, $1250_29b)) {
+              // raftkvs.tla:1252
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
@@ -3220,97 +3261,97 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   0,
                   0,
                   srvId,
-                  fieldOf(m, 'msource', $1245_100)
+                  fieldOf(m, 'msource', $1252_100)
                 )
               );
             } else {
-              // raftkvs.tla:715
+              // raftkvs.tla:722
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (!notEquals(state, leader(iface), $715_16))
-                failAssertion('assertion failed: state[srvId] # Leader', [state], $715_16);
-              // raftkvs.tla:716
+              if (!notEquals(state, leader(iface), $722_16))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $722_16);
+              // raftkvs.tla:723
               const state_2 = iface.readAt(frame.state, srvId);
               if (state_2 === undefined) return BLOCKED;
-              if (equals(state_2, candidate(iface), $716_13)) {
-                // raftkvs.tla:716
+              if (equals(state_2, candidate(iface), $723_13)) {
+                // raftkvs.tla:723
                 if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               }
-              // raftkvs.tla:717
+              // raftkvs.tla:724
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1247_39), $717_13)) {
-                // raftkvs.tla:717
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1247_39))) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1254_39), $724_13)) {
+                // raftkvs.tla:724
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1254_39))) return BLOCKED;
               }
-              // raftkvs.tla:718
+              // raftkvs.tla:725
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:719
+              // raftkvs.tla:726
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1248
-              if (equals(fieldOf(m, 'mtype', $1248_33), appendEntriesRequest(iface), $1248_33b)) {
-                // raftkvs.tla:782
+              // raftkvs.tla:1255
+              if (equals(fieldOf(m, 'mtype', $1255_33), appendEntriesRequest(iface), $1255_33b)) {
+                // raftkvs.tla:789
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
-                const prev = fieldOf(m, 'mprevLogIndex', $782_41);
-                const entries = lazy(() => fieldOf(m, 'mentries', $782_68));
-                // raftkvs.tla:783
-                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $783_36)))) {
-                  // raftkvs.tla:786
-                  const last = add(prev, len(entries(), $787_35), $787_28);
+                const prev = fieldOf(m, 'mprevLogIndex', $789_41);
+                const entries = lazy(() => fieldOf(m, 'mentries', $789_68));
+                // raftkvs.tla:790
+                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $790_36)))) {
+                  // raftkvs.tla:793
+                  const last = add(prev, len(entries(), $794_35), $794_28);
                   const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
-                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $789_40), last));
-                  // raftkvs.tla:791
-                  if (lessThan(agreed, last, $791_25)) {
-                    // raftkvs.tla:792
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $796_40), last));
+                  // raftkvs.tla:798
+                  if (lessThan(agreed, last, $798_25)) {
+                    // raftkvs.tla:799
                     const new_ = lazy(
                       () => subSeq(
                         entries(),
-                        add(subtract(agreed, prev, $793_51), 1, $793_51b),
-                        len(entries(), $793_70),
-                        $793_35
+                        add(subtract(agreed, prev, $800_51), 1, $800_51b),
+                        len(entries(), $800_70),
+                        $800_35
                       )
                     );
                     const newLog = lazy(() => logWith$lazy(iface, xlog, () => agreed, new_));
-                    // raftkvs.tla:796
-                    if (lessThan(agreed, lastIndex(iface, xlog), $796_33)) {
-                      // raftkvs.tla:797
+                    // raftkvs.tla:803
+                    if (lessThan(agreed, lastIndex(iface, xlog), $803_33)) {
+                      // raftkvs.tla:804
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
                         record$37(
                           /* cmd: */ logPop(iface),
-                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $797_73)
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $804_73)
                         )
                       ))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:799
+                    // raftkvs.tla:806
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
                       record$35(/* cmd: */ logConcat(iface), /* entries: */ new_())
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:800
+                    // raftkvs.tla:807
                     if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-                    // raftkvs.tla:801
+                    // raftkvs.tla:808
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (greaterThan(fieldOf(members_2, 'index', $801_33), agreed, $801_33b) ||
+                    if (greaterThan(fieldOf(members_2, 'index', $808_33), agreed, $808_33b) ||
                       hasMembers(iface, new_())) {
-                      // raftkvs.tla:802
+                      // raftkvs.tla:809
                       const snapshot = iface.readAt(frame.snapshot, srvId);
                       if (snapshot === undefined) return BLOCKED;
                       if (!iface.writeAt(
                         frame.members,
                         srvId,
-                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $802_71)))
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $809_71)))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:807
+                  // raftkvs.tla:814
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   if (greaterOrEqual(
@@ -3320,183 +3361,183 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       idx,
                       add(
                         commitIndex,
-                        equals(len(entries(), $807_75), 0, $807_75b) ? 1 : maxApply(iface),
-                        $807_51
+                        equals(len(entries(), $814_75), 0, $814_75b) ? 1 : maxApply(iface),
+                        $814_51
                       )
                     ),
-                    $807_25
+                    $814_25
                   )) {
-                    // raftkvs.tla:808
-                    idx = add(committed(), 1, $808_32);
+                    // raftkvs.tla:815
+                    idx = add(committed(), 1, $815_32);
                   }
-                  // raftkvs.tla:810
+                  // raftkvs.tla:817
                   const isLearner = iface.readAt(frame.isLearner, srvId);
                   if (isLearner === undefined) return BLOCKED;
-                  if (asBoolean(isLearner, $810_25)) {
-                    // raftkvs.tla:813
+                  if (asBoolean(isLearner, $817_25)) {
+                    // raftkvs.tla:820
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
                     const log = iface.readAt(frame.log, srvId);
                     if (log === undefined) return BLOCKED;
-                    if (notEquals(fieldOf(versions, 'old', $813_32), emptySet, $813_32b) &&
-                      equals(fieldOf(members_2, 'index', $813_53), 0, $813_53b) &&
-                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $814_40), $814_32) &&
-                      (equals(last, 0, $815_32) ||
-                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $815_67), $815_44))) {
-                      // raftkvs.tla:676
+                    if (notEquals(fieldOf(versions, 'old', $820_32), emptySet, $820_32b) &&
+                      equals(fieldOf(members_2, 'index', $820_53), 0, $820_53b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $821_40), $821_32) &&
+                      (equals(last, 0, $822_32) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $822_67), $822_44))) {
+                      // raftkvs.tla:683
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-                      // raftkvs.tla:677
+                      // raftkvs.tla:684
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:819
+                  // raftkvs.tla:826
                   reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $819_52),
+                      fieldOf(m, 'mterm', $826_52),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $819_86)
+                      fieldOf(m, 'msource', $826_86)
                     )
                   );
                 } else {
-                  // raftkvs.tla:822
+                  // raftkvs.tla:829
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $822_48),
+                      fieldOf(m, 'mterm', $829_48),
                       false,
                       agreementHint(iface, xlog, prev, commitIndex),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $823_61)
+                      fieldOf(m, 'msource', $830_61)
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1250_40), readIndexRequest(iface), $1250_40b)) {
-                // raftkvs.tla:1250
-                // raftkvs.tla:1251
+              } else if (equals(fieldOf(m, 'mtype', $1257_40), readIndexRequest(iface), $1257_40b)) {
+                // raftkvs.tla:1257
+                // raftkvs.tla:1258
                 reply = makeTuple(
                   readIndexAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $1251_60),
-                    fieldOf(m, 'mround', $1251_69),
+                    fieldOf(m, 'mterm', $1258_60),
+                    fieldOf(m, 'mround', $1258_69),
                     srvId,
-                    fieldOf(m, 'msource', $1251_86)
+                    fieldOf(m, 'msource', $1258_86)
                   )
                 );
               } else {
-                // raftkvs.tla:950
+                // raftkvs.tla:957
                 const incoming_2 = incoming;
                 const had = lazy(
-                  () => equals(fieldOf(incoming_2, 'index', $951_22), fieldOf(m, 'mindex', $951_39), $951_22b) &&
-                    equals(fieldOf(incoming_2, 'term', $951_51), fieldOf(m, 'mterm', $951_67), $951_51b)
+                  () => equals(fieldOf(incoming_2, 'index', $958_22), fieldOf(m, 'mindex', $958_39), $958_22b) &&
+                    equals(fieldOf(incoming_2, 'term', $958_51), fieldOf(m, 'mterm', $958_67), $958_51b)
                     ? incoming_2
-                    : nothingOf(iface, fieldOf(m, 'mindex', $952_34), fieldOf(m, 'mterm', $952_44))
+                    : nothingOf(iface, fieldOf(m, 'mindex', $959_34), fieldOf(m, 'mterm', $959_44))
                 );
                 const done = lazy(
                   () => appendEntriesAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $953_40),
+                    fieldOf(m, 'mterm', $960_40),
                     true,
-                    fieldOf(m, 'mindex', $953_55),
-                    fieldOf(m, 'mindex', $953_65),
+                    fieldOf(m, 'mindex', $960_55),
+                    fieldOf(m, 'mindex', $960_65),
                     srvId,
-                    fieldOf(m, 'msource', $953_82)
+                    fieldOf(m, 'msource', $960_82)
                   )
                 );
-                // raftkvs.tla:955
+                // raftkvs.tla:962
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (agrees$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $955_36),
-                  lazy(() => fieldOf(m, 'mindexTerm', $955_46))
+                  fieldOf(m, 'mindex', $962_36),
+                  lazy(() => fieldOf(m, 'mindexTerm', $962_46))
                 )) {
-                  // raftkvs.tla:956
+                  // raftkvs.tla:963
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $957_24), emptyTuple, $957_24b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $964_24), emptyTuple, $964_24b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $957_45),
-                    add(fieldOf(had(), 'part', $957_55), 1, $957_55b),
-                    $957_45b
+                    fieldOf(m, 'mpart', $964_45),
+                    add(fieldOf(had(), 'part', $964_55), 1, $964_55b),
+                    $964_45b
                   )) {
-                  // raftkvs.tla:957
-                  // raftkvs.tla:958
+                  // raftkvs.tla:964
+                  // raftkvs.tla:965
                   reply = makeTuple(
                     installSnapshotAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $958_50),
+                      fieldOf(m, 'mterm', $965_50),
                       m,
-                      fieldOf(had(), 'part', $958_62)
+                      fieldOf(had(), 'part', $965_62)
                     )
                   );
                 } else {
-                  // raftkvs.tla:960
-                  const content = applyFunction(fieldOf(m, 'mcontent', $961_31), 1, $961_31b);
+                  // raftkvs.tla:967
+                  const content = applyFunction(fieldOf(m, 'mcontent', $968_31), 1, $968_31b);
                   const new_ = lazy(
                     () => record$6(
                       /* data: */ mergeFunctions(
-                        fieldOf(had(), 'data', $962_37),
-                        fieldOf(content, 'data', $962_49),
-                        $962_37b
+                        fieldOf(had(), 'data', $969_37),
+                        fieldOf(content, 'data', $969_49),
+                        $969_37b
                       ),
                       /* sessions: */ mergeFunctions(
-                        fieldOf(had(), 'sessions', $962_76),
-                        fieldOf(content, 'sessions', $962_92),
-                        $962_76b
+                        fieldOf(had(), 'sessions', $969_76),
+                        fieldOf(content, 'sessions', $969_92),
+                        $969_76b
                       ),
-                      /* opened: */ fieldOf(m, 'mopened', $963_39)
+                      /* opened: */ fieldOf(m, 'mopened', $970_39)
                     )
                   );
                   const start = lazy(
                     () => record$38(
-                      /* index: */ fieldOf(m, 'mindex', $964_40),
-                      /* term: */ fieldOf(m, 'mindexTerm', $964_59)
+                      /* index: */ fieldOf(m, 'mindex', $971_40),
+                      /* term: */ fieldOf(m, 'mindexTerm', $971_59)
                     )
                   );
-                  // raftkvs.tla:966
-                  if (!asBoolean(fieldOf(content, 'isLast', $966_26), $966_26)) {
-                    // raftkvs.tla:967
+                  // raftkvs.tla:973
+                  if (!asBoolean(fieldOf(content, 'isLast', $973_26), $973_26)) {
+                    // raftkvs.tla:974
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $967_58), $967_37),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $974_58), $974_37),
                         'data',
-                        () => fieldOf(new_(), 'data', $967_76),
-                        $967_37
+                        () => fieldOf(new_(), 'data', $974_76),
+                        $974_37
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $967_99),
-                      $967_37
+                      () => fieldOf(new_(), 'sessions', $974_99),
+                      $974_37
                     );
-                    // raftkvs.tla:968
+                    // raftkvs.tla:975
                     reply = makeTuple(
                       installSnapshotAnswer(
                         iface,
-                        fieldOf(m, 'mterm', $968_58),
+                        fieldOf(m, 'mterm', $975_58),
                         m,
-                        fieldOf(m, 'mpart', $968_70)
+                        fieldOf(m, 'mpart', $975_70)
                       )
                     );
                   } else {
-                    // raftkvs.tla:970
+                    // raftkvs.tla:977
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $970_71))
+                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $977_71))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:971
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $971_39)))
+                    // raftkvs.tla:978
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $978_39)))
                       return BLOCKED;
-                    // raftkvs.tla:972
+                    // raftkvs.tla:979
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -3504,40 +3545,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         start(),
                         record$40(
                           /* start: */ start(),
-                          /* members: */ fieldOf(m, 'mmembers', $972_83),
+                          /* members: */ fieldOf(m, 'mmembers', $979_83),
                           /* sm: */ new_()
                         ),
-                        $972_44
+                        $979_44
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:973
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $973_43))) return BLOCKED;
-                    // raftkvs.tla:974
+                    // raftkvs.tla:980
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $980_43))) return BLOCKED;
+                    // raftkvs.tla:981
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:975
+                    // raftkvs.tla:982
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $975_51), $975_44)
+                      domain(fieldOf(new_(), 'data', $982_51), $982_44)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:976
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $976_47)))
+                    // raftkvs.tla:983
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $983_47)))
                       return BLOCKED;
-                    // raftkvs.tla:977
+                    // raftkvs.tla:984
                     idx = 1;
-                    // raftkvs.tla:978
+                    // raftkvs.tla:985
                     incoming = nothingOf(iface, 0, 0);
-                    // raftkvs.tla:979
+                    // raftkvs.tla:986
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1256_32), requestVoteRequest(iface), $1256_32b)) {
-            // raftkvs.tla:1256
-            // raftkvs.tla:895
+          } else if (equals(fieldOf(m, 'mtype', $1263_32), requestVoteRequest(iface), $1263_32b)) {
+            // raftkvs.tla:1263
+            // raftkvs.tla:902
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -3545,39 +3586,39 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $896_24), currentTerm, $896_24b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $897_50)], $897_44), $897_24) &&
+              const grant = equals(fieldOf(m, 'mterm', $903_24), currentTerm, $903_24b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $904_50)], $904_44), $904_24) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:900
+              // raftkvs.tla:907
               if (grant) {
-                // raftkvs.tla:901
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $901_36))) return BLOCKED;
-                // raftkvs.tla:902
+                // raftkvs.tla:908
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $908_36))) return BLOCKED;
+                // raftkvs.tla:909
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:904
+              // raftkvs.tla:911
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
-              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $904_63)));
+              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $911_63)));
             }
-            // raftkvs.tla:906
+            // raftkvs.tla:913
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $906_13)) {
-              // raftkvs.tla:908
+            if (asBoolean(isLearner, $913_13)) {
+              // raftkvs.tla:915
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $908_17), fieldOf(versions, 'old', $908_31), $908_17b)) {
-                // raftkvs.tla:888
+              if (memberOf(fieldOf(m, 'msource', $915_17), fieldOf(versions, 'old', $915_31), $915_17b)) {
+                // raftkvs.tla:895
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $888_13), origins, $888_30, $888_13b) ||
+                if (!inDomain(fieldOf(m, 'msource', $895_13), origins, $895_30, $895_13b) ||
                   equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $908_61), 0, $908_61b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $915_61), 0, $915_61b) ? 'new' : 'data',
                     'data',
-                    $888_55
+                    $895_55
                   )) {
-                  // raftkvs.tla:889
+                  // raftkvs.tla:896
                   const origins_2 = iface.readAt(frame.origins, srvId);
                   if (origins_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -3585,71 +3626,71 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $889_32),
-                        equals(fieldOf(m, 'mlastLogIndex', $908_61), 0, $908_61b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $896_32),
+                        equals(fieldOf(m, 'mlastLogIndex', $915_61), 0, $915_61b) ? 'new' : 'data'
                       ),
                       origins_2,
-                      $889_31
+                      $896_31
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:890
+                  // raftkvs.tla:897
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1258_32), requestVoteResponse(iface), $1258_32b)) {
-            // raftkvs.tla:1258
-            // raftkvs.tla:917
+          } else if (equals(fieldOf(m, 'mtype', $1265_32), requestVoteResponse(iface), $1265_32b)) {
+            // raftkvs.tla:1265
+            // raftkvs.tla:924
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $917_13), currentTerm, $917_13b) &&
-              equals(state, candidate(iface), $917_45)) {
-              // raftkvs.tla:918
+            if (equals(fieldOf(m, 'mterm', $924_13), currentTerm, $924_13b) &&
+              equals(state, candidate(iface), $924_45)) {
+              // raftkvs.tla:925
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $918_66), $918_38)
+                unionWith(votesResponded, fieldOf(m, 'msource', $925_66), $925_38)
               ))
                 return BLOCKED;
-              // raftkvs.tla:919
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $919_17), $919_17)) {
-                // raftkvs.tla:913
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $913_13)) {
-                  // raftkvs.tla:913
+              // raftkvs.tla:926
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $926_17), $926_17)) {
+                // raftkvs.tla:920
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $920_13)) {
+                  // raftkvs.tla:920
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $913_88), $913_62)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $920_88), $920_62)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:921
+                // raftkvs.tla:928
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $921_59), $921_33);
-                // raftkvs.tla:922
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $928_59), $928_33);
+                // raftkvs.tla:929
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:923
+                // raftkvs.tla:930
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:924
+                  // raftkvs.tla:931
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1260_32), preVoteRequest(iface), $1260_32b)) {
-            // raftkvs.tla:1260
-            // raftkvs.tla:933
+          } else if (equals(fieldOf(m, 'mtype', $1267_32), preVoteRequest(iface), $1267_32b)) {
+            // raftkvs.tla:1267
+            // raftkvs.tla:940
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -3657,65 +3698,65 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $934_22) &&
-                (equals(leader_2, nil(iface), $934_48) || asBoolean(leaseTimeout, $934_71))
+              () => notEquals(state, leader(iface), $941_22) &&
+                (equals(leader_2, nil(iface), $941_48) || asBoolean(leaseTimeout, $941_71))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             const grant = lazy(
-              () => isFree() && greaterThan(fieldOf(m, 'mterm', $935_31), currentTerm, $935_31b) &&
+              () => isFree() && greaterThan(fieldOf(m, 'mterm', $942_31), currentTerm, $942_31b) &&
                 isUpToDate(iface, m, log)
             );
-            // raftkvs.tla:937
+            // raftkvs.tla:944
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteAnswer(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $937_58),
+                fieldOf(m, 'mterm', $944_58),
                 grant(),
                 srvId,
-                fieldOf(m, 'msource', $937_81)
+                fieldOf(m, 'msource', $944_81)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1262_32), preVoteResponse(iface), $1262_32b)) {
-            // raftkvs.tla:1262
-            // raftkvs.tla:942
+          } else if (equals(fieldOf(m, 'mtype', $1269_32), preVoteResponse(iface), $1269_32b)) {
+            // raftkvs.tla:1269
+            // raftkvs.tla:949
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $942_13), $942_13) &&
-              equals(fieldOf(m, 'masked', $942_31), add(currentTerm, 1, $942_42), $942_31b) &&
-              notEquals(preVotes, emptySet, $942_68)) {
-              // raftkvs.tla:913
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $913_13)) {
-                // raftkvs.tla:913
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $949_13), $949_13) &&
+              equals(fieldOf(m, 'masked', $949_31), add(currentTerm, 1, $949_42), $949_31b) &&
+              notEquals(preVotes, emptySet, $949_68)) {
+              // raftkvs.tla:920
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $920_13)) {
+                // raftkvs.tla:920
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $913_88), $913_62)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $920_88), $920_62)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:944
+              // raftkvs.tla:951
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $944_54), $944_32)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $951_54), $951_32)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1264_32), joinRequest(iface), $1264_32b)) {
-            // raftkvs.tla:1264
-            // raftkvs.tla:1265
+          } else if (equals(fieldOf(m, 'mtype', $1271_32), joinRequest(iface), $1271_32b)) {
+            // raftkvs.tla:1271
+            // raftkvs.tla:1272
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -3725,31 +3766,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1265_81),
+                equals(lastIndex(iface, log), 0, $1272_81),
                 srvId,
-                fieldOf(m, 'msource', $1266_54)
+                fieldOf(m, 'msource', $1273_54)
               )
             );
           } else {
-            // raftkvs.tla:1013
+            // raftkvs.tla:1020
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $1013_13) &&
-              equals(fieldOf(m, 'mincarnation', $1013_33), incarnation, $1013_33b)) {
-              // raftkvs.tla:888
+            if (asBoolean(isLearner, $1020_13) &&
+              equals(fieldOf(m, 'mincarnation', $1020_33), incarnation, $1020_33b)) {
+              // raftkvs.tla:895
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $888_13), origins, $888_30, $888_13b) ||
+              if (!inDomain(fieldOf(m, 'msource', $895_13), origins, $895_30, $895_13b) ||
                 equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1014_28), $1014_28)
+                  !asBoolean(fieldOf(m, 'misEmpty', $1021_28), $1021_28)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1014_59) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $1021_59) ? 'empty' : 'new',
                   'data',
-                  $888_55
+                  $895_55
                 )) {
-                // raftkvs.tla:889
+                // raftkvs.tla:896
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -3757,37 +3798,37 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $889_32),
-                      !asBoolean(fieldOf(m, 'misEmpty', $1014_28), $1014_28)
+                      fieldOf(m, 'msource', $896_32),
+                      !asBoolean(fieldOf(m, 'misEmpty', $1021_28), $1021_28)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $1014_59) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $1021_59) ? 'empty' : 'new'
                     ),
                     origins_2,
-                    $889_31
+                    $896_31
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:890
+                // raftkvs.tla:897
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1271
-          if (greaterThan(len(reply, $1271_25), 0, $1271_25b)) {
-            // raftkvs.tla:659
+          // raftkvs.tla:1278
+          if (greaterThan(len(reply, $1278_25), 0, $1278_25b)) {
+            // raftkvs.tla:666
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1272_30));
-              const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
-              // raftkvs.tla:660
+              const plain = lazy(() => applyFunction(reply, 1, $1279_30));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
+              // raftkvs.tla:667
               const isLearner = iface.readAt(frame.isLearner, srvId);
               if (isLearner === undefined) return BLOCKED;
-              if (!asBoolean(isLearner, $660_18)) {
-                // raftkvs.tla:649
-                if (asBoolean(exploreFail(iface), $649_13)) {
-                  // raftkvs.tla:650
+              if (!asBoolean(isLearner, $667_18)) {
+                // raftkvs.tla:656
+                if (asBoolean(exploreFail(iface), $656_13)) {
+                  // raftkvs.tla:657
                   switch (iface.choose(1, 2)) {
                     case 0: {
-                      // raftkvs.tla:650
+                      // raftkvs.tla:657
                       const cluster_2 = iface.readAt(frame.cluster, srvId);
                       if (cluster_2 === undefined) return BLOCKED;
                       if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
@@ -3795,31 +3836,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       break;
                     }
                     default: {
-                      // raftkvs.tla:650
+                      // raftkvs.tla:657
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $650_57)) return BLOCKED;
+                      if (!asBoolean(fd, $657_57)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:652
+                  // raftkvs.tla:659
                   const cluster_2 = iface.readAt(frame.cluster, srvId);
                   if (cluster_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
                     return BLOCKED;
                 }
               } else {
-                // raftkvs.tla:663
+                // raftkvs.tla:670
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // raftkvs.tla:664
+                // raftkvs.tla:671
                 if (isNew(iface, known, to())) {
-                  // raftkvs.tla:649
-                  if (asBoolean(exploreFail(iface), $649_13)) {
-                    // raftkvs.tla:650
+                  // raftkvs.tla:656
+                  if (asBoolean(exploreFail(iface), $656_13)) {
+                    // raftkvs.tla:657
                     switch (iface.choose(2, 2)) {
                       case 0: {
-                        // raftkvs.tla:650
+                        // raftkvs.tla:657
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
                         if (cluster_2 === undefined) return BLOCKED;
                         const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3829,14 +3870,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         break;
                       }
                       default: {
-                        // raftkvs.tla:650
+                        // raftkvs.tla:657
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $650_57)) return BLOCKED;
+                        if (!asBoolean(fd, $657_57)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:652
+                    // raftkvs.tla:659
                     const cluster_2 = iface.readAt(frame.cluster, srvId);
                     if (cluster_2 === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3845,42 +3886,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:666
+                  // raftkvs.tla:673
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $666_39), $666_32) &&
-                    equals(fieldOf(members_2, 'index', $666_52), 0, $666_52b) &&
-                    equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
-                    // raftkvs.tla:649
-                    if (asBoolean(exploreFail(iface), $649_13)) {
-                      // raftkvs.tla:650
+                  if (memberOf(to(), fieldOf(known, 'old', $673_39), $673_32) &&
+                    equals(fieldOf(members_2, 'index', $673_52), 0, $673_52b) &&
+                    equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
+                    // raftkvs.tla:656
+                    if (asBoolean(exploreFail(iface), $656_13)) {
+                      // raftkvs.tla:657
                       switch (iface.choose(3, 2)) {
                         case 0: {
-                          // raftkvs.tla:650
+                          // raftkvs.tla:657
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           break;
                         }
                         default: {
-                          // raftkvs.tla:650
+                          // raftkvs.tla:657
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $650_57)) return BLOCKED;
+                          if (!asBoolean(fd, $657_57)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:652
+                      // raftkvs.tla:659
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     }
                   }
                 }
               }
             }
-            // raftkvs.tla:1273
+            // raftkvs.tla:1280
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1278
+      // raftkvs.tla:1285
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -3893,33 +3934,33 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1282
-      if (!notEquals(waiting, emptySet, $1282_23)) return BLOCKED;
-      // raftkvs.tla:1283
+      // raftkvs.tla:1289
+      if (!notEquals(waiting, emptySet, $1289_23)) return BLOCKED;
+      // raftkvs.tla:1290
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
         const hint_set = hints(iface, srvId, leader_2, config);
-        const hint_count = elementCount(hint_set, $1283_57);
+        const hint_count = elementCount(hint_set, $1290_57);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1283_57);
-        // raftkvs.tla:1284
-        if (notEquals(hint, srvId, $1284_25)) {
-          // raftkvs.tla:1284
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1290_57);
+        // raftkvs.tla:1291
+        if (notEquals(hint, srvId, $1291_25)) {
+          // raftkvs.tla:1291
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1284_48)) return BLOCKED;
+          if (!!asBoolean(fd, $1291_48)) return BLOCKED;
         }
-        // raftkvs.tla:1285
-        const request = choose(waiting, () => true, $1285_37);
-        // raftkvs.tla:1286
-        waiting = differenceWith(waiting, request, $1286_36);
-        // raftkvs.tla:1287
+        // raftkvs.tla:1292
+        const request = choose(waiting, () => true, $1292_37);
+        // raftkvs.tla:1293
+        waiting = differenceWith(waiting, request, $1293_36);
+        // raftkvs.tla:1294
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1287_29),
+          fieldOf(request, 'msource', $1294_29),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -3928,26 +3969,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1294
-      if (!(notEquals(reads, emptyTuple, $1294_23) && equals(asked, emptyTuple, $1294_39))) return BLOCKED;
-      // raftkvs.tla:1295
+      // raftkvs.tla:1301
+      if (!(notEquals(reads, emptyTuple, $1301_23) && equals(asked, emptyTuple, $1301_39))) return BLOCKED;
+      // raftkvs.tla:1302
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1296
-        if (!(equals(arrived, 0, $1296_27) ||
-          greaterOrEqual(len(reads, $1296_42), maxAppendEntries(iface), $1296_42b)))
+        // raftkvs.tla:1303
+        if (!(equals(arrived, 0, $1303_27) ||
+          greaterOrEqual(len(reads, $1303_42), maxAppendEntries(iface), $1303_42b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1298
+      // raftkvs.tla:1305
       asked = reads;
-      // raftkvs.tla:1299
+      // raftkvs.tla:1306
       reads = emptyTuple;
-      // raftkvs.tla:1300
-      round = add(round, 1, $1300_26);
-      // raftkvs.tla:1301
-      confirmed = makeSet([srvId], $1301_30);
-      // raftkvs.tla:1302
+      // raftkvs.tla:1307
+      round = add(round, 1, $1307_26);
+      // raftkvs.tla:1308
+      confirmed = makeSet([srvId], $1308_30);
+      // raftkvs.tla:1309
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -3957,40 +3998,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1315
+      // raftkvs.tla:1322
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
-      if (!(notEquals(asked, emptyTuple, $1315_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
+      if (!(notEquals(asked, emptyTuple, $1322_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1330
-      if (!greaterThan(idx, 1, $1330_23)) return BLOCKED;
-      // raftkvs.tla:1331
+      // raftkvs.tla:1337
+      if (!greaterThan(idx, 1, $1337_23)) return BLOCKED;
+      // raftkvs.tla:1338
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1331_62), add(from_, maxApply(iface), $1331_71));
-        // raftkvs.tla:1332
-        if (lessThan(from_, to, $1332_25)) {
-          // raftkvs.tla:1333
+        const to = lesser(iface, subtract(idx, 1, $1338_62), add(from_, maxApply(iface), $1338_71));
+        // raftkvs.tla:1339
+        if (lessThan(from_, to, $1339_25)) {
+          // raftkvs.tla:1340
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1333_62), to, sm, smDomain);
-          // raftkvs.tla:1334
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1334_42))) return BLOCKED;
-          // raftkvs.tla:1335
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1335_48))) return BLOCKED;
-          // raftkvs.tla:1336
+          const applied = applyLog(iface, log, add(from_, 1, $1340_62), to, sm, smDomain);
+          // raftkvs.tla:1341
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1341_42))) return BLOCKED;
+          // raftkvs.tla:1342
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1342_48))) return BLOCKED;
+          // raftkvs.tla:1343
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1339
-        if (equals(to, subtract(idx, 1, $1339_30), $1339_25)) {
-          // raftkvs.tla:1339
+        // raftkvs.tla:1346
+        if (equals(to, subtract(idx, 1, $1346_30), $1346_25)) {
+          // raftkvs.tla:1346
           idx = 1;
         }
       }
@@ -4004,27 +4045,27 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1305
+  // raftkvs.tla:1312
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1305_32), $1305_24)) {
-    // raftkvs.tla:644
-    if (asBoolean(exploreFail(iface), $644_13)) {
-      // raftkvs.tla:644
+  if (lessOrEqual(next, len(matchIndex, $1312_32), $1312_24)) {
+    // raftkvs.tla:651
+    if (asBoolean(exploreFail(iface), $651_13)) {
+      // raftkvs.tla:651
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1307
+    // raftkvs.tla:1314
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1307_25) && memberOf(next, fieldOf(members_2, 'voters', $1307_50), $1307_41)) {
-      // raftkvs.tla:649
-      if (asBoolean(exploreFail(iface), $649_13)) {
-        // raftkvs.tla:650
+    if (notEquals(next, srvId, $1314_25) && memberOf(next, fieldOf(members_2, 'voters', $1314_50), $1314_41)) {
+      // raftkvs.tla:656
+      if (asBoolean(exploreFail(iface), $656_13)) {
+        // raftkvs.tla:657
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:650
+            // raftkvs.tla:657
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const cluster = iface.readAt(frame.cluster, srvId);
@@ -4038,14 +4079,14 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
             break;
           }
           default: {
-            // raftkvs.tla:650
+            // raftkvs.tla:657
             const fd = iface.readAt(frame.fd, next);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $650_57)) return BLOCKED;
+            if (!asBoolean(fd, $657_57)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:652
+        // raftkvs.tla:659
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         const cluster = iface.readAt(frame.cluster, srvId);
@@ -4058,8 +4099,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1311
-    next = add(next, 1, $1311_29);
+    // raftkvs.tla:1318
+    next = add(next, 1, $1318_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4069,39 +4110,39 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1318
-  if (notEquals(asked, emptyTuple, $1318_24)) {
-    // raftkvs.tla:644
-    if (asBoolean(exploreFail(iface), $644_13)) {
-      // raftkvs.tla:644
+  // raftkvs.tla:1325
+  if (notEquals(asked, emptyTuple, $1325_24)) {
+    // raftkvs.tla:651
+    if (asBoolean(exploreFail(iface), $651_13)) {
+      // raftkvs.tla:651
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1320
+    // raftkvs.tla:1327
     {
-      const request = lazy(() => head(asked, $1320_37));
-      // raftkvs.tla:1321
+      const request = lazy(() => head(asked, $1327_37));
+      // raftkvs.tla:1328
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1321_29),
+        fieldOf(request(), 'msource', $1328_29),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1321_62),
+          fieldOf(request(), 'mcmd', $1328_62),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1322_69)
+          fieldOf(request(), 'msource', $1329_69)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1324
-    asked = tail(asked, $1324_30);
+    // raftkvs.tla:1331
+    asked = tail(asked, $1331_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -4148,11 +4189,11 @@ class AServerRequestVoteFrame extends Frame {
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1361
+  // raftkvs.tla:1368
   frame.idx = 1;
-  // raftkvs.tla:1362
+  // raftkvs.tla:1369
   frame.term = 0;
-  // raftkvs.tla:1363
+  // raftkvs.tla:1370
   frame.isPreVote = false;
 }
 
@@ -4161,156 +4202,162 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
   let idx = frame.idx;
   let term = frame.term;
   let isPreVote = frame.isPreVote;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1369
+  // raftkvs.tla:1376
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1369_17)) {
-    // raftkvs.tla:1372
+  if (equals(state, leader(iface), $1376_17)) {
+    // raftkvs.tla:1379
     const quorumTimeout = iface.read(frame.quorumTimeout);
     if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $1372_23) && asBoolean(quorumTimeout, $1372_37))) return BLOCKED;
-    // raftkvs.tla:1373
+    if (!(asBoolean(sendPulses(iface), $1379_23) && asBoolean(quorumTimeout, $1379_37))) return BLOCKED;
+    // raftkvs.tla:1380
     const netLen = iface.readAt(frame.netLen, srvId);
     if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $1373_23)) return BLOCKED;
-    // raftkvs.tla:1374
+    if (!equals(netLen, 0, $1380_23)) return BLOCKED;
+    // raftkvs.tla:1381
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
     const heard = iface.readAt(frame.heard, srvId);
     if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1374_48)))) {
-      // raftkvs.tla:682
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1381_48)))) {
+      // raftkvs.tla:689
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $682_28), false, srvId, srvId)))
+      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $689_28), false, srvId, srvId)))
         return BLOCKED;
     }
-    // raftkvs.tla:1375
+    // raftkvs.tla:1382
     const heard_2 = iface.readAt(frame.heard, srvId);
     if (heard_2 === undefined) return BLOCKED;
     if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:1376
+    // raftkvs.tla:1383
     if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:1377
+    // raftkvs.tla:1384
     if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:1378
+    // raftkvs.tla:1385
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:1380
+    // raftkvs.tla:1387
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:1381
+      // raftkvs.tla:1388
       switch (iface.choose(0, 2)) {
         case 0: {
-          // raftkvs.tla:1383
-          if (notMemberOf(srvId, fieldOf(config, 'voters', $1383_42), $1383_29)) {
-            // raftkvs.tla:1384
+          // raftkvs.tla:1390
+          if (!isMember(iface, config, srvId)) {
+            // raftkvs.tla:1391
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1384_45), $1384_35) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $1384_84), $1384_63)))
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1391_45), $1391_35) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $1391_84), $1391_63)))
               return BLOCKED;
           }
-          // raftkvs.tla:1386
-          if (asBoolean(learns, $1386_29)) {
-            // raftkvs.tla:1386
+          // raftkvs.tla:1393
+          if (asBoolean(learns, $1393_29)) {
+            // raftkvs.tla:1393
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $1386_45)) return BLOCKED;
+            if (!greaterThan(lastIndex(iface, log), 0, $1393_45)) return BLOCKED;
           }
-          // raftkvs.tla:1387
+          // raftkvs.tla:1394
           const leaderTimeout = iface.read(frame.leaderTimeout);
           if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $1387_31)) return BLOCKED;
-          // raftkvs.tla:1389
+          if (!asBoolean(leaderTimeout, $1394_31)) return BLOCKED;
+          // raftkvs.tla:1396
           const netLen = iface.readAt(frame.netLen, srvId);
           if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $1389_31)) return BLOCKED;
-          // raftkvs.tla:1390
+          if (!equals(netLen, 0, $1396_31)) return BLOCKED;
+          // raftkvs.tla:1397
           const versions = iface.read(frame.versions);
           if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $1390_38), 0, $1390_38b) ||
-            asBoolean(learns, $1390_58) ||
-            equals(fieldOf(versions, 'new', $1390_68), founders(iface), $1390_68b);
+          isPreVote = greaterThan(fieldOf(config, 'index', $1397_38), 0, $1397_38b) ||
+            asBoolean(learns, $1397_58) ||
+            equals(fieldOf(versions, 'new', $1397_68), founders(iface), $1397_68b);
           break;
         }
         default: {
-          // raftkvs.tla:1392
+          // raftkvs.tla:1399
           const preVotes = iface.readAt(frame.preVotes, srvId);
           if (preVotes === undefined) return BLOCKED;
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $1392_31) && equals(leader_2, nil(iface), $1392_55) &&
-            equals(term, add(currentTerm, 1, $1392_85), $1392_78)))
+          if (!(notEquals(preVotes, emptySet, $1399_31) && equals(leader_2, nil(iface), $1399_55) &&
+            equals(term, add(currentTerm, 1, $1399_85), $1399_78)))
             return BLOCKED;
-          // raftkvs.tla:1393
+          // raftkvs.tla:1400
           const preVotes_2 = iface.readAt(frame.preVotes, srvId);
           if (preVotes_2 === undefined) return BLOCKED;
           const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
           if (learnerVotes === undefined) return BLOCKED;
           if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:1394
+          // raftkvs.tla:1401
           isPreVote = false;
         }
       }
-      // raftkvs.tla:1397
+      // raftkvs.tla:1404
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $1397_29);
-      // raftkvs.tla:1398
+      term = add(currentTerm, 1, $1404_29);
+      // raftkvs.tla:1405
       idx = 1;
-      // raftkvs.tla:1399
+      // raftkvs.tla:1406
       if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1400
+      // raftkvs.tla:1407
       if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // raftkvs.tla:1401
+      // raftkvs.tla:1409
       if (!iface.writeAt(
         frame.learnerVotes,
         srvId,
-        asBoolean(learns, $1401_47) ? makeSet([srvId], $1401_59) : emptySet
+        notMemberOf(
+          srvId,
+          union(fieldOf(config, 'voters', $1409_60), fieldOf(config, 'leaving', $1409_79), $1409_60b),
+          $1409_47
+        )
+          ? fieldOf(config, 'voters', $1409_99)
+          : asBoolean(learns, $1410_52) ? makeSet([srvId], $1410_64) : emptySet
       ))
         return BLOCKED;
-      // raftkvs.tla:1402
-      if (asBoolean(isPreVote, $1402_25)) {
-        // raftkvs.tla:1403
-        if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:1404
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1404_44))) return BLOCKED;
-      } else {
-        // raftkvs.tla:1407
-        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:1408
-        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        // raftkvs.tla:1409
-        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-        // raftkvs.tla:1410
-        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-        // raftkvs.tla:1411
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1411_50))) return BLOCKED;
+      // raftkvs.tla:1411
+      if (asBoolean(isPreVote, $1411_25)) {
         // raftkvs.tla:1412
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1412_48))) return BLOCKED;
+        if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
         // raftkvs.tla:1413
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1413_44))) return BLOCKED;
+      } else {
+        // raftkvs.tla:1416
+        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
+        // raftkvs.tla:1417
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        // raftkvs.tla:1418
+        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
+        // raftkvs.tla:1419
+        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+        // raftkvs.tla:1420
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1420_50))) return BLOCKED;
+        // raftkvs.tla:1421
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1421_48))) return BLOCKED;
+        // raftkvs.tla:1422
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1413_50)), () => learnerVotes)) {
-          // raftkvs.tla:1413
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1422_50)), () => learnerVotes)) {
+          // raftkvs.tla:1422
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
-        // raftkvs.tla:639
-        if (asBoolean(debug(iface), $639_13)) {
-          // raftkvs.tla:639
+        // raftkvs.tla:646
+        if (asBoolean(debug(iface), $646_13)) {
+          // raftkvs.tla:646
           iface.print(makeTuple('election', srvId, term));
         }
       }
@@ -4327,38 +4374,38 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:1420
+  // raftkvs.tla:1429
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1420_20)) {
-    // raftkvs.tla:644
-    if (asBoolean(exploreFail(iface), $644_13)) {
-      // raftkvs.tla:644
+  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1429_20)) {
+    // raftkvs.tla:651
+    if (asBoolean(exploreFail(iface), $651_13)) {
+      // raftkvs.tla:651
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1422
+    // raftkvs.tla:1431
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1422_21) && memberOf(idx, everybody(iface, members_3), $1422_36)) {
-      // raftkvs.tla:1423
-      if (asBoolean(isPreVote, $1423_25)) {
-        // raftkvs.tla:659
+    if (notEquals(idx, srvId, $1431_21) && memberOf(idx, everybody(iface, members_3), $1431_36)) {
+      // raftkvs.tla:1432
+      if (asBoolean(isPreVote, $1432_25)) {
+        // raftkvs.tla:666
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
         const plain = lazy(() => preVote(iface, term, log, srvId, idx));
-        const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
-        // raftkvs.tla:660
+        const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
+        // raftkvs.tla:667
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!asBoolean(isLearner, $660_18)) {
-          // raftkvs.tla:649
-          if (asBoolean(exploreFail(iface), $649_13)) {
-            // raftkvs.tla:650
+        if (!asBoolean(isLearner, $667_18)) {
+          // raftkvs.tla:656
+          if (asBoolean(exploreFail(iface), $656_13)) {
+            // raftkvs.tla:657
             switch (iface.choose(0, 2)) {
               case 0: {
-                // raftkvs.tla:650
+                // raftkvs.tla:657
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -4366,31 +4413,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 break;
               }
               default: {
-                // raftkvs.tla:650
+                // raftkvs.tla:657
                 const fd = iface.readAt(frame.fd, to());
                 if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $650_57)) return BLOCKED;
+                if (!asBoolean(fd, $657_57)) return BLOCKED;
               }
             }
           } else {
-            // raftkvs.tla:652
+            // raftkvs.tla:659
             const cluster = iface.readAt(frame.cluster, srvId);
             if (cluster === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
               return BLOCKED;
           }
         } else {
-          // raftkvs.tla:663
+          // raftkvs.tla:670
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
-          // raftkvs.tla:664
+          // raftkvs.tla:671
           if (isNew(iface, known, to())) {
-            // raftkvs.tla:649
-            if (asBoolean(exploreFail(iface), $649_13)) {
-              // raftkvs.tla:650
+            // raftkvs.tla:656
+            if (asBoolean(exploreFail(iface), $656_13)) {
+              // raftkvs.tla:657
               switch (iface.choose(1, 2)) {
                 case 0: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4400,14 +4447,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $650_57)) return BLOCKED;
+                  if (!asBoolean(fd, $657_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:652
+              // raftkvs.tla:659
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4416,57 +4463,57 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:666
+            // raftkvs.tla:673
             const members_4 = iface.readAt(frame.members, srvId);
             if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $666_39), $666_32) &&
-              equals(fieldOf(members_4, 'index', $666_52), 0, $666_52b) &&
-              equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
-              // raftkvs.tla:649
-              if (asBoolean(exploreFail(iface), $649_13)) {
-                // raftkvs.tla:650
+            if (memberOf(to(), fieldOf(known, 'old', $673_39), $673_32) &&
+              equals(fieldOf(members_4, 'index', $673_52), 0, $673_52b) &&
+              equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
+              // raftkvs.tla:656
+              if (asBoolean(exploreFail(iface), $656_13)) {
+                // raftkvs.tla:657
                 switch (iface.choose(2, 2)) {
                   case 0: {
-                    // raftkvs.tla:650
+                    // raftkvs.tla:657
                     if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     break;
                   }
                   default: {
-                    // raftkvs.tla:650
+                    // raftkvs.tla:657
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $650_57)) return BLOCKED;
+                    if (!asBoolean(fd, $657_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:652
+                // raftkvs.tla:659
                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:1425
+        // raftkvs.tla:1434
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1425_32) && equals(currentTerm, term, $1425_60)) {
-          // raftkvs.tla:659
+        if (equals(state, candidate(iface), $1434_32) && equals(currentTerm, term, $1434_60)) {
+          // raftkvs.tla:666
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
-          const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
-          // raftkvs.tla:660
+          const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
+          // raftkvs.tla:667
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (!asBoolean(isLearner, $660_18)) {
-            // raftkvs.tla:649
-            if (asBoolean(exploreFail(iface), $649_13)) {
-              // raftkvs.tla:650
+          if (!asBoolean(isLearner, $667_18)) {
+            // raftkvs.tla:656
+            if (asBoolean(exploreFail(iface), $656_13)) {
+              // raftkvs.tla:657
               switch (iface.choose(3, 2)) {
                 case 0: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -4474,31 +4521,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $650_57)) return BLOCKED;
+                  if (!asBoolean(fd, $657_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:652
+              // raftkvs.tla:659
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:663
+            // raftkvs.tla:670
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:664
+            // raftkvs.tla:671
             if (isNew(iface, known, to())) {
-              // raftkvs.tla:649
-              if (asBoolean(exploreFail(iface), $649_13)) {
-                // raftkvs.tla:650
+              // raftkvs.tla:656
+              if (asBoolean(exploreFail(iface), $656_13)) {
+                // raftkvs.tla:657
                 switch (iface.choose(4, 2)) {
                   case 0: {
-                    // raftkvs.tla:650
+                    // raftkvs.tla:657
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4508,14 +4555,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                     break;
                   }
                   default: {
-                    // raftkvs.tla:650
+                    // raftkvs.tla:657
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $650_57)) return BLOCKED;
+                    if (!asBoolean(fd, $657_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:652
+                // raftkvs.tla:659
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4524,30 +4571,30 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   return BLOCKED;
               }
             } else {
-              // raftkvs.tla:666
+              // raftkvs.tla:673
               const members_4 = iface.readAt(frame.members, srvId);
               if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $666_39), $666_32) &&
-                equals(fieldOf(members_4, 'index', $666_52), 0, $666_52b) &&
-                equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
-                // raftkvs.tla:649
-                if (asBoolean(exploreFail(iface), $649_13)) {
-                  // raftkvs.tla:650
+              if (memberOf(to(), fieldOf(known, 'old', $673_39), $673_32) &&
+                equals(fieldOf(members_4, 'index', $673_52), 0, $673_52b) &&
+                equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
+                // raftkvs.tla:656
+                if (asBoolean(exploreFail(iface), $656_13)) {
+                  // raftkvs.tla:657
                   switch (iface.choose(5, 2)) {
                     case 0: {
-                      // raftkvs.tla:650
+                      // raftkvs.tla:657
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       break;
                     }
                     default: {
-                      // raftkvs.tla:650
+                      // raftkvs.tla:657
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $650_57)) return BLOCKED;
+                      if (!asBoolean(fd, $657_57)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:652
+                  // raftkvs.tla:659
                   if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                 }
               }
@@ -4556,8 +4603,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:1429
-    idx = add(idx, 1, $1429_24);
+    // raftkvs.tla:1438
+    idx = add(idx, 1, $1438_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -4601,11 +4648,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1449
+  // raftkvs.tla:1458
   frame.isOwing = false;
-  // raftkvs.tla:1450
+  // raftkvs.tla:1459
   frame.inBulk = false;
-  // raftkvs.tla:1451
+  // raftkvs.tla:1460
   frame.heartbeat = false;
 }
 
@@ -4618,53 +4665,53 @@ function AServerAppendEntries_serverAppendEntriesLoop(
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1456
+  // raftkvs.tla:1465
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1456_19)) return BLOCKED;
-  // raftkvs.tla:1457
-  if (asBoolean(isOwing, $1457_17)) {
-    // raftkvs.tla:1457
+  if (!equals(state, leader(iface), $1465_19)) return BLOCKED;
+  // raftkvs.tla:1466
+  if (asBoolean(isOwing, $1466_17)) {
+    // raftkvs.tla:1466
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:1458
-  if (asBoolean(inBulk, $1458_17)) {
-    // raftkvs.tla:1458
+  // raftkvs.tla:1467
+  if (asBoolean(inBulk, $1467_17)) {
+    // raftkvs.tla:1467
     isOwing = false;
   } else {
-    // raftkvs.tla:1458
+    // raftkvs.tla:1467
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:1459
-  if (!asBoolean(heartbeat, $1459_18) && !asBoolean(inBulk, $1459_32)) {
-    // raftkvs.tla:1462
+  // raftkvs.tla:1468
+  if (!asBoolean(heartbeat, $1468_18) && !asBoolean(inBulk, $1468_32)) {
+    // raftkvs.tla:1471
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1463
+    // raftkvs.tla:1472
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1463_27) ||
+    if (!(equals(arrived, 0, $1472_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1463_42),
+        subtract(lastIndex(iface, log), commitIndex, $1472_42),
         maxAppendEntries(iface),
-        $1463_42b
+        $1472_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1466
+  // raftkvs.tla:1475
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -4679,34 +4726,34 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1469
+  // raftkvs.tla:1478
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1469_27), $1469_20)) {
-    // raftkvs.tla:644
-    if (asBoolean(exploreFail(iface), $644_13)) {
-      // raftkvs.tla:644
+  if (lessOrEqual(idx, len(matchIndex, $1478_27), $1478_20)) {
+    // raftkvs.tla:651
+    if (asBoolean(exploreFail(iface), $651_13)) {
+      // raftkvs.tla:651
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1471
+    // raftkvs.tla:1480
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $1471_21) || notEquals(state, leader(iface), $1471_36))) {
-      // raftkvs.tla:1473
+    if (!(equals(idx, srvId, $1480_21) || notEquals(state, leader(iface), $1480_36))) {
+      // raftkvs.tla:1482
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $1473_28) && !asBoolean(heartbeat, $1473_53) && !asBoolean(inBulk, $1473_67)) {
-        // raftkvs.tla:1475
-        if (!asBoolean(isOwing, $1475_26)) {
-          // raftkvs.tla:1476
+      if (memberOf(idx, spare, $1482_28) && !asBoolean(heartbeat, $1482_53) && !asBoolean(inBulk, $1482_67)) {
+        // raftkvs.tla:1484
+        if (!asBoolean(isOwing, $1484_26)) {
+          // raftkvs.tla:1485
           isOwing = true;
-          // raftkvs.tla:1477
+          // raftkvs.tla:1486
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1480
+        // raftkvs.tla:1489
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -4717,22 +4764,22 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $1485_33));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $1494_33));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $1487_32), 1, $1487_32b));
-        // raftkvs.tla:1490
+        const prev = lazy(() => subtract(applyFunction(next, idx, $1496_32), 1, $1496_32b));
+        // raftkvs.tla:1499
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $1490_63), $1490_55) &&
-            lessThan(match(), fieldOf(config, 'index', $1490_89), $1490_81))) {
-          // raftkvs.tla:1491
-          if (asBoolean(heartbeat, $1491_33) && asBoolean(sendPulses(iface), $1491_46)) {
-            // raftkvs.tla:649
-            if (asBoolean(exploreFail(iface), $649_13)) {
-              // raftkvs.tla:650
+          (memberOf(idx, fieldOf(config, 'leaving', $1499_63), $1499_55) &&
+            lessThan(match(), fieldOf(config, 'index', $1499_89), $1499_81))) {
+          // raftkvs.tla:1500
+          if (asBoolean(heartbeat, $1500_33) && asBoolean(sendPulses(iface), $1500_46)) {
+            // raftkvs.tla:656
+            if (asBoolean(exploreFail(iface), $656_13)) {
+              // raftkvs.tla:657
               switch (iface.choose(0, 2)) {
                 case 0: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -4742,14 +4789,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $650_57)) return BLOCKED;
+                  if (!asBoolean(fd, $657_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:652
+              // raftkvs.tla:659
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -4758,33 +4805,33 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:1494
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1494_41), $1494_33)) {
-            // raftkvs.tla:1499
-            const entries = equals(match(), prev(), $1499_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:1500
-            if (notEquals(entries, emptyTuple, $1500_41)) {
-              // raftkvs.tla:1501
+          // raftkvs.tla:1503
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1503_41), $1503_33)) {
+            // raftkvs.tla:1508
+            const entries = equals(match(), prev(), $1508_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:1509
+            if (notEquals(entries, emptyTuple, $1509_41)) {
+              // raftkvs.tla:1510
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $1501_90), $1501_83), 1, $1501_83b),
-                  $1501_61
+                  () => add(add(prev(), len(entries, $1510_90), $1510_83), 1, $1510_83b),
+                  $1510_61
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:1503
-            if (asBoolean(heartbeat, $1503_41) || notEquals(entries, emptyTuple, $1503_54)) {
-              // raftkvs.tla:649
-              if (asBoolean(exploreFail(iface), $649_13)) {
-                // raftkvs.tla:650
+            // raftkvs.tla:1512
+            if (asBoolean(heartbeat, $1512_41) || notEquals(entries, emptyTuple, $1512_54)) {
+              // raftkvs.tla:656
+              if (asBoolean(exploreFail(iface), $656_13)) {
+                // raftkvs.tla:657
                 switch (iface.choose(1, 2)) {
                   case 0: {
-                    // raftkvs.tla:650
+                    // raftkvs.tla:657
                     const commitIndex = iface.readAt(frame.commitIndex, srvId);
                     if (commitIndex === undefined) return BLOCKED;
                     if (!iface.writeAt(
@@ -4801,14 +4848,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                     break;
                   }
                   default: {
-                    // raftkvs.tla:650
+                    // raftkvs.tla:657
                     const fd = iface.readAt(frame.fd, idx);
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $650_57)) return BLOCKED;
+                    if (!asBoolean(fd, $657_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:652
+                // raftkvs.tla:659
                 const commitIndex = iface.readAt(frame.commitIndex, srvId);
                 if (commitIndex === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -4824,24 +4871,24 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $1509_40)) {
-            // raftkvs.tla:1509
-            // raftkvs.tla:1511
+          } else if (asBoolean(heartbeat, $1518_40)) {
+            // raftkvs.tla:1518
+            // raftkvs.tla:1520
             const under = iface.readAt(frame.transfers, srvId);
             if (under === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent = lazy(
-              () => inDomain(idx, under, $1513_55, $1513_47)
-                ? applyFunction(under, idx, $1513_73)
+              () => inDomain(idx, under, $1522_55, $1522_47)
+                ? applyFunction(under, idx, $1522_73)
                 : newTransfer(iface, snapshot)
             );
-            // raftkvs.tla:649
-            if (asBoolean(exploreFail(iface), $649_13)) {
-              // raftkvs.tla:650
+            // raftkvs.tla:656
+            if (asBoolean(exploreFail(iface), $656_13)) {
+              // raftkvs.tla:657
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -4850,8 +4897,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent(), 'snapshot', $1516_71),
-                        fieldOf(sent(), 'part', $1516_86),
+                        fieldOf(sent(), 'snapshot', $1525_71),
+                        fieldOf(sent(), 'part', $1525_86),
                         emptyTuple,
                         srvId,
                         idx
@@ -4864,14 +4911,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:650
+                  // raftkvs.tla:657
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $650_57)) return BLOCKED;
+                  if (!asBoolean(fd, $657_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:652
+              // raftkvs.tla:659
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -4880,8 +4927,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent(), 'snapshot', $1516_71),
-                    fieldOf(sent(), 'part', $1516_86),
+                    fieldOf(sent(), 'snapshot', $1525_71),
+                    fieldOf(sent(), 'part', $1525_86),
                     emptyTuple,
                     srvId,
                     idx
@@ -4896,28 +4943,28 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:1523
-    idx = add(idx, 1, $1523_24);
+    // raftkvs.tla:1532
+    idx = add(idx, 1, $1532_24);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1525
+  // raftkvs.tla:1534
   heartbeat = false;
-  // raftkvs.tla:1526
+  // raftkvs.tla:1535
   inBulk = false;
-  // raftkvs.tla:1528
+  // raftkvs.tla:1537
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1528_17)) {
-    // raftkvs.tla:1529
+  if (equals(state, leader(iface), $1537_17)) {
+    // raftkvs.tla:1538
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1530
-    if (lessThan(applyFunction(matched, srvId, $1530_25), lastIndex(iface, xlog), $1530_25b)) {
-      // raftkvs.tla:1531
+    // raftkvs.tla:1539
+    if (lessThan(applyFunction(matched, srvId, $1539_25), lastIndex(iface, xlog), $1539_25b)) {
+      // raftkvs.tla:1540
       if (!iface.writeAt(
         frame.plog,
         srvId,
@@ -4926,17 +4973,17 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1532_71), 1, $1532_71b),
+            add(applyFunction(matched, srvId, $1541_71), 1, $1541_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1533
+      // raftkvs.tla:1542
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1533_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1542_46)
       ))
         return BLOCKED;
     }
@@ -4977,7 +5024,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1554
+  // raftkvs.tla:1563
   frame.newCommitIndex = 0;
 }
 
@@ -4987,18 +5034,18 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1559
+  // raftkvs.tla:1568
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1559_19)) return BLOCKED;
-  // raftkvs.tla:1560
+  if (!equals(state, leader(iface), $1568_19)) return BLOCKED;
+  // raftkvs.tla:1569
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -5008,45 +5055,45 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1562_35), matchIndex, joining);
-    // raftkvs.tla:1565
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1571_35), matchIndex, joining);
+    // raftkvs.tla:1574
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $1565_42),
-          (k) => greaterThan(applyFunction(matched, k, $1565_59), committed, $1565_59b),
-          $1565_35,
-          $1565_23
+          domain(matched, $1574_42),
+          (k) => greaterThan(applyFunction(matched, k, $1574_59), committed, $1574_59b),
+          $1574_35,
+          $1574_23
         ),
         2,
-        $1565_23b
+        $1574_23b
       ),
-      cardinality(domain(matched, $1565_103), $1565_91),
-      $1565_23c
+      cardinality(domain(matched, $1574_103), $1574_91),
+      $1574_23c
     ))
       return BLOCKED;
-    // raftkvs.tla:1566
+    // raftkvs.tla:1575
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:1567
-    if (!greaterThan(agreed, committed, $1567_27)) return BLOCKED;
-    // raftkvs.tla:1569
+    // raftkvs.tla:1576
+    if (!greaterThan(agreed, committed, $1576_27)) return BLOCKED;
+    // raftkvs.tla:1578
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1569_27)) return BLOCKED;
-    // raftkvs.tla:1570
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1578_27)) return BLOCKED;
+    // raftkvs.tla:1579
     newCommitIndex = agreed;
-    // raftkvs.tla:1571
-    if (asBoolean(thrifty(iface), $1571_25)) {
-      // raftkvs.tla:1571
+    // raftkvs.tla:1580
+    if (asBoolean(thrifty(iface), $1580_25)) {
+      // raftkvs.tla:1580
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $1571_59),
-          (k) => lessThan(applyFunction(matched, k, $1571_76), agreed, $1571_76b),
-          $1571_52
+          domain(matched, $1580_59),
+          (k) => lessThan(applyFunction(matched, k, $1580_76), agreed, $1580_76b),
+          $1580_52
         )
       ))
         return BLOCKED;
@@ -5059,78 +5106,78 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1578
+  // raftkvs.tla:1587
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1578_20)) {
-    // raftkvs.tla:644
-    if (asBoolean(exploreFail(iface), $644_13)) {
-      // raftkvs.tla:644
+  if (lessThan(commitIndex, newCommitIndex, $1587_20)) {
+    // raftkvs.tla:651
+    if (asBoolean(exploreFail(iface), $651_13)) {
+      // raftkvs.tla:651
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1580
+    // raftkvs.tla:1589
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1584_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1593_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1585_29) ? far() : add(from_, 1, $1585_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1594_29) ? far() : add(from_, 1, $1594_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1586_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1595_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1589
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1589_34))) return BLOCKED;
-      // raftkvs.tla:1590
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1590_40))) return BLOCKED;
-      // raftkvs.tla:1591
+      // raftkvs.tla:1598
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1598_34))) return BLOCKED;
+      // raftkvs.tla:1599
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1599_40))) return BLOCKED;
+      // raftkvs.tla:1600
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1592
-      if (equals(fieldOf(entry(), 'term', $1592_25), ownTerm(), $1592_25b)) {
-        // raftkvs.tla:1593
+      // raftkvs.tla:1601
+      if (equals(fieldOf(entry(), 'term', $1601_25), ownTerm(), $1601_25b)) {
+        // raftkvs.tla:1602
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1593_63)),
-          lazy(() => applyFunction(applied, 2, $1593_75)),
+          lazy(() => applyFunction(applied, 1, $1602_63)),
+          lazy(() => applyFunction(applied, 2, $1602_75)),
           () => srvId
         );
-        // raftkvs.tla:1594
-        if (greaterThan(len(answer_2, $1594_33), 0, $1594_33b)) {
-          // raftkvs.tla:1595
+        // raftkvs.tla:1603
+        if (greaterThan(len(answer_2, $1603_33), 0, $1603_33b)) {
+          // raftkvs.tla:1604
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1595_37), 'type', $1595_37b),
+            fieldOf(fieldOf(entry(), 'cmd', $1604_37), 'type', $1604_37b),
             openSession(iface),
-            $1595_37c
+            $1604_37c
           ) ||
             equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1595_69), 'type', $1595_69b),
+              fieldOf(fieldOf(entry(), 'cmd', $1604_69), 'type', $1604_69b),
               changeServer(iface),
-              $1595_69c
+              $1604_69c
             )) {
-            // raftkvs.tla:1596
+            // raftkvs.tla:1605
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1596_41),
-              withServers(iface, applyFunction(answer_2, 1, $1596_70), members_2)
+              fieldOf(entry(), 'client', $1605_41),
+              withServers(iface, applyFunction(answer_2, 1, $1605_70), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:1598
+            // raftkvs.tla:1607
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1598_41),
-              applyFunction(answer_2, 1, $1598_58)
+              fieldOf(entry(), 'client', $1607_41),
+              applyFunction(answer_2, 1, $1607_58)
             ))
               return BLOCKED;
           }
@@ -5139,7 +5186,7 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1607
+  // raftkvs.tla:1616
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5148,13 +5195,13 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1607_20) &&
-    notMemberOf(srvId, fieldOf(members_2, 'voters', $1608_33), $1608_20) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1609_20), commitIndex_2, $1609_20b)) {
-    // raftkvs.tla:682
+  if (equals(state, leader(iface), $1616_20) &&
+    isRemoved(iface, members_2, srvId) &&
+    lessOrEqual(fieldOf(members_3, 'index', $1618_20), commitIndex_2, $1618_20b)) {
+    // raftkvs.tla:689
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $682_28), false, srvId, srvId)))
+    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $689_28), false, srvId, srvId)))
       return BLOCKED;
   }
   return label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop;
@@ -5198,14 +5245,14 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1633
+  // raftkvs.tla:1642
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5213,55 +5260,55 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1635
+    // raftkvs.tla:1644
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1635_24) &&
-      equals(state, candidate(iface), $1636_24) &&
+    if (asBoolean(signal, $1644_24) &&
+      equals(state, candidate(iface), $1645_24) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1638
+      // raftkvs.tla:1647
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1638_55), $1638_48),
-          () => add(lastIndex(iface, xlog), 1, $1638_74),
-          $1638_41
+          domain(fieldOf(config, 'servers', $1647_55), $1647_48),
+          () => add(lastIndex(iface, xlog), 1, $1647_74),
+          $1647_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1639
+      // raftkvs.tla:1648
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1639_56), $1639_49),
-          (j) => equals(j, srvId, $1639_78) ? lastIndex(iface, xlog) : 0,
-          $1639_42
+          domain(fieldOf(config, 'servers', $1648_56), $1648_49),
+          (j) => equals(j, srvId, $1648_78) ? lastIndex(iface, xlog) : 0,
+          $1648_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1640
+      // raftkvs.tla:1649
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1641
+      // raftkvs.tla:1650
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1643
+      // raftkvs.tla:1652
       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1644
+      // raftkvs.tla:1653
       if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1645
+      // raftkvs.tla:1654
       if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1646
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1646_41))) return BLOCKED;
-      // raftkvs.tla:1647
+      // raftkvs.tla:1655
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1655_41))) return BLOCKED;
+      // raftkvs.tla:1656
       if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1648
-      if (greaterThan(fieldOf(config, 'index', $1648_25), 0, $1648_25b)) {
-        // raftkvs.tla:1650
+      // raftkvs.tla:1657
+      if (greaterThan(fieldOf(config, 'index', $1657_25), 0, $1657_25b)) {
+        // raftkvs.tla:1659
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5271,11 +5318,11 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1652
+      // raftkvs.tla:1661
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:639
-      if (asBoolean(debug(iface), $639_13)) {
-        // raftkvs.tla:639
+      // raftkvs.tla:646
+      if (asBoolean(debug(iface), $646_13)) {
+        // raftkvs.tla:646
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -5309,57 +5356,57 @@ class AServerReconfigureFrame extends Frame {
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1672
+  // raftkvs.tla:1681
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1672_28));
-    // raftkvs.tla:1673
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1681_28));
+    // raftkvs.tla:1682
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1673_21)) {
-      // raftkvs.tla:1675
+    if (notEquals(state, leader(iface), $1682_21)) {
+      // raftkvs.tla:1684
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1675_27), nil(iface), $1675_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1676_28), 0, $1676_28b)) {
-      // raftkvs.tla:1676
-      // raftkvs.tla:1679
+      if (!notEquals(fieldOf(changesCh, 'msource', $1684_27), nil(iface), $1684_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1685_28), 0, $1685_28b)) {
+      // raftkvs.tla:1685
+      // raftkvs.tla:1688
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1680
-        if (!equals(fieldOf(known, 'old', $1680_31), emptySet, $1680_31b)) return BLOCKED;
-        // raftkvs.tla:1681
-        if (notEquals(fieldOf(known, 'new', $1681_29), founders(iface), $1681_29b)) {
-          // raftkvs.tla:1681
+        // raftkvs.tla:1689
+        if (!equals(fieldOf(known, 'old', $1689_31), emptySet, $1689_31b)) return BLOCKED;
+        // raftkvs.tla:1690
+        if (notEquals(fieldOf(known, 'new', $1690_29), founders(iface), $1690_29b)) {
+          // raftkvs.tla:1690
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1681_59)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1690_59)) return BLOCKED;
         }
       }
-      // raftkvs.tla:731
+      // raftkvs.tla:738
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $1683_35),
+          except(config(), 'cluster', incarnation, $1692_35),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $731_69),
-          $731_44
+          () => add(lastIndex(iface, xlog), 1, $738_69),
+          $738_44
         );
-        // raftkvs.tla:732
+        // raftkvs.tla:739
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:733
+        // raftkvs.tla:740
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5375,57 +5422,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$34(/* members: */ indexed),
-                  $734_49
+                  $741_49
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:735
+        // raftkvs.tla:742
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:736
+        // raftkvs.tla:743
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:738
+      // raftkvs.tla:745
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1685
+      // raftkvs.tla:1694
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:1686
+          // raftkvs.tla:1695
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1686_65));
-          // raftkvs.tla:725
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1695_65));
+          // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $725_15), 0, $725_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $725_35), commitIndex, $725_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $732_15), 0, $732_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $732_35), commitIndex, $732_35b)))
             return BLOCKED;
-          // raftkvs.tla:726
+          // raftkvs.tla:733
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $726_15)) return BLOCKED;
-          // raftkvs.tla:1688
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
+          // raftkvs.tla:1697
           const reachable = iface.readAt(frame.reachable, srvId);
           if (reachable === undefined) return BLOCKED;
           const heard = iface.readAt(frame.heard, srvId);
@@ -5434,32 +5481,32 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (joining === undefined) return BLOCKED;
           const working = lazy(
             () => difference(
-              unionWith(union(reachable, heard, $1689_44), srvId, $1689_44b),
-              domain(joining, $1689_95),
-              $1689_43
+              unionWith(union(reachable, heard, $1698_44), srvId, $1698_44b),
+              domain(joining, $1698_95),
+              $1698_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1690_59),
-              lazy(() => fieldOf(cmd(), 'value', $1690_71)),
+              fieldOf(cmd(), 'server', $1699_59),
+              lazy(() => fieldOf(cmd(), 'value', $1699_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1691_41) &&
+            () => equals(refusal_2(), noValue(iface), $1700_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1691_80),
-                fieldOf(sm, 'sessions', $1691_97)
+                fieldOf(request, 'msource', $1700_80),
+                fieldOf(sm, 'sessions', $1700_97)
               )
           );
-          // raftkvs.tla:731
+          // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -5468,17 +5515,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1693_80)),
-                  fieldOf(cmd(), 'value', $1693_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1702_80)),
+                  fieldOf(cmd(), 'value', $1702_92)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $731_69),
-              $731_44
+              () => add(lastIndex(iface, xlog), 1, $738_69),
+              $738_44
             );
-            // raftkvs.tla:732
+            // raftkvs.tla:739
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:733
+            // raftkvs.tla:740
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5490,96 +5537,96 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1694_47),
+                    /* client: */ fieldOf(request, 'msource', $1703_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1694_64),
+                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1703_64),
                       record$34(/* members: */ indexed),
-                      $734_49
+                      $741_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:735
+            // raftkvs.tla:742
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:736
+            // raftkvs.tla:743
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:738
+          // raftkvs.tla:745
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:1699
+          // raftkvs.tla:1708
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1699_37);
-          const j_count = elementCount(j_set, $1699_37);
+          const j_set = domain(joining, $1708_37);
+          const j_count = elementCount(j_set, $1708_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1699_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1708_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1699_67), 'name', $1699_67b));
-          // raftkvs.tla:1700
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1708_67), 'name', $1708_67b));
+          // raftkvs.tla:1709
           if (!(isMember(iface, config(), j) &&
             notEquals(
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1700_58), j, $1700_58b),
+                applyFunction(fieldOf(config(), 'incarnations', $1709_58), j, $1709_58b),
                 'name',
-                $1700_58c
+                $1709_58c
               ),
               name(),
-              $1700_58d
+              $1709_58d
             )))
             return BLOCKED;
-          // raftkvs.tla:725
+          // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $725_15), 0, $725_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $725_35), commitIndex, $725_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $732_15), 0, $732_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $732_35), commitIndex, $732_35b)))
             return BLOCKED;
-          // raftkvs.tla:726
+          // raftkvs.tla:733
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $726_15)) return BLOCKED;
-          // raftkvs.tla:1702
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
+          // raftkvs.tla:1711
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1702_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1711_72))
           );
-          // raftkvs.tla:731
+          // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1703_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1712_47),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $731_69),
-              $731_44
+              () => add(lastIndex(iface, xlog), 1, $738_69),
+              $738_44
             );
-            // raftkvs.tla:732
+            // raftkvs.tla:739
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:733
+            // raftkvs.tla:740
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5595,108 +5642,108 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$34(/* members: */ indexed),
-                      $734_49
+                      $741_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:735
+            // raftkvs.tla:742
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:736
+            // raftkvs.tla:743
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:738
+          // raftkvs.tla:745
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:1708
+          // raftkvs.tla:1717
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1708_51), $1708_44),
-              fieldOf(config(), 'voters', $1708_68),
-              $1708_44b
+              domain(fieldOf(config(), 'servers', $1717_51), $1717_44),
+              fieldOf(config(), 'voters', $1717_68),
+              $1717_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1708_37
+            $1717_37
           );
-          const j_count = elementCount(j_set, $1708_37);
+          const j_count = elementCount(j_set, $1717_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1708_37);
-          // raftkvs.tla:725
+          const j = elementAt(j_set, iface.choose(2, j_count), $1717_37);
+          // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $725_15), 0, $725_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $725_35), commitIndex, $725_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $732_15), 0, $732_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $732_35), commitIndex, $732_35b)))
             return BLOCKED;
-          // raftkvs.tla:726
+          // raftkvs.tla:733
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $726_15)) return BLOCKED;
-          // raftkvs.tla:1710
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
+          // raftkvs.tla:1719
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          if (!(!inDomain(j, joining, $1710_41, $1710_35) ||
+          if (!(!inDomain(j, joining, $1719_41, $1719_35) ||
             equals(
-              fieldOf(applyFunction(joining_2, j, $1710_66), 'name', $1710_66b),
+              fieldOf(applyFunction(joining_2, j, $1719_66), 'name', $1719_66b),
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1710_91), j, $1710_91b),
+                applyFunction(fieldOf(config(), 'incarnations', $1719_91), j, $1719_91b),
                 'name',
-                $1710_91c
+                $1719_91c
               ),
-              $1710_66c
+              $1719_66c
             )))
             return BLOCKED;
-          // raftkvs.tla:1711
+          // raftkvs.tla:1720
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1711_35),
+            applyFunction(matchIndex, j, $1720_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1711_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1711_81)
+              fieldOf(config(), 'index', $1720_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1720_81)
             ),
-            $1711_35b
+            $1720_35b
           ))
             return BLOCKED;
-          // raftkvs.tla:731
+          // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1712_69), $1712_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1721_69), $1721_43),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $731_69),
-              $731_44
+              () => add(lastIndex(iface, xlog), 1, $738_69),
+              $738_44
             );
-            // raftkvs.tla:732
+            // raftkvs.tla:739
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:733
+            // raftkvs.tla:740
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5712,33 +5759,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$34(/* members: */ indexed),
-                      $734_49
+                      $741_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:735
+            // raftkvs.tla:742
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $735_64), $735_60), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:736
+            // raftkvs.tla:743
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $736_62), $736_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:738
+          // raftkvs.tla:745
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -5771,178 +5818,178 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1728
+  // raftkvs.tla:1737
   frame.greeted = emptySet;
 }
 
 function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
   const srvId = frame.srvId;
   let greeted = frame.greeted;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1733
+  // raftkvs.tla:1742
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1734
+    // raftkvs.tla:1743
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1736
+        // raftkvs.tla:1745
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1736_27) &&
-          notEquals(fieldOf(config, 'cluster', $1736_55), unknown_(iface), $1736_55b)))
+        if (!(equals(cluster, unknown_(iface), $1745_27) &&
+          notEquals(fieldOf(config, 'cluster', $1745_55), unknown_(iface), $1745_55b)))
           return BLOCKED;
-        // raftkvs.tla:1737
+        // raftkvs.tla:1746
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1737_49), $1737_27)) return BLOCKED;
-        // raftkvs.tla:1738
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1738_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1746_49), $1746_27)) return BLOCKED;
+        // raftkvs.tla:1747
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1747_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1741
+        // raftkvs.tla:1750
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1741_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1741_64), $1741_57, $1741_47)))
+        if (!(asBoolean(isLearner, $1750_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1750_64), $1750_57, $1750_47)))
           return BLOCKED;
-        // raftkvs.tla:1742
+        // raftkvs.tla:1751
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1742_27), srvId, $1742_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1751_27), srvId, $1751_27b),
             'name',
-            $1742_27c
+            $1751_27c
           ),
           incarnation,
-          $1742_27d
+          $1751_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1743
+        // raftkvs.tla:1752
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1743_49), srvId, $1743_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1752_49), srvId, $1752_49b),
             'index',
-            $1743_49c
+            $1752_49c
           ),
-          $1743_27
+          $1752_27
         ))
           return BLOCKED;
-        // raftkvs.tla:676
+        // raftkvs.tla:683
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:677
+        // raftkvs.tla:684
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       case 2: {
-        // raftkvs.tla:1747
+        // raftkvs.tla:1756
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1747_27) && asBoolean(isVouchedFor, $1747_47))) return BLOCKED;
-        // raftkvs.tla:676
+        if (!(asBoolean(isLearner, $1756_27) && asBoolean(isVouchedFor, $1756_47))) return BLOCKED;
+        // raftkvs.tla:683
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:677
+        // raftkvs.tla:684
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1752
+        // raftkvs.tla:1761
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1752_27) && memberOf(srvId, founders(iface), $1752_47))) return BLOCKED;
-        // raftkvs.tla:1753
+        if (!(asBoolean(isLearner, $1761_27) && memberOf(srvId, founders(iface), $1761_47))) return BLOCKED;
+        // raftkvs.tla:1762
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1753_27)) return BLOCKED;
-        // raftkvs.tla:1754
+        if (!equals(lastIndex(iface, log), 0, $1762_27)) return BLOCKED;
+        // raftkvs.tla:1763
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1754_35);
-        // raftkvs.tla:1755
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1763_35);
+        // raftkvs.tla:1764
         if (!forAll(
-          domain(known, $1755_40),
-          (j) => notEquals(applyFunction(known, j, $1755_55), 'data', $1755_55b),
-          $1755_31
+          domain(known, $1764_40),
+          (j) => notEquals(applyFunction(known, j, $1764_55), 'data', $1764_55b),
+          $1764_31
         ))
           return BLOCKED;
-        // raftkvs.tla:1756
-        if (subsetOf(contacts(iface), domain(known, $1756_48), $1756_29)) {
-          // raftkvs.tla:676
+        // raftkvs.tla:1765
+        if (subsetOf(contacts(iface), domain(known, $1765_48), $1765_29)) {
+          // raftkvs.tla:683
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:677
+          // raftkvs.tla:684
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1758
+          // raftkvs.tla:1767
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1760
+          // raftkvs.tla:1769
           switch (iface.choose(1, 3)) {
             case 0: {
-              // raftkvs.tla:1761
+              // raftkvs.tla:1770
               if (!hasQuorum$lazy(
                 iface,
                 config,
                 lazy(
                   () => setFilter(
-                    domain(known, $1761_64),
-                    (j) => equals(applyFunction(known, j, $1761_79), 'new', $1761_79b),
-                    $1761_57
+                    domain(known, $1770_64),
+                    (j) => equals(applyFunction(known, j, $1770_79), 'new', $1770_79b),
+                    $1770_57
                   )
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1762
+              // raftkvs.tla:1771
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1762_39)) return BLOCKED;
-              // raftkvs.tla:676
+              if (!asBoolean(foundingTimeout, $1771_39)) return BLOCKED;
+              // raftkvs.tla:683
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:677
+              // raftkvs.tla:684
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1764
+              // raftkvs.tla:1773
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             case 1: {
-              // raftkvs.tla:1766
+              // raftkvs.tla:1775
               const j_set = difference(
                 contacts(iface),
-                union(domain(known, $1766_57), greeted, $1766_57b),
-                $1766_45
+                union(domain(known, $1775_57), greeted, $1775_57b),
+                $1775_45
               );
-              const j_count = elementCount(j_set, $1766_45);
+              const j_count = elementCount(j_set, $1775_45);
               if (j_count === 0) return BLOCKED;
-              const j = elementAt(j_set, iface.choose(2, j_count), $1766_45);
-              // raftkvs.tla:1767
+              const j = elementAt(j_set, iface.choose(2, j_count), $1775_45);
+              // raftkvs.tla:1776
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
               if (!isNew(iface, versions, j)) return BLOCKED;
-              // raftkvs.tla:659
+              // raftkvs.tla:666
               {
                 const plain = lazy(() => join(iface, srvId, j));
-                const to = lazy(() => fieldOf(plain(), 'mdest', $659_37));
-                // raftkvs.tla:660
+                const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
+                // raftkvs.tla:667
                 const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                 if (isLearner_2 === undefined) return BLOCKED;
-                if (!asBoolean(isLearner_2, $660_18)) {
-                  // raftkvs.tla:649
-                  if (asBoolean(exploreFail(iface), $649_13)) {
-                    // raftkvs.tla:650
+                if (!asBoolean(isLearner_2, $667_18)) {
+                  // raftkvs.tla:656
+                  if (asBoolean(exploreFail(iface), $656_13)) {
+                    // raftkvs.tla:657
                     switch (iface.choose(3, 2)) {
                       case 0: {
-                        // raftkvs.tla:650
+                        // raftkvs.tla:657
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -5950,31 +5997,31 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                         break;
                       }
                       default: {
-                        // raftkvs.tla:650
+                        // raftkvs.tla:657
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $650_57)) return BLOCKED;
+                        if (!asBoolean(fd, $657_57)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:652
+                    // raftkvs.tla:659
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:663
+                  // raftkvs.tla:670
                   const known_2 = iface.read(frame.versions);
                   if (known_2 === undefined) return BLOCKED;
-                  // raftkvs.tla:664
+                  // raftkvs.tla:671
                   if (isNew(iface, known_2, to())) {
-                    // raftkvs.tla:649
-                    if (asBoolean(exploreFail(iface), $649_13)) {
-                      // raftkvs.tla:650
+                    // raftkvs.tla:656
+                    if (asBoolean(exploreFail(iface), $656_13)) {
+                      // raftkvs.tla:657
                       switch (iface.choose(4, 2)) {
                         case 0: {
-                          // raftkvs.tla:650
+                          // raftkvs.tla:657
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5984,14 +6031,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                           break;
                         }
                         default: {
-                          // raftkvs.tla:650
+                          // raftkvs.tla:657
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $650_57)) return BLOCKED;
+                          if (!asBoolean(fd, $657_57)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:652
+                      // raftkvs.tla:659
                       const cluster = iface.readAt(frame.cluster, srvId);
                       if (cluster === undefined) return BLOCKED;
                       const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -6000,49 +6047,49 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                         return BLOCKED;
                     }
                   } else {
-                    // raftkvs.tla:666
+                    // raftkvs.tla:673
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (memberOf(to(), fieldOf(known_2, 'old', $666_39), $666_32) &&
-                      equals(fieldOf(members_2, 'index', $666_52), 0, $666_52b) &&
-                      equals(fieldOf(plain(), 'mtype', $666_80), appendEntriesResponse(iface), $666_80b)) {
-                      // raftkvs.tla:649
-                      if (asBoolean(exploreFail(iface), $649_13)) {
-                        // raftkvs.tla:650
+                    if (memberOf(to(), fieldOf(known_2, 'old', $673_39), $673_32) &&
+                      equals(fieldOf(members_2, 'index', $673_52), 0, $673_52b) &&
+                      equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
+                      // raftkvs.tla:656
+                      if (asBoolean(exploreFail(iface), $656_13)) {
+                        // raftkvs.tla:657
                         switch (iface.choose(5, 2)) {
                           case 0: {
-                            // raftkvs.tla:650
+                            // raftkvs.tla:657
                             if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                             break;
                           }
                           default: {
-                            // raftkvs.tla:650
+                            // raftkvs.tla:657
                             const fd = iface.readAt(frame.fd, to());
                             if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $650_57)) return BLOCKED;
+                            if (!asBoolean(fd, $657_57)) return BLOCKED;
                           }
                         }
                       } else {
-                        // raftkvs.tla:652
+                        // raftkvs.tla:659
                         if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       }
                     }
                   }
                 }
               }
-              // raftkvs.tla:1769
-              greeted = unionWith(greeted, j, $1769_48);
-              // raftkvs.tla:1770
+              // raftkvs.tla:1778
+              greeted = unionWith(greeted, j, $1778_48);
+              // raftkvs.tla:1779
               if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1773
+              // raftkvs.tla:1782
               const joinTimeout = iface.read(frame.joinTimeout);
               if (joinTimeout === undefined) return BLOCKED;
-              if (!(notEquals(greeted, emptySet, $1773_39) && asBoolean(joinTimeout, $1773_55)))
+              if (!(notEquals(greeted, emptySet, $1782_39) && asBoolean(joinTimeout, $1782_55)))
                 return BLOCKED;
-              // raftkvs.tla:1774
+              // raftkvs.tla:1783
               greeted = emptySet;
             }
           }
@@ -6077,22 +6124,22 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
   frame: AServerTakeSnapshotFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:644
-  if (asBoolean(exploreFail(iface), $644_13)) {
-    // raftkvs.tla:644
+  // raftkvs.tla:651
+  if (asBoolean(exploreFail(iface), $651_13)) {
+    // raftkvs.tla:651
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $644_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1793
+  // raftkvs.tla:1802
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1795
-    if (!greaterThan(fieldOf(config, 'index', $1795_23), 0, $1795_23b)) return BLOCKED;
-    // raftkvs.tla:1796
+    // raftkvs.tla:1804
+    if (!greaterThan(fieldOf(config, 'index', $1804_23), 0, $1804_23b)) return BLOCKED;
+    // raftkvs.tla:1805
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6100,7 +6147,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1799_34) ? applyFunction(matchIndex, srvId, $1799_61) : committed
+      () => equals(state, leader(iface), $1808_34) ? applyFunction(matchIndex, srvId, $1808_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6109,12 +6156,12 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1806
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1806_35), $1806_27) &&
-      greaterOrEqual(written(), committed, $1806_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1806_73), committed, $1806_73b)))
+    // raftkvs.tla:1815
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1815_35), $1815_27) &&
+      greaterOrEqual(written(), committed, $1815_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1815_73), committed, $1815_73b)))
       return BLOCKED;
-    // raftkvs.tla:1807
+    // raftkvs.tla:1816
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
@@ -6127,26 +6174,26 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1812
+    // raftkvs.tla:1821
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$37(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1812_70), $1812_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1821_70), $1821_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1813
+    // raftkvs.tla:1822
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1813_25) &&
+    if (equals(state_2, leader(iface), $1822_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1813_69), $1813_62), $1813_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1822_69), $1822_62), $1822_50),
         maxSessions(iface),
-        $1813_50b
+        $1822_50b
       )) {
-      // raftkvs.tla:1815
+      // raftkvs.tla:1824
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6159,16 +6206,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1816_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1825_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1817
+      // raftkvs.tla:1826
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1819
+      // raftkvs.tla:1828
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6185,14 +6232,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1829
+  // raftkvs.tla:1838
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1831
+  // raftkvs.tla:1840
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6216,25 +6263,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1836
+  // raftkvs.tla:1845
   frame.servers = contacts(iface);
-  // raftkvs.tla:1837
+  // raftkvs.tla:1846
   frame.leader = nil(iface);
-  // raftkvs.tla:1840
+  // raftkvs.tla:1849
   frame.reqIdx = 0;
-  // raftkvs.tla:1841
+  // raftkvs.tla:1850
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1845
+  // raftkvs.tla:1854
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1846
-  reqIdx = add(reqIdx, 1, $1846_23);
+  // raftkvs.tla:1855
+  reqIdx = add(reqIdx, 1, $1855_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6246,50 +6293,50 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const req = frame.req;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1849
-  if (equals(leader_2, nil(iface), $1849_17)) {
-    // raftkvs.tla:1850
+  // raftkvs.tla:1858
+  if (equals(leader_2, nil(iface), $1858_17)) {
+    // raftkvs.tla:1859
     const i_set = servers;
-    const i_count = elementCount(i_set, $1850_29);
+    const i_count = elementCount(i_set, $1859_29);
     if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1850_29);
-    // raftkvs.tla:1852
+    const i = elementAt(i_set, iface.choose(0, i_count), $1859_29);
+    // raftkvs.tla:1861
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs.tla:1852
+        // raftkvs.tla:1861
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1852_37)) return BLOCKED;
+        if (!!asBoolean(fd, $1861_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1852
+        // raftkvs.tla:1861
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1852_57)) return BLOCKED;
+        if (!asBoolean(timeout, $1861_57)) return BLOCKED;
       }
     }
-    // raftkvs.tla:1853
+    // raftkvs.tla:1862
     leader_2 = i;
   }
-  // raftkvs.tla:1856
-  if (equals(session, nil(iface), $1856_17)) {
-    // raftkvs.tla:1857
+  // raftkvs.tla:1865
+  if (equals(session, nil(iface), $1865_17)) {
+    // raftkvs.tla:1866
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
-    if (memberOf(leader_2, fieldOf(versions, 'old', $1857_32), $1857_21)) {
-      // raftkvs.tla:1857
-      session = fieldOf(req, 'session', $1857_59);
+    if (memberOf(leader_2, fieldOf(versions, 'old', $1866_32), $1866_21)) {
+      // raftkvs.tla:1866
+      session = fieldOf(req, 'session', $1866_59);
     }
   }
-  // raftkvs.tla:1859
-  if (notEquals(session, nil(iface), $1859_17) && isOfFirstVersion(iface, req)) {
-    // raftkvs.tla:649
-    if (asBoolean(exploreFail(iface), $649_13)) {
-      // raftkvs.tla:650
+  // raftkvs.tla:1868
+  if (notEquals(session, nil(iface), $1868_17) && isOfFirstVersion(iface, req)) {
+    // raftkvs.tla:656
+    if (asBoolean(exploreFail(iface), $656_13)) {
+      // raftkvs.tla:657
       switch (iface.choose(2, 2)) {
         case 0: {
-          // raftkvs.tla:650
+          // raftkvs.tla:657
           if (!iface.writeAt(
             frame.net,
             leader_2,
@@ -6299,14 +6346,14 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
           break;
         }
         default: {
-          // raftkvs.tla:650
+          // raftkvs.tla:657
           const fd = iface.readAt(frame.fd, leader_2);
           if (fd === undefined) return BLOCKED;
-          if (!asBoolean(fd, $650_57)) return BLOCKED;
+          if (!asBoolean(fd, $657_57)) return BLOCKED;
         }
       }
     } else {
-      // raftkvs.tla:652
+      // raftkvs.tla:659
       if (!iface.writeAt(
         frame.net,
         leader_2,
@@ -6314,31 +6361,31 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1861
+    // raftkvs.tla:1870
     if (!iface.write(frame.timeout, true)) return BLOCKED;
     frame.leader = leader_2;
     frame.session = session;
     return label$AClient_receiveResponse;
   } else {
-    // raftkvs.tla:1862
+    // raftkvs.tla:1871
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
     if (isNew(iface, versions, leader_2)) {
-      // raftkvs.tla:649
-      if (asBoolean(exploreFail(iface), $649_13)) {
-        // raftkvs.tla:650
+      // raftkvs.tla:656
+      if (asBoolean(exploreFail(iface), $656_13)) {
+        // raftkvs.tla:657
         switch (iface.choose(3, 2)) {
           case 0: {
-            // raftkvs.tla:650
+            // raftkvs.tla:657
             if (!iface.writeAt(
               frame.net,
               leader_2,
-              equals(session, nil(iface), $1864_25)
+              equals(session, nil(iface), $1873_25)
                 ? clientRequest(
                   iface,
                   openSessionCommand(iface, req),
                   nil(iface),
-                  fieldOf(req, 'nonce', $1864_88),
+                  fieldOf(req, 'nonce', $1873_88),
                   iface.self,
                   leader_2
                 )
@@ -6348,23 +6395,23 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             break;
           }
           default: {
-            // raftkvs.tla:650
+            // raftkvs.tla:657
             const fd = iface.readAt(frame.fd, leader_2);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $650_57)) return BLOCKED;
+            if (!asBoolean(fd, $657_57)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:652
+        // raftkvs.tla:659
         if (!iface.writeAt(
           frame.net,
           leader_2,
-          equals(session, nil(iface), $1864_25)
+          equals(session, nil(iface), $1873_25)
             ? clientRequest(
               iface,
               openSessionCommand(iface, req),
               nil(iface),
-              fieldOf(req, 'nonce', $1864_88),
+              fieldOf(req, 'nonce', $1873_88),
               iface.self,
               leader_2
             )
@@ -6372,21 +6419,21 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1866
+      // raftkvs.tla:1875
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:1869
+      // raftkvs.tla:1878
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1869_23)) return BLOCKED;
-      // raftkvs.tla:1870
+      if (!asBoolean(timeout, $1878_23)) return BLOCKED;
+      // raftkvs.tla:1879
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:1871
+      // raftkvs.tla:1880
       leader_2 = nil(iface);
-      // raftkvs.tla:1872
+      // raftkvs.tla:1881
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6401,77 +6448,77 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1876
+  // raftkvs.tla:1885
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1877
+      // raftkvs.tla:1886
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1878
+      // raftkvs.tla:1887
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $1878_48);
-      // raftkvs.tla:1879
+      const result = fieldOf(message, 'mresponse', $1887_48);
+      // raftkvs.tla:1888
       resp = nil(iface);
-      // raftkvs.tla:1880
-      if (notEquals(fieldOf(result, 'session', $1880_25), session, $1880_25b) ||
+      // raftkvs.tla:1889
+      if (notEquals(fieldOf(result, 'session', $1889_25), session, $1889_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $1880_53),
-          equals(session, nil(iface), $1880_70) ? fieldOf(req, 'nonce', $1880_89) : reqIdx,
-          $1880_53b
+          fieldOf(result, 'idx', $1889_53),
+          equals(session, nil(iface), $1889_70) ? fieldOf(req, 'nonce', $1889_89) : reqIdx,
+          $1889_53b
         )) {
-        // raftkvs.tla:1882
+        // raftkvs.tla:1891
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs.tla:1884
-        leader_2 = fieldOf(message, 'mleaderHint', $1884_35);
-        // raftkvs.tla:1885
-        if (inDomain('mservers', message, $1885_44, $1885_29)) {
-          // raftkvs.tla:1886
+        // raftkvs.tla:1893
+        leader_2 = fieldOf(message, 'mleaderHint', $1893_35);
+        // raftkvs.tla:1894
+        if (inDomain('mservers', message, $1894_44, $1894_29)) {
+          // raftkvs.tla:1895
           servers = union(
             servers,
             setFilter(
-              domain(fieldOf(message, 'mservers', $1886_67), $1886_60),
+              domain(fieldOf(message, 'mservers', $1895_67), $1895_60),
               (j) => notEquals(
-                applyFunction(fieldOf(message, 'mservers', $1886_86), j, $1886_86b),
+                applyFunction(fieldOf(message, 'mservers', $1895_86), j, $1895_86b),
                 removed(iface),
-                $1886_86c
+                $1895_86c
               ),
-              $1886_53
+              $1895_53
             ),
-            $1886_40
+            $1895_40
           );
         }
-        // raftkvs.tla:1888
-        if (!asBoolean(fieldOf(message, 'msuccess', $1888_30), $1888_30) &&
-          notEquals(leader_2, nil(iface), $1888_50)) {
-          // raftkvs.tla:1889
+        // raftkvs.tla:1897
+        if (!asBoolean(fieldOf(message, 'msuccess', $1897_30), $1897_30) &&
+          notEquals(leader_2, nil(iface), $1897_50)) {
+          // raftkvs.tla:1898
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $1890_36)) {
-          // raftkvs.tla:1890
-          // raftkvs.tla:1891
-          session = equals(fieldOf(result, 'opened', $1891_43), nil(iface), $1891_43b)
-            ? fieldOf(req, 'session', $1891_68)
-            : fieldOf(result, 'opened', $1891_85);
-          // raftkvs.tla:1892
+        } else if (equals(session, nil(iface), $1899_36)) {
+          // raftkvs.tla:1899
+          // raftkvs.tla:1900
+          session = equals(fieldOf(result, 'opened', $1900_43), nil(iface), $1900_43b)
+            ? fieldOf(req, 'session', $1900_68)
+            : fieldOf(result, 'opened', $1900_85);
+          // raftkvs.tla:1901
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:1894
+          // raftkvs.tla:1903
           if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-          // raftkvs.tla:1895
-          if (!asBoolean(fieldOf(message, 'msuccess', $1895_34), $1895_34)) {
-            // raftkvs.tla:1895
+          // raftkvs.tla:1904
+          if (!asBoolean(fieldOf(message, 'msuccess', $1904_34), $1904_34)) {
+            // raftkvs.tla:1904
             session = nil(iface);
           }
-          // raftkvs.tla:1896
+          // raftkvs.tla:1905
           req = nil(iface);
           frame.servers = servers;
           frame.leader = leader_2;
@@ -6483,28 +6530,28 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     case 1: {
-      // raftkvs.tla:1901
+      // raftkvs.tla:1910
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1901_23)) return BLOCKED;
-      // raftkvs.tla:1902
+      if (!asBoolean(fd, $1910_23)) return BLOCKED;
+      // raftkvs.tla:1911
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1902_23)) return BLOCKED;
-      // raftkvs.tla:1903
+      if (!equals(netLen, 0, $1911_23)) return BLOCKED;
+      // raftkvs.tla:1912
       leader_2 = nil(iface);
-      // raftkvs.tla:1904
+      // raftkvs.tla:1913
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1906
+      // raftkvs.tla:1915
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1906_23)) return BLOCKED;
-      // raftkvs.tla:1907
+      if (!asBoolean(timeout, $1915_23)) return BLOCKED;
+      // raftkvs.tla:1916
       leader_2 = nil(iface);
-      // raftkvs.tla:1908
+      // raftkvs.tla:1917
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -6997,1115 +7044,1126 @@ const $222_5 = site('raftkvs.tla', 222, 5, 'index <= LastIndex(xlog)');
 const $222_34 = site('raftkvs.tla', 222, 34, 'index < xlog.index');
 const $222_42 = site('raftkvs.tla', 222, 42, 'xlog.index');
 const $222_56 = site('raftkvs.tla', 222, 56, 'TermAt(xlog, index) = term');
-const $226_8 = site('raftkvs.tla', 226, 8, 'request.mlastLogTerm');
-const $226_8b = site('raftkvs.tla', 226, 8, 'request.mlastLogTerm > LastTerm(xlog)');
-const $227_8 = site('raftkvs.tla', 227, 8, 'request.mlastLogTerm');
-const $227_8b = site('raftkvs.tla', 227, 8, 'request.mlastLogTerm = LastTerm(xlog)');
-const $227_49 = site('raftkvs.tla', 227, 49, 'request.mlastLogIndex');
-const $227_49b = site('raftkvs.tla', 227, 49, 'request.mlastLogIndex >= LastIndex(xlog)');
-const $233_8 = site('raftkvs.tla', 233, 8, 'known = Len(entries)');
-const $233_16 = site('raftkvs.tla', 233, 16, 'Len(entries)');
-const $233_34 = site('raftkvs.tla', 233, 34, 'prev + known');
-const $234_13 = site('raftkvs.tla', 234, 13, 'prev + known');
-const $234_13b = site('raftkvs.tla', 234, 13, 'prev + known = LastIndex(xlog)');
-const $234_49 = site('raftkvs.tla', 234, 49, 'prev + known');
-const $235_13 = site('raftkvs.tla', 235, 13, 'prev + known');
-const $235_13b = site('raftkvs.tla', 235, 13, 'prev + known >= xlog.index');
-const $235_29 = site('raftkvs.tla', 235, 29, 'xlog.index');
-const $235_43 = site('raftkvs.tla', 235, 43, 'EntryAt(xlog, prev + known + 1).term');
-const $235_43b = site('raftkvs.tla', 235, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $235_57 = site('raftkvs.tla', 235, 57, 'prev + known');
-const $235_57b = site('raftkvs.tla', 235, 57, 'prev + known + 1');
-const $235_82 = site('raftkvs.tla', 235, 82, 'entries[known + 1]');
-const $235_82b = site('raftkvs.tla', 235, 82, 'entries[known + 1].term');
-const $235_90 = site('raftkvs.tla', 235, 90, 'known + 1');
-const $236_10 = site('raftkvs.tla', 236, 10, 'prev + known');
-const $237_42 = site('raftkvs.tla', 237, 42, 'known + 1');
-const $242_8 = site('raftkvs.tla', 242, 8, 'index <= low');
-const $243_13 = site('raftkvs.tla', 243, 13, 'TermAt(xlog, index) # term');
-const $244_32 = site('raftkvs.tla', 244, 32, 'index - 1');
-const $250_8 = site('raftkvs.tla', 250, 8, 'prev > LastIndex(xlog)');
-const $259_8 = site('raftkvs.tla', 259, 8, 'index = 0');
-const $260_22 = site('raftkvs.tla', 260, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
-const $260_29 = site('raftkvs.tla', 260, 29, 'DOMAIN matchIndex');
-const $260_51 = site('raftkvs.tla', 260, 51, 'matchIndex[k]');
-const $260_51b = site('raftkvs.tla', 260, 51, 'matchIndex[k] >= index');
-const $261_22 = site('raftkvs.tla', 261, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $261_23 = site('raftkvs.tla', 261, 23, 'matchIndex[k]');
-const $261_45 = site('raftkvs.tla', 261, 45, 'DOMAIN matchIndex');
-const $262_63 = site('raftkvs.tla', 262, 63, '{0} \\cup {e \\in ends : e < index}');
-const $262_72 = site('raftkvs.tla', 262, 72, '{e \\in ends : e < index}');
-const $262_86 = site('raftkvs.tla', 262, 86, 'e < index');
-const $289_23 = site('raftkvs.tla', 289, 23, '[i \\in Founders |-> Unknown]');
-const $290_23 = site('raftkvs.tla', 290, 23, '[i \\in Founders |-> NoIncarnation]');
-const $294_26 = site('raftkvs.tla', 294, 26, 'entry.cmd');
-const $294_26b = site('raftkvs.tla', 294, 26, 'entry.cmd.type');
-const $294_26c = site('raftkvs.tla', 294, 26, 'entry.cmd.type = Members');
-const $294_54 = site('raftkvs.tla', 294, 54, 'entry.cmd');
-const $294_54b = site('raftkvs.tla', 294, 54, 'entry.cmd.type');
-const $294_54c = site('raftkvs.tla', 294, 54, 'entry.cmd.type = ChangeServer');
-const $296_24 = site('raftkvs.tla', 296, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
-const $296_33 = site('raftkvs.tla', 296, 33, '1..Len(entries)');
-const $296_36 = site('raftkvs.tla', 296, 36, 'Len(entries)');
-const $296_66 = site('raftkvs.tla', 296, 66, 'entries[k]');
-const $301_18 = site('raftkvs.tla', 301, 18, 'SelectSeq(xlog.entries, IsMembersEntry)');
-const $301_28 = site('raftkvs.tla', 301, 28, 'xlog.entries');
-const $302_11 = site('raftkvs.tla', 302, 11, 'found = <<>>');
-const $302_40 = site('raftkvs.tla', 302, 40, 'found[Len(found)]');
-const $302_40b = site('raftkvs.tla', 302, 40, 'found[Len(found)].cmd');
-const $302_40c = site('raftkvs.tla', 302, 40, 'found[Len(found)].cmd.members');
-const $302_46 = site('raftkvs.tla', 302, 46, 'Len(found)');
-const $304_31 = site('raftkvs.tla', 304, 31, 'server \\in DOMAIN members.servers');
-const $304_42 = site('raftkvs.tla', 304, 42, 'DOMAIN members.servers');
-const $304_49 = site('raftkvs.tla', 304, 49, 'members.servers');
-const $304_68 = site('raftkvs.tla', 304, 68, 'members.servers');
-const $304_68b = site('raftkvs.tla', 304, 68, 'members.servers[server]');
-const $304_68c = site('raftkvs.tla', 304, 68, 'members.servers[server] # Removed');
-const $305_31 = site('raftkvs.tla', 305, 31, 'server \\in DOMAIN members.servers');
-const $305_42 = site('raftkvs.tla', 305, 42, 'DOMAIN members.servers');
-const $305_49 = site('raftkvs.tla', 305, 49, 'members.servers');
-const $305_68 = site('raftkvs.tla', 305, 68, 'members.servers');
-const $305_68b = site('raftkvs.tla', 305, 68, 'members.servers[server]');
-const $305_68c = site('raftkvs.tla', 305, 68, 'members.servers[server] = Removed');
-const $308_26 = site('raftkvs.tla', 308, 26, 'Cardinality({k \\in members.voters : k \\in s})');
-const $308_26b = site('raftkvs.tla', 308, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
-const $308_26c = site('raftkvs.tla', 308, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
-const $308_38 = site('raftkvs.tla', 308, 38, '{k \\in members.voters : k \\in s}');
-const $308_45 = site('raftkvs.tla', 308, 45, 'members.voters');
-const $308_62 = site('raftkvs.tla', 308, 62, 'k \\in s');
-const $308_78 = site('raftkvs.tla', 308, 78, 'Cardinality(members.voters)');
-const $308_90 = site('raftkvs.tla', 308, 90, 'members.voters');
-const $311_23 = site('raftkvs.tla', 311, 23, 'members.voters');
-const $311_23b = site('raftkvs.tla', 311, 23, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $311_43 = site('raftkvs.tla', 311, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
-const $315_24 = site('raftkvs.tla', 315, 24, 'granted \\ learners');
-const $315_47 = site('raftkvs.tla', 315, 47, 'Everybody(members) \\subseteq granted');
-const $319_8 = site('raftkvs.tla', 319, 8, 'Len(matched)');
-const $319_8b = site('raftkvs.tla', 319, 8, 'Len(matched) = Cardinality(voters)');
-const $319_23 = site('raftkvs.tla', 319, 23, 'Cardinality(voters)');
-const $319_46 = site('raftkvs.tla', 319, 46, 'joining = <<>>');
-const $320_10 = site('raftkvs.tla', 320, 10, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
-const $320_31 = site('raftkvs.tla', 320, 31, 'k \\in DOMAIN joining');
-const $320_37 = site('raftkvs.tla', 320, 37, 'DOMAIN joining');
-const $320_61 = site('raftkvs.tla', 320, 61, '{matched[j] : j \\in voters}');
-const $320_62 = site('raftkvs.tla', 320, 62, 'matched[j]');
-const $320_95 = site('raftkvs.tla', 320, 95, 'matched[k]');
-const $324_8 = site('raftkvs.tla', 324, 8, 'address = Removed');
-const $325_10 = site('raftkvs.tla', 325, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
-const $325_66 = site('raftkvs.tla', 325, 66, '@ \\ {server}');
-const $325_92 = site('raftkvs.tla', 325, 92, '{server}');
-const $326_10 = site('raftkvs.tla', 326, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
-const $326_43 = site('raftkvs.tla', 326, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $331_8 = site('raftkvs.tla', 331, 8, 'server \\notin 1..MaxServerId');
-const $331_22 = site('raftkvs.tla', 331, 22, '1..MaxServerId');
-const $332_13 = site('raftkvs.tla', 332, 13, 'address # Removed');
-const $338_28 = site('raftkvs.tla', 338, 28, 'server \\in versions.new');
-const $338_39 = site('raftkvs.tla', 338, 39, 'versions.new');
-const $338_55 = site('raftkvs.tla', 338, 55, 'server \\notin Founders');
-const $354_8 = site('raftkvs.tla', 354, 8, 'client \\in DOMAIN sessions');
-const $354_19 = site('raftkvs.tla', 354, 19, 'DOMAIN sessions');
-const $355_22 = site('raftkvs.tla', 355, 22, 'sessions[client]');
-const $356_16 = site('raftkvs.tla', 356, 16, 'cmd.session');
-const $356_16b = site('raftkvs.tla', 356, 16, 'cmd.session = last.session');
-const $356_30 = site('raftkvs.tla', 356, 30, 'last.session');
-const $356_46 = site('raftkvs.tla', 356, 46, 'cmd.idx');
-const $356_46b = site('raftkvs.tla', 356, 46, 'cmd.idx > last.idx');
-const $356_56 = site('raftkvs.tla', 356, 56, 'last.idx');
-const $357_16 = site('raftkvs.tla', 357, 16, 'cmd.session');
-const $357_16b = site('raftkvs.tla', 357, 16, 'cmd.session > last.session');
-const $357_30 = site('raftkvs.tla', 357, 30, 'last.session');
-const $357_46 = site('raftkvs.tla', 357, 46, 'cmd.session');
-const $357_46b = site('raftkvs.tla', 357, 46, 'cmd.session >= 0');
-const $358_10 = site('raftkvs.tla', 358, 10, 'cmd.session');
-const $358_10b = site('raftkvs.tla', 358, 10, 'cmd.session >= 0');
-const $362_20 = site('raftkvs.tla', 362, 20, 'client \\in DOMAIN xsm.sessions');
-const $362_31 = site('raftkvs.tla', 362, 31, 'DOMAIN xsm.sessions');
-const $362_38 = site('raftkvs.tla', 362, 38, 'xsm.sessions');
-const $363_23 = site('raftkvs.tla', 363, 23, 'cmd.value');
-const $363_23b = site('raftkvs.tla', 363, 23, 'cmd.value = "guest"');
-const $363_48 = site('raftkvs.tla', 363, 48, '-(xsm.opened + 1)');
-const $363_50 = site('raftkvs.tla', 363, 50, 'xsm.opened');
-const $363_50b = site('raftkvs.tla', 363, 50, 'xsm.opened + 1');
-const $364_41 = site('raftkvs.tla', 364, 41, 'xsm.sessions');
-const $364_41b = site('raftkvs.tla', 364, 41, 'xsm.sessions[client]');
-const $364_41c = site('raftkvs.tla', 364, 41, 'xsm.sessions[client].session');
-const $364_41d = site('raftkvs.tla', 364, 41, 'xsm.sessions[client].session + 1');
-const $365_75 = site('raftkvs.tla', 365, 75, 'cmd.idx');
-const $366_22 = site('raftkvs.tla', 366, 22, 'xsm.sessions');
-const $366_22b = site('raftkvs.tla', 366, 22, 'xsm.sessions[client]');
-const $366_22c = site('raftkvs.tla', 366, 22, 'xsm.sessions[client].nonce');
-const $366_22d = site('raftkvs.tla', 366, 22, 'xsm.sessions[client].nonce = cmd.idx');
-const $366_51 = site('raftkvs.tla', 366, 51, 'cmd.idx');
-const $367_13 = site('raftkvs.tla', 367, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $367_38 = site('raftkvs.tla', 367, 38, '(client :> session) @@ @');
-const $367_75 = site('raftkvs.tla', 367, 75, '@ + 1');
-const $370_17 = site('raftkvs.tla', 370, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
-const $370_24 = site('raftkvs.tla', 370, 24, 'DOMAIN xsm.sessions');
-const $370_31 = site('raftkvs.tla', 370, 31, 'xsm.sessions');
-const $370_46 = site('raftkvs.tla', 370, 46, 'c \\in DOMAIN unused');
-const $370_52 = site('raftkvs.tla', 370, 52, 'DOMAIN unused');
-const $370_69 = site('raftkvs.tla', 370, 69, 'xsm.sessions');
-const $370_69b = site('raftkvs.tla', 370, 69, 'xsm.sessions[c]');
-const $370_69c = site('raftkvs.tla', 370, 69, 'xsm.sessions[c].idx');
-const $370_69d = site('raftkvs.tla', 370, 69, 'xsm.sessions[c].idx # unused[c]');
-const $370_91 = site('raftkvs.tla', 370, 91, 'unused[c]');
-const $371_8 = site('raftkvs.tla', 371, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $371_33 = site('raftkvs.tla', 371, 33, '[c \\in kept |-> xsm.sessions[c]]');
-const $371_49 = site('raftkvs.tla', 371, 49, 'xsm.sessions');
-const $371_49b = site('raftkvs.tla', 371, 49, 'xsm.sessions[c]');
-const $375_19 = site('raftkvs.tla', 375, 19, 'xentry.client');
-const $376_22 = site('raftkvs.tla', 376, 22, 'client \\in DOMAIN xsm.sessions');
-const $376_33 = site('raftkvs.tla', 376, 33, 'DOMAIN xsm.sessions');
-const $376_40 = site('raftkvs.tla', 376, 40, 'xsm.sessions');
-const $376_58 = site('raftkvs.tla', 376, 58, 'xsm.sessions');
-const $376_58b = site('raftkvs.tla', 376, 58, 'xsm.sessions[client]');
-const $376_58c = site('raftkvs.tla', 376, 58, 'xsm.sessions[client].nonce');
-const $378_22 = site('raftkvs.tla', 378, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
-const $378_46 = site('raftkvs.tla', 378, 46, 'xentry.cmd');
-const $378_46b = site('raftkvs.tla', 378, 46, 'xentry.cmd.session');
-const $378_74 = site('raftkvs.tla', 378, 74, 'xentry.cmd');
-const $378_74b = site('raftkvs.tla', 378, 74, 'xentry.cmd.idx');
-const $379_66 = site('raftkvs.tla', 379, 66, 'xsm.sessions');
-const $380_22 = site('raftkvs.tla', 380, 22, 'xsm.opened');
-const $382_28 = site('raftkvs.tla', 382, 28, 'cmd.expected');
-const $382_28b = site('raftkvs.tla', 382, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
-const $382_47 = site('raftkvs.tla', 382, 47, 'cmd.key');
-const $382_47b = site('raftkvs.tla', 382, 47, 'cmd.key \\in DOMAIN data');
-const $382_59 = site('raftkvs.tla', 382, 59, 'DOMAIN data');
-const $382_78 = site('raftkvs.tla', 382, 78, 'data[cmd.key]');
-const $382_83 = site('raftkvs.tla', 382, 83, 'cmd.key');
-const $386_16 = site('raftkvs.tla', 386, 16, 'xentry.cmd');
-const $387_11 = site('raftkvs.tla', 387, 11, 'xentry.client');
-const $387_11b = site('raftkvs.tla', 387, 11, 'xentry.client = Nil');
-const $388_18 = site('raftkvs.tla', 388, 18, 'cmd.type');
-const $388_18b = site('raftkvs.tla', 388, 18, 'cmd.type = EndSessions');
-const $388_62 = site('raftkvs.tla', 388, 62, 'cmd.unused');
-const $389_16 = site('raftkvs.tla', 389, 16, 'cmd.type');
-const $389_16b = site('raftkvs.tla', 389, 16, 'cmd.type = OpenSession');
-const $390_32 = site('raftkvs.tla', 390, 32, 'xentry.client');
-const $391_35 = site('raftkvs.tla', 391, 35, 'xentry.client');
-const $391_50 = site('raftkvs.tla', 391, 50, 'xsm.sessions');
-const $393_16 = site('raftkvs.tla', 393, 16, 'cmd.type');
-const $393_16b = site('raftkvs.tla', 393, 16, 'cmd.type = Put');
-const $393_35 = site('raftkvs.tla', 393, 35, 'cmd.type');
-const $393_35b = site('raftkvs.tla', 393, 35, 'cmd.type = CompareAndSet');
-const $393_81 = site('raftkvs.tla', 393, 81, 'xsm.data');
-const $394_41 = site('raftkvs.tla', 394, 41, '(cmd.key :> cmd.value) @@ xsm.data');
-const $394_42 = site('raftkvs.tla', 394, 42, 'cmd.key');
-const $394_53 = site('raftkvs.tla', 394, 53, 'cmd.value');
-const $394_67 = site('raftkvs.tla', 394, 67, 'xsm.data');
-const $395_18 = site('raftkvs.tla', 395, 18, 'cmd.key');
-const $395_18b = site('raftkvs.tla', 395, 18, 'cmd.key \\in DOMAIN xsm.data');
-const $395_30 = site('raftkvs.tla', 395, 30, 'DOMAIN xsm.data');
-const $395_37 = site('raftkvs.tla', 395, 37, 'xsm.data');
-const $395_66 = site('raftkvs.tla', 395, 66, 'xsmDomain \\cup {cmd.key}');
-const $395_82 = site('raftkvs.tla', 395, 82, 'cmd.key');
+const $226_5 = site('raftkvs.tla', 226, 5, '\\E k \\in (committed + 1)..LastIndex(xlog) : EntryAt(xlog, k) = [term ...');
+const $226_14 = site('raftkvs.tla', 226, 14, '(committed + 1)..LastIndex(xlog)');
+const $226_15 = site('raftkvs.tla', 226, 15, 'committed + 1');
+const $227_9 = site('raftkvs.tla', 227, 9, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
+const $227_55 = site('raftkvs.tla', 227, 55, 'request.msource');
+const $227_80 = site('raftkvs.tla', 227, 80, 'request.mcmd');
+const $233_8 = site('raftkvs.tla', 233, 8, 'request.mlastLogTerm');
+const $233_8b = site('raftkvs.tla', 233, 8, 'request.mlastLogTerm > LastTerm(xlog)');
+const $234_8 = site('raftkvs.tla', 234, 8, 'request.mlastLogTerm');
+const $234_8b = site('raftkvs.tla', 234, 8, 'request.mlastLogTerm = LastTerm(xlog)');
+const $234_49 = site('raftkvs.tla', 234, 49, 'request.mlastLogIndex');
+const $234_49b = site('raftkvs.tla', 234, 49, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $240_8 = site('raftkvs.tla', 240, 8, 'known = Len(entries)');
+const $240_16 = site('raftkvs.tla', 240, 16, 'Len(entries)');
+const $240_34 = site('raftkvs.tla', 240, 34, 'prev + known');
+const $241_13 = site('raftkvs.tla', 241, 13, 'prev + known');
+const $241_13b = site('raftkvs.tla', 241, 13, 'prev + known = LastIndex(xlog)');
+const $241_49 = site('raftkvs.tla', 241, 49, 'prev + known');
+const $242_13 = site('raftkvs.tla', 242, 13, 'prev + known');
+const $242_13b = site('raftkvs.tla', 242, 13, 'prev + known >= xlog.index');
+const $242_29 = site('raftkvs.tla', 242, 29, 'xlog.index');
+const $242_43 = site('raftkvs.tla', 242, 43, 'EntryAt(xlog, prev + known + 1).term');
+const $242_43b = site('raftkvs.tla', 242, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
+const $242_57 = site('raftkvs.tla', 242, 57, 'prev + known');
+const $242_57b = site('raftkvs.tla', 242, 57, 'prev + known + 1');
+const $242_82 = site('raftkvs.tla', 242, 82, 'entries[known + 1]');
+const $242_82b = site('raftkvs.tla', 242, 82, 'entries[known + 1].term');
+const $242_90 = site('raftkvs.tla', 242, 90, 'known + 1');
+const $243_10 = site('raftkvs.tla', 243, 10, 'prev + known');
+const $244_42 = site('raftkvs.tla', 244, 42, 'known + 1');
+const $249_8 = site('raftkvs.tla', 249, 8, 'index <= low');
+const $250_13 = site('raftkvs.tla', 250, 13, 'TermAt(xlog, index) # term');
+const $251_32 = site('raftkvs.tla', 251, 32, 'index - 1');
+const $257_8 = site('raftkvs.tla', 257, 8, 'prev > LastIndex(xlog)');
+const $266_8 = site('raftkvs.tla', 266, 8, 'index = 0');
+const $267_22 = site('raftkvs.tla', 267, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
+const $267_29 = site('raftkvs.tla', 267, 29, 'DOMAIN matchIndex');
+const $267_51 = site('raftkvs.tla', 267, 51, 'matchIndex[k]');
+const $267_51b = site('raftkvs.tla', 267, 51, 'matchIndex[k] >= index');
+const $268_22 = site('raftkvs.tla', 268, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $268_23 = site('raftkvs.tla', 268, 23, 'matchIndex[k]');
+const $268_45 = site('raftkvs.tla', 268, 45, 'DOMAIN matchIndex');
+const $269_63 = site('raftkvs.tla', 269, 63, '{0} \\cup {e \\in ends : e < index}');
+const $269_72 = site('raftkvs.tla', 269, 72, '{e \\in ends : e < index}');
+const $269_86 = site('raftkvs.tla', 269, 86, 'e < index');
+const $296_23 = site('raftkvs.tla', 296, 23, '[i \\in Founders |-> Unknown]');
+const $297_23 = site('raftkvs.tla', 297, 23, '[i \\in Founders |-> NoIncarnation]');
+const $301_26 = site('raftkvs.tla', 301, 26, 'entry.cmd');
+const $301_26b = site('raftkvs.tla', 301, 26, 'entry.cmd.type');
+const $301_26c = site('raftkvs.tla', 301, 26, 'entry.cmd.type = Members');
+const $301_54 = site('raftkvs.tla', 301, 54, 'entry.cmd');
+const $301_54b = site('raftkvs.tla', 301, 54, 'entry.cmd.type');
+const $301_54c = site('raftkvs.tla', 301, 54, 'entry.cmd.type = ChangeServer');
+const $303_24 = site('raftkvs.tla', 303, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
+const $303_33 = site('raftkvs.tla', 303, 33, '1..Len(entries)');
+const $303_36 = site('raftkvs.tla', 303, 36, 'Len(entries)');
+const $303_66 = site('raftkvs.tla', 303, 66, 'entries[k]');
+const $308_18 = site('raftkvs.tla', 308, 18, 'SelectSeq(xlog.entries, IsMembersEntry)');
+const $308_28 = site('raftkvs.tla', 308, 28, 'xlog.entries');
+const $309_11 = site('raftkvs.tla', 309, 11, 'found = <<>>');
+const $309_40 = site('raftkvs.tla', 309, 40, 'found[Len(found)]');
+const $309_40b = site('raftkvs.tla', 309, 40, 'found[Len(found)].cmd');
+const $309_40c = site('raftkvs.tla', 309, 40, 'found[Len(found)].cmd.members');
+const $309_46 = site('raftkvs.tla', 309, 46, 'Len(found)');
+const $311_31 = site('raftkvs.tla', 311, 31, 'server \\in DOMAIN members.servers');
+const $311_42 = site('raftkvs.tla', 311, 42, 'DOMAIN members.servers');
+const $311_49 = site('raftkvs.tla', 311, 49, 'members.servers');
+const $311_68 = site('raftkvs.tla', 311, 68, 'members.servers');
+const $311_68b = site('raftkvs.tla', 311, 68, 'members.servers[server]');
+const $311_68c = site('raftkvs.tla', 311, 68, 'members.servers[server] # Removed');
+const $312_31 = site('raftkvs.tla', 312, 31, 'server \\in DOMAIN members.servers');
+const $312_42 = site('raftkvs.tla', 312, 42, 'DOMAIN members.servers');
+const $312_49 = site('raftkvs.tla', 312, 49, 'members.servers');
+const $312_68 = site('raftkvs.tla', 312, 68, 'members.servers');
+const $312_68b = site('raftkvs.tla', 312, 68, 'members.servers[server]');
+const $312_68c = site('raftkvs.tla', 312, 68, 'members.servers[server] = Removed');
+const $315_26 = site('raftkvs.tla', 315, 26, 'Cardinality({k \\in members.voters : k \\in s})');
+const $315_26b = site('raftkvs.tla', 315, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
+const $315_26c = site('raftkvs.tla', 315, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
+const $315_38 = site('raftkvs.tla', 315, 38, '{k \\in members.voters : k \\in s}');
+const $315_45 = site('raftkvs.tla', 315, 45, 'members.voters');
+const $315_62 = site('raftkvs.tla', 315, 62, 'k \\in s');
+const $315_78 = site('raftkvs.tla', 315, 78, 'Cardinality(members.voters)');
+const $315_90 = site('raftkvs.tla', 315, 90, 'members.voters');
+const $318_23 = site('raftkvs.tla', 318, 23, 'members.voters');
+const $318_23b = site('raftkvs.tla', 318, 23, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
+const $318_43 = site('raftkvs.tla', 318, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $322_24 = site('raftkvs.tla', 322, 24, 'granted \\ learners');
+const $322_47 = site('raftkvs.tla', 322, 47, 'Everybody(members) \\subseteq granted');
+const $326_8 = site('raftkvs.tla', 326, 8, 'Len(matched)');
+const $326_8b = site('raftkvs.tla', 326, 8, 'Len(matched) = Cardinality(voters)');
+const $326_23 = site('raftkvs.tla', 326, 23, 'Cardinality(voters)');
+const $326_46 = site('raftkvs.tla', 326, 46, 'joining = <<>>');
+const $327_10 = site('raftkvs.tla', 327, 10, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
+const $327_31 = site('raftkvs.tla', 327, 31, 'k \\in DOMAIN joining');
+const $327_37 = site('raftkvs.tla', 327, 37, 'DOMAIN joining');
+const $327_61 = site('raftkvs.tla', 327, 61, '{matched[j] : j \\in voters}');
+const $327_62 = site('raftkvs.tla', 327, 62, 'matched[j]');
+const $327_95 = site('raftkvs.tla', 327, 95, 'matched[k]');
+const $331_8 = site('raftkvs.tla', 331, 8, 'address = Removed');
+const $332_10 = site('raftkvs.tla', 332, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $332_66 = site('raftkvs.tla', 332, 66, '@ \\ {server}');
+const $332_92 = site('raftkvs.tla', 332, 92, '{server}');
+const $333_10 = site('raftkvs.tla', 333, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
+const $333_43 = site('raftkvs.tla', 333, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
+const $338_8 = site('raftkvs.tla', 338, 8, 'server \\notin 1..MaxServerId');
+const $338_22 = site('raftkvs.tla', 338, 22, '1..MaxServerId');
+const $339_13 = site('raftkvs.tla', 339, 13, 'address # Removed');
+const $345_28 = site('raftkvs.tla', 345, 28, 'server \\in versions.new');
+const $345_39 = site('raftkvs.tla', 345, 39, 'versions.new');
+const $345_55 = site('raftkvs.tla', 345, 55, 'server \\notin Founders');
+const $361_8 = site('raftkvs.tla', 361, 8, 'client \\in DOMAIN sessions');
+const $361_19 = site('raftkvs.tla', 361, 19, 'DOMAIN sessions');
+const $362_22 = site('raftkvs.tla', 362, 22, 'sessions[client]');
+const $363_16 = site('raftkvs.tla', 363, 16, 'cmd.session');
+const $363_16b = site('raftkvs.tla', 363, 16, 'cmd.session = last.session');
+const $363_30 = site('raftkvs.tla', 363, 30, 'last.session');
+const $363_46 = site('raftkvs.tla', 363, 46, 'cmd.idx');
+const $363_46b = site('raftkvs.tla', 363, 46, 'cmd.idx > last.idx');
+const $363_56 = site('raftkvs.tla', 363, 56, 'last.idx');
+const $364_16 = site('raftkvs.tla', 364, 16, 'cmd.session');
+const $364_16b = site('raftkvs.tla', 364, 16, 'cmd.session > last.session');
+const $364_30 = site('raftkvs.tla', 364, 30, 'last.session');
+const $364_46 = site('raftkvs.tla', 364, 46, 'cmd.session');
+const $364_46b = site('raftkvs.tla', 364, 46, 'cmd.session >= 0');
+const $365_10 = site('raftkvs.tla', 365, 10, 'cmd.session');
+const $365_10b = site('raftkvs.tla', 365, 10, 'cmd.session >= 0');
+const $369_20 = site('raftkvs.tla', 369, 20, 'client \\in DOMAIN xsm.sessions');
+const $369_31 = site('raftkvs.tla', 369, 31, 'DOMAIN xsm.sessions');
+const $369_38 = site('raftkvs.tla', 369, 38, 'xsm.sessions');
+const $370_23 = site('raftkvs.tla', 370, 23, 'cmd.value');
+const $370_23b = site('raftkvs.tla', 370, 23, 'cmd.value = "guest"');
+const $370_48 = site('raftkvs.tla', 370, 48, '-(xsm.opened + 1)');
+const $370_50 = site('raftkvs.tla', 370, 50, 'xsm.opened');
+const $370_50b = site('raftkvs.tla', 370, 50, 'xsm.opened + 1');
+const $371_41 = site('raftkvs.tla', 371, 41, 'xsm.sessions');
+const $371_41b = site('raftkvs.tla', 371, 41, 'xsm.sessions[client]');
+const $371_41c = site('raftkvs.tla', 371, 41, 'xsm.sessions[client].session');
+const $371_41d = site('raftkvs.tla', 371, 41, 'xsm.sessions[client].session + 1');
+const $372_75 = site('raftkvs.tla', 372, 75, 'cmd.idx');
+const $373_22 = site('raftkvs.tla', 373, 22, 'xsm.sessions');
+const $373_22b = site('raftkvs.tla', 373, 22, 'xsm.sessions[client]');
+const $373_22c = site('raftkvs.tla', 373, 22, 'xsm.sessions[client].nonce');
+const $373_22d = site('raftkvs.tla', 373, 22, 'xsm.sessions[client].nonce = cmd.idx');
+const $373_51 = site('raftkvs.tla', 373, 51, 'cmd.idx');
+const $374_13 = site('raftkvs.tla', 374, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
+const $374_38 = site('raftkvs.tla', 374, 38, '(client :> session) @@ @');
+const $374_75 = site('raftkvs.tla', 374, 75, '@ + 1');
+const $377_17 = site('raftkvs.tla', 377, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $377_24 = site('raftkvs.tla', 377, 24, 'DOMAIN xsm.sessions');
+const $377_31 = site('raftkvs.tla', 377, 31, 'xsm.sessions');
+const $377_46 = site('raftkvs.tla', 377, 46, 'c \\in DOMAIN unused');
+const $377_52 = site('raftkvs.tla', 377, 52, 'DOMAIN unused');
+const $377_69 = site('raftkvs.tla', 377, 69, 'xsm.sessions');
+const $377_69b = site('raftkvs.tla', 377, 69, 'xsm.sessions[c]');
+const $377_69c = site('raftkvs.tla', 377, 69, 'xsm.sessions[c].idx');
+const $377_69d = site('raftkvs.tla', 377, 69, 'xsm.sessions[c].idx # unused[c]');
+const $377_91 = site('raftkvs.tla', 377, 91, 'unused[c]');
+const $378_8 = site('raftkvs.tla', 378, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
+const $378_33 = site('raftkvs.tla', 378, 33, '[c \\in kept |-> xsm.sessions[c]]');
+const $378_49 = site('raftkvs.tla', 378, 49, 'xsm.sessions');
+const $378_49b = site('raftkvs.tla', 378, 49, 'xsm.sessions[c]');
+const $382_19 = site('raftkvs.tla', 382, 19, 'xentry.client');
+const $383_22 = site('raftkvs.tla', 383, 22, 'client \\in DOMAIN xsm.sessions');
+const $383_33 = site('raftkvs.tla', 383, 33, 'DOMAIN xsm.sessions');
+const $383_40 = site('raftkvs.tla', 383, 40, 'xsm.sessions');
+const $383_58 = site('raftkvs.tla', 383, 58, 'xsm.sessions');
+const $383_58b = site('raftkvs.tla', 383, 58, 'xsm.sessions[client]');
+const $383_58c = site('raftkvs.tla', 383, 58, 'xsm.sessions[client].nonce');
+const $385_22 = site('raftkvs.tla', 385, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
+const $385_46 = site('raftkvs.tla', 385, 46, 'xentry.cmd');
+const $385_46b = site('raftkvs.tla', 385, 46, 'xentry.cmd.session');
+const $385_74 = site('raftkvs.tla', 385, 74, 'xentry.cmd');
+const $385_74b = site('raftkvs.tla', 385, 74, 'xentry.cmd.idx');
+const $386_66 = site('raftkvs.tla', 386, 66, 'xsm.sessions');
+const $387_22 = site('raftkvs.tla', 387, 22, 'xsm.opened');
+const $389_28 = site('raftkvs.tla', 389, 28, 'cmd.expected');
+const $389_28b = site('raftkvs.tla', 389, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $389_47 = site('raftkvs.tla', 389, 47, 'cmd.key');
+const $389_47b = site('raftkvs.tla', 389, 47, 'cmd.key \\in DOMAIN data');
+const $389_59 = site('raftkvs.tla', 389, 59, 'DOMAIN data');
+const $389_78 = site('raftkvs.tla', 389, 78, 'data[cmd.key]');
+const $389_83 = site('raftkvs.tla', 389, 83, 'cmd.key');
+const $393_16 = site('raftkvs.tla', 393, 16, 'xentry.cmd');
+const $394_11 = site('raftkvs.tla', 394, 11, 'xentry.client');
+const $394_11b = site('raftkvs.tla', 394, 11, 'xentry.client = Nil');
+const $395_18 = site('raftkvs.tla', 395, 18, 'cmd.type');
+const $395_18b = site('raftkvs.tla', 395, 18, 'cmd.type = EndSessions');
+const $395_62 = site('raftkvs.tla', 395, 62, 'cmd.unused');
 const $396_16 = site('raftkvs.tla', 396, 16, 'cmd.type');
-const $396_16b = site('raftkvs.tla', 396, 16, 'cmd.type = Delete');
-const $396_37 = site('raftkvs.tla', 396, 37, 'cmd.key');
-const $396_37b = site('raftkvs.tla', 396, 37, 'cmd.key \\in xsmDomain');
-const $397_52 = site('raftkvs.tla', 397, 52, 'xsm.data');
-const $397_62 = site('raftkvs.tla', 397, 62, 'cmd.key');
-const $397_79 = site('raftkvs.tla', 397, 79, 'xsmDomain \\ {cmd.key}');
-const $397_92 = site('raftkvs.tla', 397, 92, 'cmd.key');
-const $398_41 = site('raftkvs.tla', 398, 41, 'xsm.data');
-const $398_51 = site('raftkvs.tla', 398, 51, 'cmd.type');
-const $398_51b = site('raftkvs.tla', 398, 51, 'cmd.type = ChangeServer');
-const $398_78 = site('raftkvs.tla', 398, 78, 'cmd.refusal');
-const $398_78b = site('raftkvs.tla', 398, 78, 'cmd.refusal = NoValue');
-const $402_8 = site('raftkvs.tla', 402, 8, 'start > end');
-const $404_28 = site('raftkvs.tla', 404, 28, 'start + 1');
-const $404_44 = site('raftkvs.tla', 404, 44, 'applied[1]');
-const $404_56 = site('raftkvs.tla', 404, 56, 'applied[2]');
-const $407_36 = site('raftkvs.tla', 407, 36, 'key \\in xsmDomain');
-const $407_59 = site('raftkvs.tla', 407, 59, 'xsm.data');
-const $407_59b = site('raftkvs.tla', 407, 59, 'xsm.data[key]');
-const $425_19 = site('raftkvs.tla', 425, 19, '[i \\in ServerSet |-> EmptyLog]');
-const $434_28 = site('raftkvs.tla', 434, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
-const $434_70 = site('raftkvs.tla', 434, 70, 'req.session');
-const $434_70b = site('raftkvs.tla', 434, 70, 'req.session = Nil');
-const $438_19 = site('raftkvs.tla', 438, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
-const $438_26 = site('raftkvs.tla', 438, 26, 'DOMAIN before.sessions');
-const $438_26b = site('raftkvs.tla', 438, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $438_33 = site('raftkvs.tla', 438, 33, 'before.sessions');
-const $438_54 = site('raftkvs.tla', 438, 54, 'DOMAIN now.sessions');
-const $438_61 = site('raftkvs.tla', 438, 61, 'now.sessions');
-const $439_23 = site('raftkvs.tla', 439, 23, 'now.sessions');
-const $439_23b = site('raftkvs.tla', 439, 23, 'now.sessions[c]');
-const $439_23c = site('raftkvs.tla', 439, 23, 'now.sessions[c].session');
-const $439_23d = site('raftkvs.tla', 439, 23, 'now.sessions[c].session < 0');
-const $439_54 = site('raftkvs.tla', 439, 54, 'now.sessions');
-const $439_54b = site('raftkvs.tla', 439, 54, 'now.sessions[c]');
-const $439_54c = site('raftkvs.tla', 439, 54, 'now.sessions[c] = before.sessions[c]');
-const $439_72 = site('raftkvs.tla', 439, 72, 'before.sessions');
-const $439_72b = site('raftkvs.tla', 439, 72, 'before.sessions[c]');
-const $440_8 = site('raftkvs.tla', 440, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $440_44 = site('raftkvs.tla', 440, 44, '[c \\in unused |-> now.sessions[c].idx]');
-const $440_62 = site('raftkvs.tla', 440, 62, 'now.sessions');
-const $440_62b = site('raftkvs.tla', 440, 62, 'now.sessions[c]');
-const $440_62c = site('raftkvs.tla', 440, 62, 'now.sessions[c].idx');
-const $449_8 = site('raftkvs.tla', 449, 8, 'cluster = Unknown');
-const $449_29 = site('raftkvs.tla', 449, 29, 'learner = Unknown');
-const $450_10 = site('raftkvs.tla', 450, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
-const $452_26 = site('raftkvs.tla', 452, 26, '"mlearner" \\in DOMAIN message');
-const $452_41 = site('raftkvs.tla', 452, 41, 'DOMAIN message');
-const $452_61 = site('raftkvs.tla', 452, 61, 'message.mlearner');
-const $455_5 = site('raftkvs.tla', 455, 5, '"mcluster" \\in DOMAIN message');
-const $455_20 = site('raftkvs.tla', 455, 20, 'DOMAIN message');
-const $455_38 = site('raftkvs.tla', 455, 38, 'message.mcluster');
-const $455_38b = site('raftkvs.tla', 455, 38, 'message.mcluster # cluster');
-const $455_68 = site('raftkvs.tla', 455, 68, 'Unknown \\notin {message.mcluster, cluster}');
-const $455_83 = site('raftkvs.tla', 455, 83, '{message.mcluster, cluster}');
-const $455_84 = site('raftkvs.tla', 455, 84, 'message.mcluster');
-const $494_17 = site('raftkvs.tla', 494, 17, 'snapshot.index');
-const $494_48 = site('raftkvs.tla', 494, 48, 'snapshot.term');
-const $494_76 = site('raftkvs.tla', 494, 76, 'snapshot.members');
-const $495_18 = site('raftkvs.tla', 495, 18, 'snapshot.sm');
-const $495_18b = site('raftkvs.tla', 495, 18, 'snapshot.sm.opened');
-const $500_68 = site('raftkvs.tla', 500, 68, 'request.mindex');
-const $501_33 = site('raftkvs.tla', 501, 33, 'request.mpart');
-const $501_60 = site('raftkvs.tla', 501, 60, 'request.mdest');
-const $501_85 = site('raftkvs.tla', 501, 85, 'request.msource');
-const $522_63 = site('raftkvs.tla', 522, 63, 'req.type');
-const $522_81 = site('raftkvs.tla', 522, 81, 'req.key');
-const $522_100 = site('raftkvs.tla', 522, 100, 'req.value');
-const $523_24 = site('raftkvs.tla', 523, 24, 'req.type');
-const $523_24b = site('raftkvs.tla', 523, 24, 'req.type = Put');
-const $524_24 = site('raftkvs.tla', 524, 24, 'req.type');
-const $524_24b = site('raftkvs.tla', 524, 24, 'req.type = Get');
-const $526_61 = site('raftkvs.tla', 526, 61, 'common @@ Without(req, "nonce")');
-const $530_10 = site('raftkvs.tla', 530, 10, 'type = Put');
-const $530_45 = site('raftkvs.tla', 530, 45, 'type = Get');
-const $534_28 = site('raftkvs.tla', 534, 28, 'cmd.type');
-const $536_33 = site('raftkvs.tla', 536, 33, 'cmd.session');
-const $536_54 = site('raftkvs.tla', 536, 54, 'cmd.idx');
-const $537_29 = site('raftkvs.tla', 537, 29, 'cmd.key');
-const $543_19 = site('raftkvs.tla', 543, 19, 'response.mresponse');
-const $544_51 = site('raftkvs.tla', 544, 51, 'result.session');
-const $544_75 = site('raftkvs.tla', 544, 75, 'result.idx');
-const $545_29 = site('raftkvs.tla', 545, 29, 'req.type');
-const $545_47 = site('raftkvs.tla', 545, 47, 'req.key');
-const $545_63 = site('raftkvs.tla', 545, 63, 'result.ok');
-const $546_33 = site('raftkvs.tla', 546, 33, 'req.type');
-const $546_33b = site('raftkvs.tla', 546, 33, 'req.type = Put');
-const $546_53 = site('raftkvs.tla', 546, 53, 'req.value');
-const $546_68 = site('raftkvs.tla', 546, 68, 'result.value');
-const $547_12 = site('raftkvs.tla', 547, 12, 'response.msuccess');
-const $547_35 = site('raftkvs.tla', 547, 35, 'common @@ [ended |-> TRUE]');
-const $548_16 = site('raftkvs.tla', 548, 16, 'req.type');
-const $548_16b = site('raftkvs.tla', 548, 16, 'req.type = List');
-const $548_37 = site('raftkvs.tla', 548, 37, 'common @@ [found |-> result.found]');
-const $548_58 = site('raftkvs.tla', 548, 58, 'result.found');
-const $553_21 = site('raftkvs.tla', 553, 21, 'cmd.type');
-const $553_21b = site('raftkvs.tla', 553, 21, 'cmd.type = Get');
-const $553_39 = site('raftkvs.tla', 553, 39, 'cmd.key');
-const $553_39b = site('raftkvs.tla', 553, 39, 'cmd.key \\in DOMAIN xsm.data');
-const $553_51 = site('raftkvs.tla', 553, 51, 'DOMAIN xsm.data');
-const $553_58 = site('raftkvs.tla', 553, 58, 'xsm.data');
-const $554_61 = site('raftkvs.tla', 554, 61, 'xsm.data');
-const $554_61b = site('raftkvs.tla', 554, 61, 'xsm.data[cmd.key]');
-const $554_70 = site('raftkvs.tla', 554, 70, 'cmd.key');
-const $556_11 = site('raftkvs.tla', 556, 11, 'cmd.type');
-const $556_11b = site('raftkvs.tla', 556, 11, 'cmd.type = List');
-const $557_13 = site('raftkvs.tla', 557, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
-const $557_44 = site('raftkvs.tla', 557, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
-const $557_73 = site('raftkvs.tla', 557, 73, 'xsm.data');
-const $562_8 = site('raftkvs.tla', 562, 8, 'DOMAIN members.servers');
-const $562_8b = site('raftkvs.tla', 562, 8, 'DOMAIN members.servers = Founders');
-const $562_15 = site('raftkvs.tla', 562, 15, 'members.servers');
-const $562_61 = site('raftkvs.tla', 562, 61, 'response @@ [mservers |-> members.servers]');
-const $562_87 = site('raftkvs.tla', 562, 87, 'members.servers');
-const $565_69 = site('raftkvs.tla', 565, 69, 'members.voters');
-const $565_89 = site('raftkvs.tla', 565, 89, '{known}');
-const $565_89b = site('raftkvs.tla', 565, 89, '{known} \\ {Nil}');
-const $569_36 = site('raftkvs.tla', 569, 36, 'request.mcmd');
-const $569_79 = site('raftkvs.tla', 569, 79, 'request.mdest');
-const $569_94 = site('raftkvs.tla', 569, 94, 'request.msource');
-const $570_11 = site('raftkvs.tla', 570, 11, 'hint \\in Founders');
-const $574_5 = site('raftkvs.tla', 574, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
-const $574_90 = site('raftkvs.tla', 574, 90, '@ @@ [opened |-> session]');
-const $578_19 = site('raftkvs.tla', 578, 19, 'entry.cmd');
-const $579_19 = site('raftkvs.tla', 579, 19, 'entry.client');
-const $581_11 = site('raftkvs.tla', 581, 11, 'client = Nil');
-const $583_16 = site('raftkvs.tla', 583, 16, 'client \\notin DOMAIN xsm.sessions');
-const $583_30 = site('raftkvs.tla', 583, 30, 'DOMAIN xsm.sessions');
-const $583_37 = site('raftkvs.tla', 583, 37, 'xsm.sessions');
-const $584_26 = site('raftkvs.tla', 584, 26, 'xsm.sessions');
-const $584_26b = site('raftkvs.tla', 584, 26, 'xsm.sessions[client]');
-const $586_29 = site('raftkvs.tla', 586, 29, 'cmd.type');
-const $586_29b = site('raftkvs.tla', 586, 29, 'cmd.type = ChangeServer');
-const $586_58 = site('raftkvs.tla', 586, 58, 'cmd.refusal');
-const $587_34 = site('raftkvs.tla', 587, 34, 'last.nonce');
-const $587_34b = site('raftkvs.tla', 587, 34, 'last.nonce = Nil');
-const $587_54 = site('raftkvs.tla', 587, 54, 'cmd.session');
-const $587_54b = site('raftkvs.tla', 587, 54, 'cmd.session > xsm.opened');
-const $587_68 = site('raftkvs.tla', 587, 68, 'xsm.opened');
-const $587_84 = site('raftkvs.tla', 587, 84, 'cmd.value');
-const $588_19 = site('raftkvs.tla', 588, 19, 'cmd.type');
-const $588_19b = site('raftkvs.tla', 588, 19, 'cmd.type = OpenSession');
-const $588_69 = site('raftkvs.tla', 588, 69, 'last.session');
-const $589_24 = site('raftkvs.tla', 589, 24, 'last.session');
-const $589_24b = site('raftkvs.tla', 589, 24, 'last.session # cmd.session');
-const $589_39 = site('raftkvs.tla', 589, 39, 'cmd.session');
-const $589_60 = site('raftkvs.tla', 589, 60, 'xsm.opened');
-const $589_60b = site('raftkvs.tla', 589, 60, 'xsm.opened > 0');
-const $590_24 = site('raftkvs.tla', 590, 24, 'last.idx');
-const $590_24b = site('raftkvs.tla', 590, 24, 'last.idx = cmd.idx');
-const $590_35 = site('raftkvs.tla', 590, 35, 'cmd.idx');
-const $590_83 = site('raftkvs.tla', 590, 83, 'last.ok');
-const $609_26 = site('raftkvs.tla', 609, 26, 'Len(entries)');
-const $613_8 = site('raftkvs.tla', 613, 8, 'after = <<>>');
-const $614_20 = site('raftkvs.tla', 614, 20, 'xsm.data');
-const $615_39 = site('raftkvs.tla', 615, 39, 'xsm.sessions');
-const $619_17 = site('raftkvs.tla', 619, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $619_54 = site('raftkvs.tla', 619, 54, 'k \\in xsmDomain');
-const $619_74 = site('raftkvs.tla', 619, 74, 'k = Key1');
-const $619_86 = site('raftkvs.tla', 619, 86, 'cmd.from');
-const $619_86b = site('raftkvs.tla', 619, 86, 'cmd.from # Key2');
-const $620_8 = site('raftkvs.tla', 620, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $620_15 = site('raftkvs.tla', 620, 15, '1..Lesser(cmd.limit, Len(keys))');
-const $620_25 = site('raftkvs.tla', 620, 25, 'cmd.limit');
-const $620_36 = site('raftkvs.tla', 620, 36, 'Len(keys)');
-const $620_53 = site('raftkvs.tla', 620, 53, 'keys[k]');
-const $620_62 = site('raftkvs.tla', 620, 62, 'data[keys[k]]');
-const $620_67 = site('raftkvs.tla', 620, 67, 'keys[k]');
-const $627_34 = site('raftkvs.tla', 627, 34, 'type \\in {Put, CompareAndSet}');
-const $627_43 = site('raftkvs.tla', 627, 43, '{Put, CompareAndSet}');
-const $627_69 = site('raftkvs.tla', 627, 69, 'Value1 \\o ToString(n)');
-const $628_13 = site('raftkvs.tla', 628, 13, 'type = CompareAndSet');
-const $628_37 = site('raftkvs.tla', 628, 37, 'request @@ [expected |-> <<>>]');
-const $629_13 = site('raftkvs.tla', 629, 13, 'type = List');
-const $629_28 = site('raftkvs.tla', 629, 28, '[request EXCEPT !.key = NoValue]');
-const $629_28b = site('raftkvs.tla', 629, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $630_13 = site('raftkvs.tla', 630, 13, 'type = ChangeServer');
-const $630_39 = site('raftkvs.tla', 630, 39, 'n = 1');
-const $630_48 = site('raftkvs.tla', 630, 48, 'NumServers \\notin Founders');
-const $631_41 = site('raftkvs.tla', 631, 41, '[value |-> "address", server |-> NumServers] @@ request');
-const $632_41 = site('raftkvs.tla', 632, 41, '[value |-> Removed, server |-> 1] @@ request');
-const $639_13 = site('raftkvs.tla', 639, 13, 'Debug');
-const $644_13 = site('raftkvs.tla', 644, 13, 'ExploreFail');
-const $644_34 = site('raftkvs.tla', 644, 34, 'netEnabled[i]');
-const $649_13 = site('raftkvs.tla', 649, 13, 'ExploreFail');
-const $650_57 = site('raftkvs.tla', 650, 57, 'fd[dest]');
-const $659_37 = site('raftkvs.tla', 659, 37, 'plain.mdest');
-const $660_18 = site('raftkvs.tla', 660, 18, 'isLearner[srvId]');
-const $666_32 = site('raftkvs.tla', 666, 32, 'to \\in known.old');
-const $666_39 = site('raftkvs.tla', 666, 39, 'known.old');
-const $666_52 = site('raftkvs.tla', 666, 52, 'members[srvId].index');
-const $666_52b = site('raftkvs.tla', 666, 52, 'members[srvId].index = 0');
-const $666_80 = site('raftkvs.tla', 666, 80, 'plain.mtype');
-const $666_80b = site('raftkvs.tla', 666, 80, 'plain.mtype = AppendEntriesResponse');
-const $682_28 = site('raftkvs.tla', 682, 28, 'currentTerm[srvId] + 1');
-const $687_13 = site('raftkvs.tla', 687, 13, 'term > currentTerm[srvId]');
-const $688_17 = site('raftkvs.tla', 688, 17, 'state[srvId] = Leader');
-const $692_52 = site('raftkvs.tla', 692, 52, 'matchIndex[srvId][srvId]');
-const $693_25 = site('raftkvs.tla', 693, 25, 'written < LastIndex(xlog)');
-const $695_71 = site('raftkvs.tla', 695, 71, 'written + 1');
-const $699_28 = site('raftkvs.tla', 699, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $699_28b = site('raftkvs.tla', 699, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $699_41 = site('raftkvs.tla', 699, 41, '{reads[k] : k \\in 1..Len(reads)}');
-const $699_42 = site('raftkvs.tla', 699, 42, 'reads[k]');
-const $699_59 = site('raftkvs.tla', 699, 59, '1..Len(reads)');
-const $699_62 = site('raftkvs.tla', 699, 62, 'Len(reads)');
-const $700_41 = site('raftkvs.tla', 700, 41, '{asked[k] : k \\in 1..Len(asked)}');
-const $700_42 = site('raftkvs.tla', 700, 42, 'asked[k]');
-const $700_59 = site('raftkvs.tla', 700, 59, '1..Len(asked)');
-const $700_62 = site('raftkvs.tla', 700, 62, 'Len(asked)');
-const $715_16 = site('raftkvs.tla', 715, 16, 'state[srvId] # Leader');
-const $716_13 = site('raftkvs.tla', 716, 13, 'state[srvId] = Candidate');
-const $717_13 = site('raftkvs.tla', 717, 13, 'leader[srvId] # source');
-const $725_15 = site('raftkvs.tla', 725, 15, 'config.index');
-const $725_15b = site('raftkvs.tla', 725, 15, 'config.index > 0');
-const $725_35 = site('raftkvs.tla', 725, 35, 'config.index');
-const $725_35b = site('raftkvs.tla', 725, 35, 'config.index <= commitIndex[srvId]');
-const $726_15 = site('raftkvs.tla', 726, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $731_44 = site('raftkvs.tla', 731, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $731_69 = site('raftkvs.tla', 731, 69, 'LastIndex(xlog) + 1');
-const $734_49 = site('raftkvs.tla', 734, 49, 'command @@ [members |-> indexed]');
-const $735_60 = site('raftkvs.tla', 735, 60, 'Len(indexed.servers)');
-const $735_64 = site('raftkvs.tla', 735, 64, 'indexed.servers');
-const $736_58 = site('raftkvs.tla', 736, 58, 'Len(indexed.servers)');
-const $736_62 = site('raftkvs.tla', 736, 62, 'indexed.servers');
-const $744_13 = site('raftkvs.tla', 744, 13, 'state[srvId] # Leader');
-const $746_17 = site('raftkvs.tla', 746, 17, 'Cardinality(waiting)');
-const $746_17b = site('raftkvs.tla', 746, 17, 'Cardinality(waiting) <= MaxSessions');
-const $746_67 = site('raftkvs.tla', 746, 67, 'waiting \\cup {m}');
-const $747_20 = site('raftkvs.tla', 747, 20, 'm.mtype');
-const $747_20b = site('raftkvs.tla', 747, 20, 'm.mtype = ClientCommandRequest');
-const $747_54 = site('raftkvs.tla', 747, 54, 'members[srvId].index');
-const $747_54b = site('raftkvs.tla', 747, 54, 'members[srvId].index = 0');
-const $751_21 = site('raftkvs.tla', 751, 21, 'm.mcmd');
-const $751_21b = site('raftkvs.tla', 751, 21, 'm.mcmd.type');
-const $751_21c = site('raftkvs.tla', 751, 21, 'm.mcmd.type = OpenSession');
-const $751_50 = site('raftkvs.tla', 751, 50, 'm.mcmd');
-const $751_50b = site('raftkvs.tla', 751, 50, 'm.mcmd.value');
-const $751_50c = site('raftkvs.tla', 751, 50, 'm.mcmd.value # "guest"');
-const $751_76 = site('raftkvs.tla', 751, 76, 'known.new');
-const $751_76b = site('raftkvs.tla', 751, 76, 'known.new # Founders');
-const $752_25 = site('raftkvs.tla', 752, 25, 'm.msource');
-const $752_54 = site('raftkvs.tla', 752, 54, 'm.mcmd');
-const $752_74 = site('raftkvs.tla', 752, 74, 'm.msource');
-const $755_20 = site('raftkvs.tla', 755, 20, 'm.mcmd');
-const $755_20b = site('raftkvs.tla', 755, 20, 'm.mcmd.type');
-const $755_20c = site('raftkvs.tla', 755, 20, 'm.mcmd.type = ChangeServer');
-const $759_28 = site('raftkvs.tla', 759, 28, 'm.mcmd');
-const $759_39 = site('raftkvs.tla', 759, 39, 'TermAt(xlog, committed) = currentTerm[srvId]');
-const $762_30 = site('raftkvs.tla', 762, 30, 'Append(reads, m)');
-const $766_74 = site('raftkvs.tla', 766, 74, 'm.msource');
-const $766_93 = site('raftkvs.tla', 766, 93, 'm.mcmd');
-const $768_39 = site('raftkvs.tla', 768, 39, 'Cardinality(members[srvId].voters)');
-const $768_39b = site('raftkvs.tla', 768, 39, 'Cardinality(members[srvId].voters) = 1');
-const $768_51 = site('raftkvs.tla', 768, 51, 'members[srvId].voters');
-const $771_29 = site('raftkvs.tla', 771, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
-const $771_38 = site('raftkvs.tla', 771, 38, '1..Len(matched)');
-const $771_41 = site('raftkvs.tla', 771, 41, 'Len(matched)');
-const $771_56 = site('raftkvs.tla', 771, 56, 'matched[j]');
-const $771_56b = site('raftkvs.tla', 771, 56, 'matched[j] = LastIndex(xlog)');
-const $771_89 = site('raftkvs.tla', 771, 89, 'j # srvId');
-const $782_41 = site('raftkvs.tla', 782, 41, 'm.mprevLogIndex');
-const $782_68 = site('raftkvs.tla', 782, 68, 'm.mentries');
-const $783_36 = site('raftkvs.tla', 783, 36, 'm.mprevLogTerm');
-const $787_28 = site('raftkvs.tla', 787, 28, 'prev + Len(entries)');
-const $787_35 = site('raftkvs.tla', 787, 35, 'Len(entries)');
-const $789_40 = site('raftkvs.tla', 789, 40, 'm.mcommitIndex');
-const $791_25 = site('raftkvs.tla', 791, 25, 'agreed < last');
-const $793_35 = site('raftkvs.tla', 793, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $793_51 = site('raftkvs.tla', 793, 51, 'agreed - prev');
-const $793_51b = site('raftkvs.tla', 793, 51, 'agreed - prev + 1');
-const $793_70 = site('raftkvs.tla', 793, 70, 'Len(entries)');
-const $796_33 = site('raftkvs.tla', 796, 33, 'agreed < LastIndex(xlog)');
-const $797_73 = site('raftkvs.tla', 797, 73, 'LastIndex(xlog) - agreed');
-const $801_33 = site('raftkvs.tla', 801, 33, 'members[srvId].index');
-const $801_33b = site('raftkvs.tla', 801, 33, 'members[srvId].index > agreed');
-const $802_71 = site('raftkvs.tla', 802, 71, 'snapshot[srvId].members');
-const $807_25 = site('raftkvs.tla', 807, 25, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
-const $807_51 = site('raftkvs.tla', 807, 51, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
-const $807_75 = site('raftkvs.tla', 807, 75, 'Len(entries)');
-const $807_75b = site('raftkvs.tla', 807, 75, 'Len(entries) = 0');
-const $808_32 = site('raftkvs.tla', 808, 32, 'committed + 1');
-const $810_25 = site('raftkvs.tla', 810, 25, 'isLearner[srvId]');
-const $813_32 = site('raftkvs.tla', 813, 32, 'versions.old');
-const $813_32b = site('raftkvs.tla', 813, 32, 'versions.old # {}');
-const $813_53 = site('raftkvs.tla', 813, 53, 'members[srvId].index');
-const $813_53b = site('raftkvs.tla', 813, 53, 'members[srvId].index = 0');
-const $814_32 = site('raftkvs.tla', 814, 32, 'last >= m.mcommitIndex');
-const $814_40 = site('raftkvs.tla', 814, 40, 'm.mcommitIndex');
-const $815_32 = site('raftkvs.tla', 815, 32, 'last = 0');
-const $815_44 = site('raftkvs.tla', 815, 44, 'LastTerm(log[srvId]) = m.mterm');
-const $815_67 = site('raftkvs.tla', 815, 67, 'm.mterm');
-const $819_52 = site('raftkvs.tla', 819, 52, 'm.mterm');
-const $819_86 = site('raftkvs.tla', 819, 86, 'm.msource');
-const $822_48 = site('raftkvs.tla', 822, 48, 'm.mterm');
-const $823_61 = site('raftkvs.tla', 823, 61, 'm.msource');
-const $832_17 = site('raftkvs.tla', 832, 17, 'name # Unknown');
-const $833_21 = site('raftkvs.tla', 833, 21, 'j \\in DOMAIN learners');
-const $833_27 = site('raftkvs.tla', 833, 27, 'DOMAIN learners');
-const $833_46 = site('raftkvs.tla', 833, 46, 'learners[j]');
-const $833_46b = site('raftkvs.tla', 833, 46, 'learners[j].name');
-const $833_46c = site('raftkvs.tla', 833, 46, 'learners[j].name # name');
-const $834_39 = site('raftkvs.tla', 834, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $835_42 = site('raftkvs.tla', 835, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $837_24 = site('raftkvs.tla', 837, 24, 'j \\in DOMAIN learners');
-const $837_30 = site('raftkvs.tla', 837, 30, 'DOMAIN learners');
-const $837_49 = site('raftkvs.tla', 837, 49, 'm.msuccess');
-const $837_63 = site('raftkvs.tla', 837, 63, 'm.mmatchIndex');
-const $837_63b = site('raftkvs.tla', 837, 63, 'm.mmatchIndex > learners[j].since');
-const $837_79 = site('raftkvs.tla', 837, 79, 'learners[j]');
-const $837_79b = site('raftkvs.tla', 837, 79, 'learners[j].since');
-const $844_21 = site('raftkvs.tla', 844, 21, 'm.msource');
-const $845_19 = site('raftkvs.tla', 845, 19, 'm.msource');
-const $846_17 = site('raftkvs.tla', 846, 17, 'm.msuccess');
-const $848_25 = site('raftkvs.tla', 848, 25, 'j \\in DOMAIN under');
-const $848_31 = site('raftkvs.tla', 848, 31, 'DOMAIN under');
-const $848_47 = site('raftkvs.tla', 848, 47, 'm.mmatchIndex');
-const $848_47b = site('raftkvs.tla', 848, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
-const $848_71 = site('raftkvs.tla', 848, 71, 'under[j]');
-const $848_71b = site('raftkvs.tla', 848, 71, 'under[j].snapshot');
-const $848_71c = site('raftkvs.tla', 848, 71, 'under[j].snapshot.index');
-const $848_96 = site('raftkvs.tla', 848, 96, 'xlog.index');
-const $853_21 = site('raftkvs.tla', 853, 21, 'm.mmatchIndex');
-const $853_21b = site('raftkvs.tla', 853, 21, 'm.mmatchIndex > matched[j]');
-const $853_37 = site('raftkvs.tla', 853, 37, 'matched[j]');
-const $854_42 = site('raftkvs.tla', 854, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $854_65 = site('raftkvs.tla', 854, 65, 'm.mmatchIndex');
-const $855_25 = site('raftkvs.tla', 855, 25, 'm.mmatchIndex');
-const $855_25b = site('raftkvs.tla', 855, 25, 'm.mmatchIndex >= nexts[j] - 1');
-const $855_42 = site('raftkvs.tla', 855, 42, 'nexts[j]');
-const $855_42b = site('raftkvs.tla', 855, 42, 'nexts[j] - 1');
-const $857_29 = site('raftkvs.tla', 857, 29, 'm.mmatchIndex');
-const $857_29b = site('raftkvs.tla', 857, 29, 'm.mmatchIndex >= nexts[j]');
-const $857_46 = site('raftkvs.tla', 857, 46, 'nexts[j]');
-const $858_49 = site('raftkvs.tla', 858, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
-const $858_70 = site('raftkvs.tla', 858, 70, 'm.mmatchIndex');
-const $858_70b = site('raftkvs.tla', 858, 70, 'm.mmatchIndex + 1');
-const $860_29 = site('raftkvs.tla', 860, 29, 'LastIndex(xlog) > m.mmatchIndex');
-const $860_47 = site('raftkvs.tla', 860, 47, 'm.mmatchIndex');
-const $862_28 = site('raftkvs.tla', 862, 28, 'asked # <<>>');
-const $862_44 = site('raftkvs.tla', 862, 44, 'j \\notin confirmed');
-const $864_42 = site('raftkvs.tla', 864, 42, 'm.mterm');
-const $866_24 = site('raftkvs.tla', 866, 24, 'm.mprevLogIndex');
-const $866_24b = site('raftkvs.tla', 866, 24, 'm.mprevLogIndex > 0');
-const $870_32 = site('raftkvs.tla', 870, 32, 'm.mprevLogIndex');
-const $870_32b = site('raftkvs.tla', 870, 32, 'm.mprevLogIndex > matched[j]');
-const $870_50 = site('raftkvs.tla', 870, 50, 'matched[j]');
-const $870_66 = site('raftkvs.tla', 870, 66, 'matched[j]');
-const $871_36 = site('raftkvs.tla', 871, 36, 'm.mmatchIndex');
-const $872_34 = site('raftkvs.tla', 872, 34, 'prev < xlog.index');
-const $872_41 = site('raftkvs.tla', 872, 41, 'xlog.index');
-const $874_25 = site('raftkvs.tla', 874, 25, 'known < matched[j]');
-const $874_33 = site('raftkvs.tla', 874, 33, 'matched[j]');
-const $874_68 = site('raftkvs.tla', 874, 68, '[matched EXCEPT ![j] = known]');
-const $875_41 = site('raftkvs.tla', 875, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
-const $875_62 = site('raftkvs.tla', 875, 62, 'prev + Len(entries)');
-const $875_62b = site('raftkvs.tla', 875, 62, 'prev + Len(entries) + 1');
-const $875_69 = site('raftkvs.tla', 875, 69, 'Len(entries)');
-const $876_25 = site('raftkvs.tla', 876, 25, 'prev >= xlog.index');
-const $876_33 = site('raftkvs.tla', 876, 33, 'xlog.index');
-const $877_50 = site('raftkvs.tla', 877, 50, 'm.mterm');
-const $878_32 = site('raftkvs.tla', 878, 32, 'j \\notin DOMAIN transfers[srvId]');
-const $878_41 = site('raftkvs.tla', 878, 41, 'DOMAIN transfers[srvId]');
-const $879_52 = site('raftkvs.tla', 879, 52, 'm.mterm');
-const $888_13 = site('raftkvs.tla', 888, 13, 'm.msource');
-const $888_13b = site('raftkvs.tla', 888, 13, 'm.msource \\notin DOMAIN origins[srvId]');
-const $888_30 = site('raftkvs.tla', 888, 30, 'DOMAIN origins[srvId]');
-const $888_55 = site('raftkvs.tla', 888, 55, 'origin = "data"');
-const $889_31 = site('raftkvs.tla', 889, 31, '(m.msource :> origin) @@ origins[srvId]');
-const $889_32 = site('raftkvs.tla', 889, 32, 'm.msource');
-const $896_24 = site('raftkvs.tla', 896, 24, 'm.mterm');
-const $896_24b = site('raftkvs.tla', 896, 24, 'm.mterm = currentTerm[srvId]');
-const $897_24 = site('raftkvs.tla', 897, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $897_44 = site('raftkvs.tla', 897, 44, '{Nil, m.msource}');
-const $897_50 = site('raftkvs.tla', 897, 50, 'm.msource');
-const $901_36 = site('raftkvs.tla', 901, 36, 'm.msource');
-const $904_63 = site('raftkvs.tla', 904, 63, 'm.msource');
-const $906_13 = site('raftkvs.tla', 906, 13, 'isLearner[srvId]');
-const $908_17 = site('raftkvs.tla', 908, 17, 'm.msource');
-const $908_17b = site('raftkvs.tla', 908, 17, 'm.msource \\in versions.old');
-const $908_31 = site('raftkvs.tla', 908, 31, 'versions.old');
-const $908_61 = site('raftkvs.tla', 908, 61, 'm.mlastLogIndex');
-const $908_61b = site('raftkvs.tla', 908, 61, 'm.mlastLogIndex = 0');
-const $913_13 = site('raftkvs.tla', 913, 13, 'LearnerOf(m) # Unknown');
-const $913_62 = site('raftkvs.tla', 913, 62, 'learnerVotes[srvId] \\cup {m.msource}');
-const $913_88 = site('raftkvs.tla', 913, 88, 'm.msource');
-const $917_13 = site('raftkvs.tla', 917, 13, 'm.mterm');
-const $917_13b = site('raftkvs.tla', 917, 13, 'm.mterm = currentTerm[srvId]');
-const $917_45 = site('raftkvs.tla', 917, 45, 'state[srvId] = Candidate');
-const $918_38 = site('raftkvs.tla', 918, 38, 'votesResponded[srvId] \\cup {m.msource}');
-const $918_66 = site('raftkvs.tla', 918, 66, 'm.msource');
-const $919_17 = site('raftkvs.tla', 919, 17, 'm.mvoteGranted');
-const $921_33 = site('raftkvs.tla', 921, 33, 'votesGranted[srvId] \\cup {m.msource}');
-const $921_59 = site('raftkvs.tla', 921, 59, 'm.msource');
-const $934_22 = site('raftkvs.tla', 934, 22, 'state[srvId] # Leader');
-const $934_48 = site('raftkvs.tla', 934, 48, 'leader[srvId] = Nil');
-const $934_71 = site('raftkvs.tla', 934, 71, 'leaseTimeout');
-const $935_31 = site('raftkvs.tla', 935, 31, 'm.mterm');
-const $935_31b = site('raftkvs.tla', 935, 31, 'm.mterm > currentTerm[srvId]');
-const $937_58 = site('raftkvs.tla', 937, 58, 'm.mterm');
-const $937_81 = site('raftkvs.tla', 937, 81, 'm.msource');
-const $942_13 = site('raftkvs.tla', 942, 13, 'm.mvoteGranted');
-const $942_31 = site('raftkvs.tla', 942, 31, 'm.masked');
-const $942_31b = site('raftkvs.tla', 942, 31, 'm.masked = currentTerm[srvId] + 1');
-const $942_42 = site('raftkvs.tla', 942, 42, 'currentTerm[srvId] + 1');
-const $942_68 = site('raftkvs.tla', 942, 68, 'preVotes[srvId] # {}');
-const $944_32 = site('raftkvs.tla', 944, 32, 'preVotes[srvId] \\cup {m.msource}');
-const $944_54 = site('raftkvs.tla', 944, 54, 'm.msource');
-const $951_22 = site('raftkvs.tla', 951, 22, 'incoming.index');
-const $951_22b = site('raftkvs.tla', 951, 22, 'incoming.index = m.mindex');
-const $951_39 = site('raftkvs.tla', 951, 39, 'm.mindex');
-const $951_51 = site('raftkvs.tla', 951, 51, 'incoming.term');
-const $951_51b = site('raftkvs.tla', 951, 51, 'incoming.term = m.mterm');
-const $951_67 = site('raftkvs.tla', 951, 67, 'm.mterm');
-const $952_34 = site('raftkvs.tla', 952, 34, 'm.mindex');
-const $952_44 = site('raftkvs.tla', 952, 44, 'm.mterm');
-const $953_40 = site('raftkvs.tla', 953, 40, 'm.mterm');
-const $953_55 = site('raftkvs.tla', 953, 55, 'm.mindex');
-const $953_65 = site('raftkvs.tla', 953, 65, 'm.mindex');
-const $953_82 = site('raftkvs.tla', 953, 82, 'm.msource');
-const $955_36 = site('raftkvs.tla', 955, 36, 'm.mindex');
-const $955_46 = site('raftkvs.tla', 955, 46, 'm.mindexTerm');
-const $957_24 = site('raftkvs.tla', 957, 24, 'm.mcontent');
-const $957_24b = site('raftkvs.tla', 957, 24, 'm.mcontent = <<>>');
-const $957_45 = site('raftkvs.tla', 957, 45, 'm.mpart');
-const $957_45b = site('raftkvs.tla', 957, 45, 'm.mpart # had.part + 1');
-const $957_55 = site('raftkvs.tla', 957, 55, 'had.part');
-const $957_55b = site('raftkvs.tla', 957, 55, 'had.part + 1');
-const $958_50 = site('raftkvs.tla', 958, 50, 'm.mterm');
-const $958_62 = site('raftkvs.tla', 958, 62, 'had.part');
-const $961_31 = site('raftkvs.tla', 961, 31, 'm.mcontent');
-const $961_31b = site('raftkvs.tla', 961, 31, 'm.mcontent[1]');
-const $962_37 = site('raftkvs.tla', 962, 37, 'had.data');
-const $962_37b = site('raftkvs.tla', 962, 37, 'had.data @@ content.data');
-const $962_49 = site('raftkvs.tla', 962, 49, 'content.data');
-const $962_76 = site('raftkvs.tla', 962, 76, 'had.sessions');
-const $962_76b = site('raftkvs.tla', 962, 76, 'had.sessions @@ content.sessions');
-const $962_92 = site('raftkvs.tla', 962, 92, 'content.sessions');
-const $963_39 = site('raftkvs.tla', 963, 39, 'm.mopened');
-const $964_40 = site('raftkvs.tla', 964, 40, 'm.mindex');
-const $964_59 = site('raftkvs.tla', 964, 59, 'm.mindexTerm');
-const $966_26 = site('raftkvs.tla', 966, 26, 'content.isLast');
-const $967_37 = site('raftkvs.tla', 967, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $967_58 = site('raftkvs.tla', 967, 58, 'm.mpart');
-const $967_76 = site('raftkvs.tla', 967, 76, 'new.data');
-const $967_99 = site('raftkvs.tla', 967, 99, 'new.sessions');
-const $968_58 = site('raftkvs.tla', 968, 58, 'm.mterm');
-const $968_70 = site('raftkvs.tla', 968, 70, 'm.mpart');
-const $970_71 = site('raftkvs.tla', 970, 71, 'm.mindex');
-const $971_39 = site('raftkvs.tla', 971, 39, 'start @@ [entries |-> <<>>]');
-const $972_44 = site('raftkvs.tla', 972, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
-const $972_83 = site('raftkvs.tla', 972, 83, 'm.mmembers');
-const $973_43 = site('raftkvs.tla', 973, 43, 'm.mmembers');
-const $975_44 = site('raftkvs.tla', 975, 44, 'DOMAIN new.data');
-const $975_51 = site('raftkvs.tla', 975, 51, 'new.data');
-const $976_47 = site('raftkvs.tla', 976, 47, 'm.mindex');
-const $989_17 = site('raftkvs.tla', 989, 17, 'm.msource');
-const $992_22 = site('raftkvs.tla', 992, 22, 'j \\in DOMAIN under');
-const $992_28 = site('raftkvs.tla', 992, 28, 'DOMAIN under');
-const $992_46 = site('raftkvs.tla', 992, 46, 'under[j]');
-const $994_17 = site('raftkvs.tla', 994, 17, 'nextIndex[srvId][j]');
-const $994_17b = site('raftkvs.tla', 994, 17, 'nextIndex[srvId][j] <= log[srvId].index');
-const $994_40 = site('raftkvs.tla', 994, 40, 'log[srvId].index');
-const $994_60 = site('raftkvs.tla', 994, 60, 'm.mindex');
-const $994_60b = site('raftkvs.tla', 994, 60, 'm.mindex = was.snapshot.index');
-const $994_71 = site('raftkvs.tla', 994, 71, 'was.snapshot');
-const $994_71b = site('raftkvs.tla', 994, 71, 'was.snapshot.index');
-const $994_93 = site('raftkvs.tla', 994, 93, 'm.masked');
-const $994_93b = site('raftkvs.tla', 994, 93, 'm.masked = was.part');
-const $994_104 = site('raftkvs.tla', 994, 104, 'was.part');
-const $997_34 = site('raftkvs.tla', 997, 34, 'm.mpart');
-const $997_34b = site('raftkvs.tla', 997, 34, 'm.mpart >= was.part');
-const $997_45 = site('raftkvs.tla', 997, 45, 'was.part');
-const $997_58 = site('raftkvs.tla', 997, 58, 'was.isLast');
-const $998_39 = site('raftkvs.tla', 998, 39, 'm.mpart');
-const $998_39b = site('raftkvs.tla', 998, 39, 'm.mpart = was.part - 1');
-const $998_49 = site('raftkvs.tla', 998, 49, 'was.part');
-const $998_49b = site('raftkvs.tla', 998, 49, 'was.part - 1');
-const $998_65 = site('raftkvs.tla', 998, 65, 'm.mpart');
-const $998_65b = site('raftkvs.tla', 998, 65, 'm.mpart > 0');
-const $999_36 = site('raftkvs.tla', 999, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
-const $999_57 = site('raftkvs.tla', 999, 57, 'm.mpart');
-const $999_73 = site('raftkvs.tla', 999, 73, 'was.from');
-const $1001_44 = site('raftkvs.tla', 1001, 44, 'arrived.snapshot');
-const $1001_44b = site('raftkvs.tla', 1001, 44, 'arrived.snapshot.sm');
-const $1001_65 = site('raftkvs.tla', 1001, 65, 'arrived.to');
-const $1002_28 = site('raftkvs.tla', 1002, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
-const $1002_53 = site('raftkvs.tla', 1002, 53, '@ + 1');
-const $1002_69 = site('raftkvs.tla', 1002, 69, 'arrived.to');
-const $1003_51 = site('raftkvs.tla', 1003, 51, 'content.last');
-const $1003_76 = site('raftkvs.tla', 1003, 76, 'content.isLast');
-const $1005_41 = site('raftkvs.tla', 1005, 41, '(j :> sent) @@ under');
-const $1006_48 = site('raftkvs.tla', 1006, 48, 'm.mterm');
-const $1006_57 = site('raftkvs.tla', 1006, 57, 'sent.snapshot');
-const $1006_72 = site('raftkvs.tla', 1006, 72, 'sent.part');
-const $1013_13 = site('raftkvs.tla', 1013, 13, 'isLearner[srvId]');
-const $1013_33 = site('raftkvs.tla', 1013, 33, 'm.mincarnation');
-const $1013_33b = site('raftkvs.tla', 1013, 33, 'm.mincarnation = incarnation[srvId]');
-const $1014_28 = site('raftkvs.tla', 1014, 28, 'm.misEmpty');
-const $1014_59 = site('raftkvs.tla', 1014, 59, 'LearnerOf(m) = Unknown');
-const $1223_21 = site('raftkvs.tla', 1223, 21, 'm.mtype');
-const $1223_21b = site('raftkvs.tla', 1223, 21, 'm.mtype \\in ClientRequests');
-const $1226_25 = site('raftkvs.tla', 1226, 25, 'm.mtype');
-const $1226_25b = site('raftkvs.tla', 1226, 25, 'm.mtype # PreVoteRequest');
-const $1226_64 = site('raftkvs.tla', 1226, 64, 'm.mterm');
-const $1228_25 = site('raftkvs.tla', 1228, 25, 'm.mtype');
-const $1228_25b = site('raftkvs.tla', 1228, 25, 'm.mtype \\in LeaderResponses');
-const $1229_32 = site('raftkvs.tla', 1229, 32, 'm.mterm');
-const $1229_32b = site('raftkvs.tla', 1229, 32, 'm.mterm = currentTerm[srvId]');
-const $1230_32 = site('raftkvs.tla', 1230, 32, 'state[srvId] = Leader');
-const $1231_32 = site('raftkvs.tla', 1231, 32, 'm.msource');
-const $1231_32b = site('raftkvs.tla', 1231, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1231_46 = site('raftkvs.tla', 1231, 46, 'DOMAIN matchIndex[srvId]');
-const $1232_33 = site('raftkvs.tla', 1232, 33, 'm.mtype');
-const $1232_33b = site('raftkvs.tla', 1232, 33, 'm.mtype = AppendEntriesResponse');
-const $1233_37 = site('raftkvs.tla', 1233, 37, 'm.mmatchIndex');
-const $1233_37b = site('raftkvs.tla', 1233, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1234_40 = site('raftkvs.tla', 1234, 40, 'm.mtype');
-const $1234_40b = site('raftkvs.tla', 1234, 40, 'm.mtype = InstallSnapshotResponse');
-const $1236_40 = site('raftkvs.tla', 1236, 40, 'm.mround');
-const $1236_40b = site('raftkvs.tla', 1236, 40, 'm.mround = 0');
-const $1237_49 = site('raftkvs.tla', 1237, 49, 'heard[srvId] \\cup {m.msource}');
-const $1237_68 = site('raftkvs.tla', 1237, 68, 'm.msource');
-const $1238_40 = site('raftkvs.tla', 1238, 40, 'm.mround');
-const $1238_40b = site('raftkvs.tla', 1238, 40, 'm.mround = round');
-const $1238_60 = site('raftkvs.tla', 1238, 60, 'LearnerOf(m) = Unknown');
-const $1239_46 = site('raftkvs.tla', 1239, 46, 'confirmed \\cup {m.msource}');
-const $1239_62 = site('raftkvs.tla', 1239, 62, 'm.msource');
-const $1242_32 = site('raftkvs.tla', 1242, 32, 'm.mtype');
-const $1242_32b = site('raftkvs.tla', 1242, 32, 'm.mtype \\in LeaderRequests');
-const $1243_29 = site('raftkvs.tla', 1243, 29, 'm.mterm');
-const $1243_29b = site('raftkvs.tla', 1243, 29, 'm.mterm < currentTerm[srvId]');
-const $1245_100 = site('raftkvs.tla', 1245, 100, 'm.msource');
-const $1247_39 = site('raftkvs.tla', 1247, 39, 'm.msource');
-const $1248_33 = site('raftkvs.tla', 1248, 33, 'm.mtype');
-const $1248_33b = site('raftkvs.tla', 1248, 33, 'm.mtype = AppendEntriesRequest');
-const $1250_40 = site('raftkvs.tla', 1250, 40, 'm.mtype');
-const $1250_40b = site('raftkvs.tla', 1250, 40, 'm.mtype = ReadIndexRequest');
-const $1251_60 = site('raftkvs.tla', 1251, 60, 'm.mterm');
-const $1251_69 = site('raftkvs.tla', 1251, 69, 'm.mround');
-const $1251_86 = site('raftkvs.tla', 1251, 86, 'm.msource');
-const $1256_32 = site('raftkvs.tla', 1256, 32, 'm.mtype');
-const $1256_32b = site('raftkvs.tla', 1256, 32, 'm.mtype = RequestVoteRequest');
-const $1258_32 = site('raftkvs.tla', 1258, 32, 'm.mtype');
-const $1258_32b = site('raftkvs.tla', 1258, 32, 'm.mtype = RequestVoteResponse');
-const $1260_32 = site('raftkvs.tla', 1260, 32, 'm.mtype');
-const $1260_32b = site('raftkvs.tla', 1260, 32, 'm.mtype = PreVoteRequest');
-const $1262_32 = site('raftkvs.tla', 1262, 32, 'm.mtype');
-const $1262_32b = site('raftkvs.tla', 1262, 32, 'm.mtype = PreVoteResponse');
-const $1264_32 = site('raftkvs.tla', 1264, 32, 'm.mtype');
-const $1264_32b = site('raftkvs.tla', 1264, 32, 'm.mtype = JoinRequest');
-const $1265_81 = site('raftkvs.tla', 1265, 81, 'LastIndex(log[srvId]) = 0');
-const $1266_54 = site('raftkvs.tla', 1266, 54, 'm.msource');
-const $1271_25 = site('raftkvs.tla', 1271, 25, 'Len(reply)');
-const $1271_25b = site('raftkvs.tla', 1271, 25, 'Len(reply) > 0');
-const $1272_30 = site('raftkvs.tla', 1272, 30, 'reply[1]');
-const $1282_23 = site('raftkvs.tla', 1282, 23, 'waiting # {}');
-const $1283_57 = site('raftkvs.tla', 1283, 57, 'Hints(srvId, leader[srvId], config)');
-const $1284_25 = site('raftkvs.tla', 1284, 25, 'hint # srvId');
-const $1284_48 = site('raftkvs.tla', 1284, 48, 'fd[hint]');
-const $1285_37 = site('raftkvs.tla', 1285, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1286_36 = site('raftkvs.tla', 1286, 36, 'waiting \\ {request}');
-const $1287_29 = site('raftkvs.tla', 1287, 29, 'request.msource');
-const $1294_23 = site('raftkvs.tla', 1294, 23, 'reads # <<>>');
-const $1294_39 = site('raftkvs.tla', 1294, 39, 'asked = <<>>');
-const $1296_27 = site('raftkvs.tla', 1296, 27, 'arrived = 0');
-const $1296_42 = site('raftkvs.tla', 1296, 42, 'Len(reads)');
-const $1296_42b = site('raftkvs.tla', 1296, 42, 'Len(reads) >= MaxAppendEntries');
-const $1300_26 = site('raftkvs.tla', 1300, 26, 'round + 1');
-const $1301_30 = site('raftkvs.tla', 1301, 30, '{srvId}');
-const $1305_24 = site('raftkvs.tla', 1305, 24, 'next <= Len(matchIndex[srvId])');
-const $1305_32 = site('raftkvs.tla', 1305, 32, 'Len(matchIndex[srvId])');
-const $1307_25 = site('raftkvs.tla', 1307, 25, 'next # srvId');
-const $1307_41 = site('raftkvs.tla', 1307, 41, 'next \\in members[srvId].voters');
-const $1307_50 = site('raftkvs.tla', 1307, 50, 'members[srvId].voters');
-const $1311_29 = site('raftkvs.tla', 1311, 29, 'next + 1');
-const $1315_23 = site('raftkvs.tla', 1315, 23, 'asked # <<>>');
-const $1318_24 = site('raftkvs.tla', 1318, 24, 'asked # <<>>');
-const $1320_37 = site('raftkvs.tla', 1320, 37, 'Head(asked)');
-const $1321_29 = site('raftkvs.tla', 1321, 29, 'request.msource');
-const $1321_62 = site('raftkvs.tla', 1321, 62, 'request.mcmd');
-const $1322_69 = site('raftkvs.tla', 1322, 69, 'request.msource');
-const $1324_30 = site('raftkvs.tla', 1324, 30, 'Tail(asked)');
-const $1330_23 = site('raftkvs.tla', 1330, 23, 'idx > 1');
-const $1331_62 = site('raftkvs.tla', 1331, 62, 'idx - 1');
-const $1331_71 = site('raftkvs.tla', 1331, 71, 'from + MaxApply');
-const $1332_25 = site('raftkvs.tla', 1332, 25, 'from < to');
-const $1333_62 = site('raftkvs.tla', 1333, 62, 'from + 1');
-const $1334_42 = site('raftkvs.tla', 1334, 42, 'applied[1]');
-const $1335_48 = site('raftkvs.tla', 1335, 48, 'applied[2]');
-const $1339_25 = site('raftkvs.tla', 1339, 25, 'to = idx - 1');
-const $1339_30 = site('raftkvs.tla', 1339, 30, 'idx - 1');
-const $1369_17 = site('raftkvs.tla', 1369, 17, 'state[srvId] = Leader');
-const $1372_23 = site('raftkvs.tla', 1372, 23, 'SendPulses');
-const $1372_37 = site('raftkvs.tla', 1372, 37, 'quorumTimeout');
-const $1373_23 = site('raftkvs.tla', 1373, 23, 'netLen[srvId] = 0');
-const $1374_48 = site('raftkvs.tla', 1374, 48, 'heard[srvId] \\cup {srvId}');
-const $1383_29 = site('raftkvs.tla', 1383, 29, 'srvId \\notin config.voters');
-const $1383_42 = site('raftkvs.tla', 1383, 42, 'config.voters');
-const $1384_35 = site('raftkvs.tla', 1384, 35, 'srvId \\in config.leaving');
-const $1384_45 = site('raftkvs.tla', 1384, 45, 'config.leaving');
-const $1384_63 = site('raftkvs.tla', 1384, 63, 'commitIndex[srvId] < config.index');
-const $1384_84 = site('raftkvs.tla', 1384, 84, 'config.index');
-const $1386_29 = site('raftkvs.tla', 1386, 29, 'learns');
-const $1386_45 = site('raftkvs.tla', 1386, 45, 'LastIndex(log[srvId]) > 0');
-const $1387_31 = site('raftkvs.tla', 1387, 31, 'leaderTimeout');
-const $1389_31 = site('raftkvs.tla', 1389, 31, 'netLen[srvId] = 0');
-const $1390_38 = site('raftkvs.tla', 1390, 38, 'config.index');
-const $1390_38b = site('raftkvs.tla', 1390, 38, 'config.index > 0');
-const $1390_58 = site('raftkvs.tla', 1390, 58, 'learns');
-const $1390_68 = site('raftkvs.tla', 1390, 68, 'versions.new');
-const $1390_68b = site('raftkvs.tla', 1390, 68, 'versions.new = Founders');
-const $1392_31 = site('raftkvs.tla', 1392, 31, 'preVotes[srvId] # {}');
-const $1392_55 = site('raftkvs.tla', 1392, 55, 'leader[srvId] = Nil');
-const $1392_78 = site('raftkvs.tla', 1392, 78, 'term = currentTerm[srvId] + 1');
-const $1392_85 = site('raftkvs.tla', 1392, 85, 'currentTerm[srvId] + 1');
-const $1397_29 = site('raftkvs.tla', 1397, 29, 'currentTerm[srvId] + 1');
-const $1401_47 = site('raftkvs.tla', 1401, 47, 'learns');
-const $1401_59 = site('raftkvs.tla', 1401, 59, '{srvId}');
-const $1402_25 = site('raftkvs.tla', 1402, 25, 'isPreVote');
-const $1404_44 = site('raftkvs.tla', 1404, 44, '{srvId}');
-const $1411_50 = site('raftkvs.tla', 1411, 50, '{srvId}');
-const $1412_48 = site('raftkvs.tla', 1412, 48, '{srvId}');
-const $1413_50 = site('raftkvs.tla', 1413, 50, '{srvId}');
-const $1420_20 = site('raftkvs.tla', 1420, 20, 'idx <= Max(Everybody(members[srvId]))');
-const $1422_21 = site('raftkvs.tla', 1422, 21, 'idx # srvId');
-const $1422_36 = site('raftkvs.tla', 1422, 36, 'idx \\in Everybody(members[srvId])');
-const $1423_25 = site('raftkvs.tla', 1423, 25, 'isPreVote');
-const $1425_32 = site('raftkvs.tla', 1425, 32, 'state[srvId] = Candidate');
-const $1425_60 = site('raftkvs.tla', 1425, 60, 'currentTerm[srvId] = term');
-const $1429_24 = site('raftkvs.tla', 1429, 24, 'idx + 1');
-const $1456_19 = site('raftkvs.tla', 1456, 19, 'state[srvId] = Leader');
-const $1457_17 = site('raftkvs.tla', 1457, 17, 'isOwing');
-const $1458_17 = site('raftkvs.tla', 1458, 17, 'inBulk');
-const $1459_18 = site('raftkvs.tla', 1459, 18, 'heartbeat');
-const $1459_32 = site('raftkvs.tla', 1459, 32, 'inBulk');
-const $1463_27 = site('raftkvs.tla', 1463, 27, 'arrived = 0');
-const $1463_42 = site('raftkvs.tla', 1463, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1463_42b = site('raftkvs.tla', 1463, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1469_20 = site('raftkvs.tla', 1469, 20, 'idx <= Len(matchIndex[srvId])');
-const $1469_27 = site('raftkvs.tla', 1469, 27, 'Len(matchIndex[srvId])');
-const $1471_21 = site('raftkvs.tla', 1471, 21, 'idx = srvId');
-const $1471_36 = site('raftkvs.tla', 1471, 36, 'state[srvId] # Leader');
-const $1473_28 = site('raftkvs.tla', 1473, 28, 'idx \\in spare[srvId]');
-const $1473_53 = site('raftkvs.tla', 1473, 53, 'heartbeat');
-const $1473_67 = site('raftkvs.tla', 1473, 67, 'inBulk');
-const $1475_26 = site('raftkvs.tla', 1475, 26, 'isOwing');
-const $1485_33 = site('raftkvs.tla', 1485, 33, 'matchIndex[srvId][idx]');
-const $1487_32 = site('raftkvs.tla', 1487, 32, 'next[idx]');
-const $1487_32b = site('raftkvs.tla', 1487, 32, 'next[idx] - 1');
-const $1490_55 = site('raftkvs.tla', 1490, 55, 'idx \\in config.leaving');
-const $1490_63 = site('raftkvs.tla', 1490, 63, 'config.leaving');
-const $1490_81 = site('raftkvs.tla', 1490, 81, 'match < config.index');
-const $1490_89 = site('raftkvs.tla', 1490, 89, 'config.index');
-const $1491_33 = site('raftkvs.tla', 1491, 33, 'heartbeat');
-const $1491_46 = site('raftkvs.tla', 1491, 46, 'SendPulses');
-const $1494_33 = site('raftkvs.tla', 1494, 33, 'prev >= xlog.index');
-const $1494_41 = site('raftkvs.tla', 1494, 41, 'xlog.index');
-const $1499_52 = site('raftkvs.tla', 1499, 52, 'match = prev');
-const $1500_41 = site('raftkvs.tla', 1500, 41, 'entries # <<>>');
-const $1501_61 = site('raftkvs.tla', 1501, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1501_83 = site('raftkvs.tla', 1501, 83, 'prev + Len(entries)');
-const $1501_83b = site('raftkvs.tla', 1501, 83, 'prev + Len(entries) + 1');
-const $1501_90 = site('raftkvs.tla', 1501, 90, 'Len(entries)');
-const $1503_41 = site('raftkvs.tla', 1503, 41, 'heartbeat');
-const $1503_54 = site('raftkvs.tla', 1503, 54, 'entries # <<>>');
-const $1509_40 = site('raftkvs.tla', 1509, 40, 'heartbeat');
-const $1513_47 = site('raftkvs.tla', 1513, 47, 'idx \\in DOMAIN under');
-const $1513_55 = site('raftkvs.tla', 1513, 55, 'DOMAIN under');
-const $1513_73 = site('raftkvs.tla', 1513, 73, 'under[idx]');
-const $1516_71 = site('raftkvs.tla', 1516, 71, 'sent.snapshot');
-const $1516_86 = site('raftkvs.tla', 1516, 86, 'sent.part');
-const $1523_24 = site('raftkvs.tla', 1523, 24, 'idx + 1');
-const $1528_17 = site('raftkvs.tla', 1528, 17, 'state[srvId] = Leader');
-const $1530_25 = site('raftkvs.tla', 1530, 25, 'matched[srvId]');
-const $1530_25b = site('raftkvs.tla', 1530, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1532_71 = site('raftkvs.tla', 1532, 71, 'matched[srvId]');
-const $1532_71b = site('raftkvs.tla', 1532, 71, 'matched[srvId] + 1');
-const $1533_46 = site('raftkvs.tla', 1533, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1559_19 = site('raftkvs.tla', 1559, 19, 'state[srvId] = Leader');
-const $1562_35 = site('raftkvs.tla', 1562, 35, 'members[srvId].voters');
-const $1565_23 = site('raftkvs.tla', 1565, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $1565_23b = site('raftkvs.tla', 1565, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $1565_23c = site('raftkvs.tla', 1565, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $1565_35 = site('raftkvs.tla', 1565, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $1565_42 = site('raftkvs.tla', 1565, 42, 'DOMAIN matched');
-const $1565_59 = site('raftkvs.tla', 1565, 59, 'matched[k]');
-const $1565_59b = site('raftkvs.tla', 1565, 59, 'matched[k] > committed');
-const $1565_91 = site('raftkvs.tla', 1565, 91, 'Cardinality(DOMAIN matched)');
-const $1565_103 = site('raftkvs.tla', 1565, 103, 'DOMAIN matched');
-const $1567_27 = site('raftkvs.tla', 1567, 27, 'agreed > committed');
-const $1569_27 = site('raftkvs.tla', 1569, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1571_25 = site('raftkvs.tla', 1571, 25, 'Thrifty');
-const $1571_52 = site('raftkvs.tla', 1571, 52, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $1571_59 = site('raftkvs.tla', 1571, 59, 'DOMAIN matched');
-const $1571_76 = site('raftkvs.tla', 1571, 76, 'matched[k]');
-const $1571_76b = site('raftkvs.tla', 1571, 76, 'matched[k] < agreed');
-const $1578_20 = site('raftkvs.tla', 1578, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1584_50 = site('raftkvs.tla', 1584, 50, 'from + MaxApply');
-const $1585_29 = site('raftkvs.tla', 1585, 29, 'TermAt(xlog, far) < ownTerm');
-const $1585_71 = site('raftkvs.tla', 1585, 71, 'from + 1');
-const $1586_46 = site('raftkvs.tla', 1586, 46, 'from + 1');
-const $1589_34 = site('raftkvs.tla', 1589, 34, 'applied[1]');
-const $1590_40 = site('raftkvs.tla', 1590, 40, 'applied[2]');
-const $1592_25 = site('raftkvs.tla', 1592, 25, 'entry.term');
-const $1592_25b = site('raftkvs.tla', 1592, 25, 'entry.term = ownTerm');
-const $1593_63 = site('raftkvs.tla', 1593, 63, 'applied[1]');
-const $1593_75 = site('raftkvs.tla', 1593, 75, 'applied[2]');
-const $1594_33 = site('raftkvs.tla', 1594, 33, 'Len(answer)');
-const $1594_33b = site('raftkvs.tla', 1594, 33, 'Len(answer) > 0');
-const $1595_37 = site('raftkvs.tla', 1595, 37, 'entry.cmd');
-const $1595_37b = site('raftkvs.tla', 1595, 37, 'entry.cmd.type');
-const $1595_37c = site('raftkvs.tla', 1595, 37, 'entry.cmd.type = OpenSession');
-const $1595_69 = site('raftkvs.tla', 1595, 69, 'entry.cmd');
-const $1595_69b = site('raftkvs.tla', 1595, 69, 'entry.cmd.type');
-const $1595_69c = site('raftkvs.tla', 1595, 69, 'entry.cmd.type = ChangeServer');
-const $1596_41 = site('raftkvs.tla', 1596, 41, 'entry.client');
-const $1596_70 = site('raftkvs.tla', 1596, 70, 'answer[1]');
-const $1598_41 = site('raftkvs.tla', 1598, 41, 'entry.client');
-const $1598_58 = site('raftkvs.tla', 1598, 58, 'answer[1]');
-const $1607_20 = site('raftkvs.tla', 1607, 20, 'state[srvId] = Leader');
-const $1608_20 = site('raftkvs.tla', 1608, 20, 'srvId \\notin members[srvId].voters');
-const $1608_33 = site('raftkvs.tla', 1608, 33, 'members[srvId].voters');
-const $1609_20 = site('raftkvs.tla', 1609, 20, 'members[srvId].index');
-const $1609_20b = site('raftkvs.tla', 1609, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1635_24 = site('raftkvs.tla', 1635, 24, 'signal');
-const $1636_24 = site('raftkvs.tla', 1636, 24, 'state[srvId] = Candidate');
-const $1638_41 = site('raftkvs.tla', 1638, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1638_48 = site('raftkvs.tla', 1638, 48, 'DOMAIN config.servers');
-const $1638_55 = site('raftkvs.tla', 1638, 55, 'config.servers');
-const $1638_74 = site('raftkvs.tla', 1638, 74, 'LastIndex(xlog) + 1');
-const $1639_42 = site('raftkvs.tla', 1639, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1639_49 = site('raftkvs.tla', 1639, 49, 'DOMAIN config.servers');
-const $1639_56 = site('raftkvs.tla', 1639, 56, 'config.servers');
-const $1639_78 = site('raftkvs.tla', 1639, 78, 'j = srvId');
-const $1646_41 = site('raftkvs.tla', 1646, 41, 'config.voters');
-const $1648_25 = site('raftkvs.tla', 1648, 25, 'config.index');
-const $1648_25b = site('raftkvs.tla', 1648, 25, 'config.index > 0');
-const $1672_28 = site('raftkvs.tla', 1672, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1673_21 = site('raftkvs.tla', 1673, 21, 'state[srvId] # Leader');
-const $1675_27 = site('raftkvs.tla', 1675, 27, 'changesCh[srvId].msource');
-const $1675_27b = site('raftkvs.tla', 1675, 27, 'changesCh[srvId].msource # Nil');
-const $1676_28 = site('raftkvs.tla', 1676, 28, 'config.index');
-const $1676_28b = site('raftkvs.tla', 1676, 28, 'config.index = 0');
-const $1680_31 = site('raftkvs.tla', 1680, 31, 'known.old');
-const $1680_31b = site('raftkvs.tla', 1680, 31, 'known.old = {}');
-const $1681_29 = site('raftkvs.tla', 1681, 29, 'known.new');
-const $1681_29b = site('raftkvs.tla', 1681, 29, 'known.new # Founders');
-const $1681_59 = site('raftkvs.tla', 1681, 59, 'LastIndex(log[srvId]) = 0');
-const $1683_35 = site('raftkvs.tla', 1683, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1686_65 = site('raftkvs.tla', 1686, 65, 'request.mcmd');
-const $1689_43 = site('raftkvs.tla', 1689, 43, '(reachable[srvId] \\cup heard[srvId] \\cup {srvId}) \\ DOMAIN joining[sr...');
-const $1689_44 = site('raftkvs.tla', 1689, 44, 'reachable[srvId] \\cup heard[srvId]');
-const $1689_44b = site('raftkvs.tla', 1689, 44, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1689_95 = site('raftkvs.tla', 1689, 95, 'DOMAIN joining[srvId]');
-const $1690_59 = site('raftkvs.tla', 1690, 59, 'cmd.server');
-const $1690_71 = site('raftkvs.tla', 1690, 71, 'cmd.value');
-const $1691_41 = site('raftkvs.tla', 1691, 41, 'refusal = NoValue');
-const $1691_80 = site('raftkvs.tla', 1691, 80, 'request.msource');
-const $1691_97 = site('raftkvs.tla', 1691, 97, 'sm[srvId].sessions');
-const $1693_80 = site('raftkvs.tla', 1693, 80, 'cmd.server');
-const $1693_92 = site('raftkvs.tla', 1693, 92, 'cmd.value');
-const $1694_47 = site('raftkvs.tla', 1694, 47, 'request.msource');
-const $1694_64 = site('raftkvs.tla', 1694, 64, 'cmd @@ [refusal |-> refusal]');
-const $1699_37 = site('raftkvs.tla', 1699, 37, 'DOMAIN joining[srvId]');
-const $1699_67 = site('raftkvs.tla', 1699, 67, 'joining[srvId][j]');
-const $1699_67b = site('raftkvs.tla', 1699, 67, 'joining[srvId][j].name');
-const $1700_58 = site('raftkvs.tla', 1700, 58, 'config.incarnations');
-const $1700_58b = site('raftkvs.tla', 1700, 58, 'config.incarnations[j]');
-const $1700_58c = site('raftkvs.tla', 1700, 58, 'config.incarnations[j].name');
-const $1700_58d = site('raftkvs.tla', 1700, 58, 'config.incarnations[j].name # name');
-const $1702_72 = site('raftkvs.tla', 1702, 72, 'LastIndex(log[srvId]) + 1');
-const $1703_47 = site('raftkvs.tla', 1703, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1708_37 = site('raftkvs.tla', 1708, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1708_44 = site('raftkvs.tla', 1708, 44, 'DOMAIN config.servers');
-const $1708_44b = site('raftkvs.tla', 1708, 44, 'DOMAIN config.servers \\ config.voters');
-const $1708_51 = site('raftkvs.tla', 1708, 51, 'config.servers');
-const $1708_68 = site('raftkvs.tla', 1708, 68, 'config.voters');
-const $1710_35 = site('raftkvs.tla', 1710, 35, 'j \\in DOMAIN joining[srvId]');
-const $1710_41 = site('raftkvs.tla', 1710, 41, 'DOMAIN joining[srvId]');
-const $1710_66 = site('raftkvs.tla', 1710, 66, 'joining[srvId][j]');
-const $1710_66b = site('raftkvs.tla', 1710, 66, 'joining[srvId][j].name');
-const $1710_66c = site('raftkvs.tla', 1710, 66, 'joining[srvId][j].name = config.incarnations[j].name');
-const $1710_91 = site('raftkvs.tla', 1710, 91, 'config.incarnations');
-const $1710_91b = site('raftkvs.tla', 1710, 91, 'config.incarnations[j]');
-const $1710_91c = site('raftkvs.tla', 1710, 91, 'config.incarnations[j].name');
-const $1711_35 = site('raftkvs.tla', 1711, 35, 'matchIndex[srvId][j]');
-const $1711_35b = site('raftkvs.tla', 1711, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1711_67 = site('raftkvs.tla', 1711, 67, 'config.index');
-const $1711_81 = site('raftkvs.tla', 1711, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1712_43 = site('raftkvs.tla', 1712, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1712_69 = site('raftkvs.tla', 1712, 69, '@ \\cup {j}');
-const $1736_27 = site('raftkvs.tla', 1736, 27, 'cluster[srvId] = Unknown');
-const $1736_55 = site('raftkvs.tla', 1736, 55, 'config.cluster');
-const $1736_55b = site('raftkvs.tla', 1736, 55, 'config.cluster # Unknown');
-const $1737_27 = site('raftkvs.tla', 1737, 27, 'commitIndex[srvId] >= config.index');
-const $1737_49 = site('raftkvs.tla', 1737, 49, 'config.index');
-const $1738_39 = site('raftkvs.tla', 1738, 39, 'config.cluster');
-const $1741_27 = site('raftkvs.tla', 1741, 27, 'isLearner[srvId]');
-const $1741_47 = site('raftkvs.tla', 1741, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1741_57 = site('raftkvs.tla', 1741, 57, 'DOMAIN config.incarnations');
-const $1741_64 = site('raftkvs.tla', 1741, 64, 'config.incarnations');
-const $1742_27 = site('raftkvs.tla', 1742, 27, 'config.incarnations');
-const $1742_27b = site('raftkvs.tla', 1742, 27, 'config.incarnations[srvId]');
-const $1742_27c = site('raftkvs.tla', 1742, 27, 'config.incarnations[srvId].name');
-const $1742_27d = site('raftkvs.tla', 1742, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1743_27 = site('raftkvs.tla', 1743, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1743_49 = site('raftkvs.tla', 1743, 49, 'config.incarnations');
-const $1743_49b = site('raftkvs.tla', 1743, 49, 'config.incarnations[srvId]');
-const $1743_49c = site('raftkvs.tla', 1743, 49, 'config.incarnations[srvId].index');
-const $1747_27 = site('raftkvs.tla', 1747, 27, 'isLearner[srvId]');
-const $1747_47 = site('raftkvs.tla', 1747, 47, 'isVouchedFor[srvId]');
-const $1752_27 = site('raftkvs.tla', 1752, 27, 'isLearner[srvId]');
-const $1752_47 = site('raftkvs.tla', 1752, 47, 'srvId \\in Founders');
-const $1753_27 = site('raftkvs.tla', 1753, 27, 'LastIndex(log[srvId]) = 0');
-const $1754_35 = site('raftkvs.tla', 1754, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1755_31 = site('raftkvs.tla', 1755, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1755_40 = site('raftkvs.tla', 1755, 40, 'DOMAIN known');
-const $1755_55 = site('raftkvs.tla', 1755, 55, 'known[j]');
-const $1755_55b = site('raftkvs.tla', 1755, 55, 'known[j] # "data"');
-const $1756_29 = site('raftkvs.tla', 1756, 29, 'Contacts \\subseteq DOMAIN known');
-const $1756_48 = site('raftkvs.tla', 1756, 48, 'DOMAIN known');
-const $1761_57 = site('raftkvs.tla', 1761, 57, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1761_64 = site('raftkvs.tla', 1761, 64, 'DOMAIN known');
-const $1761_79 = site('raftkvs.tla', 1761, 79, 'known[j]');
-const $1761_79b = site('raftkvs.tla', 1761, 79, 'known[j] = "new"');
-const $1762_39 = site('raftkvs.tla', 1762, 39, 'foundingTimeout');
-const $1766_45 = site('raftkvs.tla', 1766, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
-const $1766_57 = site('raftkvs.tla', 1766, 57, 'DOMAIN known');
-const $1766_57b = site('raftkvs.tla', 1766, 57, 'DOMAIN known \\cup greeted');
-const $1769_48 = site('raftkvs.tla', 1769, 48, 'greeted \\cup {j}');
-const $1773_39 = site('raftkvs.tla', 1773, 39, 'greeted # {}');
-const $1773_55 = site('raftkvs.tla', 1773, 55, 'joinTimeout');
-const $1795_23 = site('raftkvs.tla', 1795, 23, 'config.index');
-const $1795_23b = site('raftkvs.tla', 1795, 23, 'config.index > 0');
-const $1799_34 = site('raftkvs.tla', 1799, 34, 'state[srvId] = Leader');
-const $1799_61 = site('raftkvs.tla', 1799, 61, 'matchIndex[srvId][srvId]');
-const $1806_27 = site('raftkvs.tla', 1806, 27, 'start > xlog.index');
-const $1806_35 = site('raftkvs.tla', 1806, 35, 'xlog.index');
-const $1806_49 = site('raftkvs.tla', 1806, 49, 'written >= committed');
-const $1806_73 = site('raftkvs.tla', 1806, 73, 'config.index');
-const $1806_73b = site('raftkvs.tla', 1806, 73, 'config.index <= committed');
-const $1812_62 = site('raftkvs.tla', 1812, 62, 'start - xlog.index');
-const $1812_70 = site('raftkvs.tla', 1812, 70, 'xlog.index');
-const $1813_25 = site('raftkvs.tla', 1813, 25, 'state[srvId] = Leader');
-const $1813_50 = site('raftkvs.tla', 1813, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1813_50b = site('raftkvs.tla', 1813, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1813_62 = site('raftkvs.tla', 1813, 62, 'DOMAIN now.sessions');
-const $1813_69 = site('raftkvs.tla', 1813, 69, 'now.sessions');
-const $1816_94 = site('raftkvs.tla', 1816, 94, 'before.sm');
-const $1846_23 = site('raftkvs.tla', 1846, 23, 'reqIdx + 1');
-const $1849_17 = site('raftkvs.tla', 1849, 17, 'leader = Nil');
-const $1850_29 = site('raftkvs.tla', 1850, 29, 'servers');
-const $1852_37 = site('raftkvs.tla', 1852, 37, 'fd[i]');
-const $1852_57 = site('raftkvs.tla', 1852, 57, 'timeout');
-const $1856_17 = site('raftkvs.tla', 1856, 17, 'session = Nil');
-const $1857_21 = site('raftkvs.tla', 1857, 21, 'leader \\in versions.old');
-const $1857_32 = site('raftkvs.tla', 1857, 32, 'versions.old');
-const $1857_59 = site('raftkvs.tla', 1857, 59, 'req.session');
-const $1859_17 = site('raftkvs.tla', 1859, 17, 'session # Nil');
-const $1864_25 = site('raftkvs.tla', 1864, 25, 'session = Nil');
-const $1864_88 = site('raftkvs.tla', 1864, 88, 'req.nonce');
-const $1869_23 = site('raftkvs.tla', 1869, 23, 'timeout');
-const $1878_48 = site('raftkvs.tla', 1878, 48, 'message.mresponse');
-const $1880_25 = site('raftkvs.tla', 1880, 25, 'result.session');
-const $1880_25b = site('raftkvs.tla', 1880, 25, 'result.session # session');
-const $1880_53 = site('raftkvs.tla', 1880, 53, 'result.idx');
-const $1880_53b = site('raftkvs.tla', 1880, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $1880_70 = site('raftkvs.tla', 1880, 70, 'session = Nil');
-const $1880_89 = site('raftkvs.tla', 1880, 89, 'req.nonce');
-const $1884_35 = site('raftkvs.tla', 1884, 35, 'message.mleaderHint');
-const $1885_29 = site('raftkvs.tla', 1885, 29, '"mservers" \\in DOMAIN message');
-const $1885_44 = site('raftkvs.tla', 1885, 44, 'DOMAIN message');
-const $1886_40 = site('raftkvs.tla', 1886, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
-const $1886_53 = site('raftkvs.tla', 1886, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
-const $1886_60 = site('raftkvs.tla', 1886, 60, 'DOMAIN message.mservers');
-const $1886_67 = site('raftkvs.tla', 1886, 67, 'message.mservers');
-const $1886_86 = site('raftkvs.tla', 1886, 86, 'message.mservers');
-const $1886_86b = site('raftkvs.tla', 1886, 86, 'message.mservers[j]');
-const $1886_86c = site('raftkvs.tla', 1886, 86, 'message.mservers[j] # Removed');
-const $1888_30 = site('raftkvs.tla', 1888, 30, 'message.msuccess');
-const $1888_50 = site('raftkvs.tla', 1888, 50, 'leader # Nil');
-const $1890_36 = site('raftkvs.tla', 1890, 36, 'session = Nil');
-const $1891_43 = site('raftkvs.tla', 1891, 43, 'result.opened');
-const $1891_43b = site('raftkvs.tla', 1891, 43, 'result.opened = Nil');
-const $1891_68 = site('raftkvs.tla', 1891, 68, 'req.session');
-const $1891_85 = site('raftkvs.tla', 1891, 85, 'result.opened');
-const $1895_34 = site('raftkvs.tla', 1895, 34, 'message.msuccess');
-const $1901_23 = site('raftkvs.tla', 1901, 23, 'fd[leader]');
-const $1902_23 = site('raftkvs.tla', 1902, 23, 'netLen[self] = 0');
-const $1906_23 = site('raftkvs.tla', 1906, 23, 'timeout');
-const $2373_40 = site('raftkvs.tla', 2373, 40, '6 * NumServers');
-const $2373_40b = site('raftkvs.tla', 2373, 40, '6 * NumServers + 1');
-const $2375_33 = site('raftkvs.tla', 2375, 33, '"old" \\o ToString(number)');
-const $2376_8 = site('raftkvs.tla', 2376, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2377_13 = site('raftkvs.tla', 2377, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2377_45 = site('raftkvs.tla', 2377, 45, 'i = 1');
-const $2378_50 = site('raftkvs.tla', 2378, 50, 'i = 2');
-const $2383_5 = site('raftkvs.tla', 2383, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2384_9 = site('raftkvs.tla', 2384, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2385_13 = site('raftkvs.tla', 2385, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2385_34 = site('raftkvs.tla', 2385, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2385_67 = site('raftkvs.tla', 2385, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2386_46 = site('raftkvs.tla', 2386, 46, '6 * NumServers');
-const $2386_46b = site('raftkvs.tla', 2386, 46, '6 * NumServers + 1');
-const $2388_26 = site('raftkvs.tla', 2388, 26, 'i = 1');
-const $2388_47 = site('raftkvs.tla', 2388, 47, 'i = 2');
+const $396_16b = site('raftkvs.tla', 396, 16, 'cmd.type = OpenSession');
+const $397_32 = site('raftkvs.tla', 397, 32, 'xentry.client');
+const $398_35 = site('raftkvs.tla', 398, 35, 'xentry.client');
+const $398_50 = site('raftkvs.tla', 398, 50, 'xsm.sessions');
+const $400_16 = site('raftkvs.tla', 400, 16, 'cmd.type');
+const $400_16b = site('raftkvs.tla', 400, 16, 'cmd.type = Put');
+const $400_35 = site('raftkvs.tla', 400, 35, 'cmd.type');
+const $400_35b = site('raftkvs.tla', 400, 35, 'cmd.type = CompareAndSet');
+const $400_81 = site('raftkvs.tla', 400, 81, 'xsm.data');
+const $401_41 = site('raftkvs.tla', 401, 41, '(cmd.key :> cmd.value) @@ xsm.data');
+const $401_42 = site('raftkvs.tla', 401, 42, 'cmd.key');
+const $401_53 = site('raftkvs.tla', 401, 53, 'cmd.value');
+const $401_67 = site('raftkvs.tla', 401, 67, 'xsm.data');
+const $402_18 = site('raftkvs.tla', 402, 18, 'cmd.key');
+const $402_18b = site('raftkvs.tla', 402, 18, 'cmd.key \\in DOMAIN xsm.data');
+const $402_30 = site('raftkvs.tla', 402, 30, 'DOMAIN xsm.data');
+const $402_37 = site('raftkvs.tla', 402, 37, 'xsm.data');
+const $402_66 = site('raftkvs.tla', 402, 66, 'xsmDomain \\cup {cmd.key}');
+const $402_82 = site('raftkvs.tla', 402, 82, 'cmd.key');
+const $403_16 = site('raftkvs.tla', 403, 16, 'cmd.type');
+const $403_16b = site('raftkvs.tla', 403, 16, 'cmd.type = Delete');
+const $403_37 = site('raftkvs.tla', 403, 37, 'cmd.key');
+const $403_37b = site('raftkvs.tla', 403, 37, 'cmd.key \\in xsmDomain');
+const $404_52 = site('raftkvs.tla', 404, 52, 'xsm.data');
+const $404_62 = site('raftkvs.tla', 404, 62, 'cmd.key');
+const $404_79 = site('raftkvs.tla', 404, 79, 'xsmDomain \\ {cmd.key}');
+const $404_92 = site('raftkvs.tla', 404, 92, 'cmd.key');
+const $405_41 = site('raftkvs.tla', 405, 41, 'xsm.data');
+const $405_51 = site('raftkvs.tla', 405, 51, 'cmd.type');
+const $405_51b = site('raftkvs.tla', 405, 51, 'cmd.type = ChangeServer');
+const $405_78 = site('raftkvs.tla', 405, 78, 'cmd.refusal');
+const $405_78b = site('raftkvs.tla', 405, 78, 'cmd.refusal = NoValue');
+const $409_8 = site('raftkvs.tla', 409, 8, 'start > end');
+const $411_28 = site('raftkvs.tla', 411, 28, 'start + 1');
+const $411_44 = site('raftkvs.tla', 411, 44, 'applied[1]');
+const $411_56 = site('raftkvs.tla', 411, 56, 'applied[2]');
+const $414_36 = site('raftkvs.tla', 414, 36, 'key \\in xsmDomain');
+const $414_59 = site('raftkvs.tla', 414, 59, 'xsm.data');
+const $414_59b = site('raftkvs.tla', 414, 59, 'xsm.data[key]');
+const $432_19 = site('raftkvs.tla', 432, 19, '[i \\in ServerSet |-> EmptyLog]');
+const $441_28 = site('raftkvs.tla', 441, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
+const $441_70 = site('raftkvs.tla', 441, 70, 'req.session');
+const $441_70b = site('raftkvs.tla', 441, 70, 'req.session = Nil');
+const $445_19 = site('raftkvs.tla', 445, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $445_26 = site('raftkvs.tla', 445, 26, 'DOMAIN before.sessions');
+const $445_26b = site('raftkvs.tla', 445, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
+const $445_33 = site('raftkvs.tla', 445, 33, 'before.sessions');
+const $445_54 = site('raftkvs.tla', 445, 54, 'DOMAIN now.sessions');
+const $445_61 = site('raftkvs.tla', 445, 61, 'now.sessions');
+const $446_23 = site('raftkvs.tla', 446, 23, 'now.sessions');
+const $446_23b = site('raftkvs.tla', 446, 23, 'now.sessions[c]');
+const $446_23c = site('raftkvs.tla', 446, 23, 'now.sessions[c].session');
+const $446_23d = site('raftkvs.tla', 446, 23, 'now.sessions[c].session < 0');
+const $446_54 = site('raftkvs.tla', 446, 54, 'now.sessions');
+const $446_54b = site('raftkvs.tla', 446, 54, 'now.sessions[c]');
+const $446_54c = site('raftkvs.tla', 446, 54, 'now.sessions[c] = before.sessions[c]');
+const $446_72 = site('raftkvs.tla', 446, 72, 'before.sessions');
+const $446_72b = site('raftkvs.tla', 446, 72, 'before.sessions[c]');
+const $447_8 = site('raftkvs.tla', 447, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
+const $447_44 = site('raftkvs.tla', 447, 44, '[c \\in unused |-> now.sessions[c].idx]');
+const $447_62 = site('raftkvs.tla', 447, 62, 'now.sessions');
+const $447_62b = site('raftkvs.tla', 447, 62, 'now.sessions[c]');
+const $447_62c = site('raftkvs.tla', 447, 62, 'now.sessions[c].idx');
+const $456_8 = site('raftkvs.tla', 456, 8, 'cluster = Unknown');
+const $456_29 = site('raftkvs.tla', 456, 29, 'learner = Unknown');
+const $457_10 = site('raftkvs.tla', 457, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
+const $459_26 = site('raftkvs.tla', 459, 26, '"mlearner" \\in DOMAIN message');
+const $459_41 = site('raftkvs.tla', 459, 41, 'DOMAIN message');
+const $459_61 = site('raftkvs.tla', 459, 61, 'message.mlearner');
+const $462_5 = site('raftkvs.tla', 462, 5, '"mcluster" \\in DOMAIN message');
+const $462_20 = site('raftkvs.tla', 462, 20, 'DOMAIN message');
+const $462_38 = site('raftkvs.tla', 462, 38, 'message.mcluster');
+const $462_38b = site('raftkvs.tla', 462, 38, 'message.mcluster # cluster');
+const $462_68 = site('raftkvs.tla', 462, 68, 'Unknown \\notin {message.mcluster, cluster}');
+const $462_83 = site('raftkvs.tla', 462, 83, '{message.mcluster, cluster}');
+const $462_84 = site('raftkvs.tla', 462, 84, 'message.mcluster');
+const $501_17 = site('raftkvs.tla', 501, 17, 'snapshot.index');
+const $501_48 = site('raftkvs.tla', 501, 48, 'snapshot.term');
+const $501_76 = site('raftkvs.tla', 501, 76, 'snapshot.members');
+const $502_18 = site('raftkvs.tla', 502, 18, 'snapshot.sm');
+const $502_18b = site('raftkvs.tla', 502, 18, 'snapshot.sm.opened');
+const $507_68 = site('raftkvs.tla', 507, 68, 'request.mindex');
+const $508_33 = site('raftkvs.tla', 508, 33, 'request.mpart');
+const $508_60 = site('raftkvs.tla', 508, 60, 'request.mdest');
+const $508_85 = site('raftkvs.tla', 508, 85, 'request.msource');
+const $529_63 = site('raftkvs.tla', 529, 63, 'req.type');
+const $529_81 = site('raftkvs.tla', 529, 81, 'req.key');
+const $529_100 = site('raftkvs.tla', 529, 100, 'req.value');
+const $530_24 = site('raftkvs.tla', 530, 24, 'req.type');
+const $530_24b = site('raftkvs.tla', 530, 24, 'req.type = Put');
+const $531_24 = site('raftkvs.tla', 531, 24, 'req.type');
+const $531_24b = site('raftkvs.tla', 531, 24, 'req.type = Get');
+const $533_61 = site('raftkvs.tla', 533, 61, 'common @@ Without(req, "nonce")');
+const $537_10 = site('raftkvs.tla', 537, 10, 'type = Put');
+const $537_45 = site('raftkvs.tla', 537, 45, 'type = Get');
+const $541_28 = site('raftkvs.tla', 541, 28, 'cmd.type');
+const $543_33 = site('raftkvs.tla', 543, 33, 'cmd.session');
+const $543_54 = site('raftkvs.tla', 543, 54, 'cmd.idx');
+const $544_29 = site('raftkvs.tla', 544, 29, 'cmd.key');
+const $550_19 = site('raftkvs.tla', 550, 19, 'response.mresponse');
+const $551_51 = site('raftkvs.tla', 551, 51, 'result.session');
+const $551_75 = site('raftkvs.tla', 551, 75, 'result.idx');
+const $552_29 = site('raftkvs.tla', 552, 29, 'req.type');
+const $552_47 = site('raftkvs.tla', 552, 47, 'req.key');
+const $552_63 = site('raftkvs.tla', 552, 63, 'result.ok');
+const $553_33 = site('raftkvs.tla', 553, 33, 'req.type');
+const $553_33b = site('raftkvs.tla', 553, 33, 'req.type = Put');
+const $553_53 = site('raftkvs.tla', 553, 53, 'req.value');
+const $553_68 = site('raftkvs.tla', 553, 68, 'result.value');
+const $554_12 = site('raftkvs.tla', 554, 12, 'response.msuccess');
+const $554_35 = site('raftkvs.tla', 554, 35, 'common @@ [ended |-> TRUE]');
+const $555_16 = site('raftkvs.tla', 555, 16, 'req.type');
+const $555_16b = site('raftkvs.tla', 555, 16, 'req.type = List');
+const $555_37 = site('raftkvs.tla', 555, 37, 'common @@ [found |-> result.found]');
+const $555_58 = site('raftkvs.tla', 555, 58, 'result.found');
+const $560_21 = site('raftkvs.tla', 560, 21, 'cmd.type');
+const $560_21b = site('raftkvs.tla', 560, 21, 'cmd.type = Get');
+const $560_39 = site('raftkvs.tla', 560, 39, 'cmd.key');
+const $560_39b = site('raftkvs.tla', 560, 39, 'cmd.key \\in DOMAIN xsm.data');
+const $560_51 = site('raftkvs.tla', 560, 51, 'DOMAIN xsm.data');
+const $560_58 = site('raftkvs.tla', 560, 58, 'xsm.data');
+const $561_61 = site('raftkvs.tla', 561, 61, 'xsm.data');
+const $561_61b = site('raftkvs.tla', 561, 61, 'xsm.data[cmd.key]');
+const $561_70 = site('raftkvs.tla', 561, 70, 'cmd.key');
+const $563_11 = site('raftkvs.tla', 563, 11, 'cmd.type');
+const $563_11b = site('raftkvs.tla', 563, 11, 'cmd.type = List');
+const $564_13 = site('raftkvs.tla', 564, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $564_44 = site('raftkvs.tla', 564, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $564_73 = site('raftkvs.tla', 564, 73, 'xsm.data');
+const $569_8 = site('raftkvs.tla', 569, 8, 'DOMAIN members.servers');
+const $569_8b = site('raftkvs.tla', 569, 8, 'DOMAIN members.servers = Founders');
+const $569_15 = site('raftkvs.tla', 569, 15, 'members.servers');
+const $569_61 = site('raftkvs.tla', 569, 61, 'response @@ [mservers |-> members.servers]');
+const $569_87 = site('raftkvs.tla', 569, 87, 'members.servers');
+const $572_69 = site('raftkvs.tla', 572, 69, 'members.voters');
+const $572_89 = site('raftkvs.tla', 572, 89, '{known}');
+const $572_89b = site('raftkvs.tla', 572, 89, '{known} \\ {Nil}');
+const $576_36 = site('raftkvs.tla', 576, 36, 'request.mcmd');
+const $576_79 = site('raftkvs.tla', 576, 79, 'request.mdest');
+const $576_94 = site('raftkvs.tla', 576, 94, 'request.msource');
+const $577_11 = site('raftkvs.tla', 577, 11, 'hint \\in Founders');
+const $581_5 = site('raftkvs.tla', 581, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
+const $581_90 = site('raftkvs.tla', 581, 90, '@ @@ [opened |-> session]');
+const $585_19 = site('raftkvs.tla', 585, 19, 'entry.cmd');
+const $586_19 = site('raftkvs.tla', 586, 19, 'entry.client');
+const $588_11 = site('raftkvs.tla', 588, 11, 'client = Nil');
+const $590_16 = site('raftkvs.tla', 590, 16, 'client \\notin DOMAIN xsm.sessions');
+const $590_30 = site('raftkvs.tla', 590, 30, 'DOMAIN xsm.sessions');
+const $590_37 = site('raftkvs.tla', 590, 37, 'xsm.sessions');
+const $591_26 = site('raftkvs.tla', 591, 26, 'xsm.sessions');
+const $591_26b = site('raftkvs.tla', 591, 26, 'xsm.sessions[client]');
+const $593_29 = site('raftkvs.tla', 593, 29, 'cmd.type');
+const $593_29b = site('raftkvs.tla', 593, 29, 'cmd.type = ChangeServer');
+const $593_58 = site('raftkvs.tla', 593, 58, 'cmd.refusal');
+const $594_34 = site('raftkvs.tla', 594, 34, 'last.nonce');
+const $594_34b = site('raftkvs.tla', 594, 34, 'last.nonce = Nil');
+const $594_54 = site('raftkvs.tla', 594, 54, 'cmd.session');
+const $594_54b = site('raftkvs.tla', 594, 54, 'cmd.session > xsm.opened');
+const $594_68 = site('raftkvs.tla', 594, 68, 'xsm.opened');
+const $594_84 = site('raftkvs.tla', 594, 84, 'cmd.value');
+const $595_19 = site('raftkvs.tla', 595, 19, 'cmd.type');
+const $595_19b = site('raftkvs.tla', 595, 19, 'cmd.type = OpenSession');
+const $595_69 = site('raftkvs.tla', 595, 69, 'last.session');
+const $596_24 = site('raftkvs.tla', 596, 24, 'last.session');
+const $596_24b = site('raftkvs.tla', 596, 24, 'last.session # cmd.session');
+const $596_39 = site('raftkvs.tla', 596, 39, 'cmd.session');
+const $596_60 = site('raftkvs.tla', 596, 60, 'xsm.opened');
+const $596_60b = site('raftkvs.tla', 596, 60, 'xsm.opened > 0');
+const $597_24 = site('raftkvs.tla', 597, 24, 'last.idx');
+const $597_24b = site('raftkvs.tla', 597, 24, 'last.idx = cmd.idx');
+const $597_35 = site('raftkvs.tla', 597, 35, 'cmd.idx');
+const $597_83 = site('raftkvs.tla', 597, 83, 'last.ok');
+const $616_26 = site('raftkvs.tla', 616, 26, 'Len(entries)');
+const $620_8 = site('raftkvs.tla', 620, 8, 'after = <<>>');
+const $621_20 = site('raftkvs.tla', 621, 20, 'xsm.data');
+const $622_39 = site('raftkvs.tla', 622, 39, 'xsm.sessions');
+const $626_17 = site('raftkvs.tla', 626, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
+const $626_54 = site('raftkvs.tla', 626, 54, 'k \\in xsmDomain');
+const $626_74 = site('raftkvs.tla', 626, 74, 'k = Key1');
+const $626_86 = site('raftkvs.tla', 626, 86, 'cmd.from');
+const $626_86b = site('raftkvs.tla', 626, 86, 'cmd.from # Key2');
+const $627_8 = site('raftkvs.tla', 627, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $627_15 = site('raftkvs.tla', 627, 15, '1..Lesser(cmd.limit, Len(keys))');
+const $627_25 = site('raftkvs.tla', 627, 25, 'cmd.limit');
+const $627_36 = site('raftkvs.tla', 627, 36, 'Len(keys)');
+const $627_53 = site('raftkvs.tla', 627, 53, 'keys[k]');
+const $627_62 = site('raftkvs.tla', 627, 62, 'data[keys[k]]');
+const $627_67 = site('raftkvs.tla', 627, 67, 'keys[k]');
+const $634_34 = site('raftkvs.tla', 634, 34, 'type \\in {Put, CompareAndSet}');
+const $634_43 = site('raftkvs.tla', 634, 43, '{Put, CompareAndSet}');
+const $634_69 = site('raftkvs.tla', 634, 69, 'Value1 \\o ToString(n)');
+const $635_13 = site('raftkvs.tla', 635, 13, 'type = CompareAndSet');
+const $635_37 = site('raftkvs.tla', 635, 37, 'request @@ [expected |-> <<>>]');
+const $636_13 = site('raftkvs.tla', 636, 13, 'type = List');
+const $636_28 = site('raftkvs.tla', 636, 28, '[request EXCEPT !.key = NoValue]');
+const $636_28b = site('raftkvs.tla', 636, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
+const $637_13 = site('raftkvs.tla', 637, 13, 'type = ChangeServer');
+const $637_39 = site('raftkvs.tla', 637, 39, 'n = 1');
+const $637_48 = site('raftkvs.tla', 637, 48, 'NumServers \\notin Founders');
+const $638_41 = site('raftkvs.tla', 638, 41, '[value |-> "address", server |-> NumServers] @@ request');
+const $639_41 = site('raftkvs.tla', 639, 41, '[value |-> Removed, server |-> 1] @@ request');
+const $646_13 = site('raftkvs.tla', 646, 13, 'Debug');
+const $651_13 = site('raftkvs.tla', 651, 13, 'ExploreFail');
+const $651_34 = site('raftkvs.tla', 651, 34, 'netEnabled[i]');
+const $656_13 = site('raftkvs.tla', 656, 13, 'ExploreFail');
+const $657_57 = site('raftkvs.tla', 657, 57, 'fd[dest]');
+const $666_37 = site('raftkvs.tla', 666, 37, 'plain.mdest');
+const $667_18 = site('raftkvs.tla', 667, 18, 'isLearner[srvId]');
+const $673_32 = site('raftkvs.tla', 673, 32, 'to \\in known.old');
+const $673_39 = site('raftkvs.tla', 673, 39, 'known.old');
+const $673_52 = site('raftkvs.tla', 673, 52, 'members[srvId].index');
+const $673_52b = site('raftkvs.tla', 673, 52, 'members[srvId].index = 0');
+const $673_80 = site('raftkvs.tla', 673, 80, 'plain.mtype');
+const $673_80b = site('raftkvs.tla', 673, 80, 'plain.mtype = AppendEntriesResponse');
+const $689_28 = site('raftkvs.tla', 689, 28, 'currentTerm[srvId] + 1');
+const $694_13 = site('raftkvs.tla', 694, 13, 'term > currentTerm[srvId]');
+const $695_17 = site('raftkvs.tla', 695, 17, 'state[srvId] = Leader');
+const $699_52 = site('raftkvs.tla', 699, 52, 'matchIndex[srvId][srvId]');
+const $700_25 = site('raftkvs.tla', 700, 25, 'written < LastIndex(xlog)');
+const $702_71 = site('raftkvs.tla', 702, 71, 'written + 1');
+const $706_28 = site('raftkvs.tla', 706, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $706_28b = site('raftkvs.tla', 706, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $706_41 = site('raftkvs.tla', 706, 41, '{reads[k] : k \\in 1..Len(reads)}');
+const $706_42 = site('raftkvs.tla', 706, 42, 'reads[k]');
+const $706_59 = site('raftkvs.tla', 706, 59, '1..Len(reads)');
+const $706_62 = site('raftkvs.tla', 706, 62, 'Len(reads)');
+const $707_41 = site('raftkvs.tla', 707, 41, '{asked[k] : k \\in 1..Len(asked)}');
+const $707_42 = site('raftkvs.tla', 707, 42, 'asked[k]');
+const $707_59 = site('raftkvs.tla', 707, 59, '1..Len(asked)');
+const $707_62 = site('raftkvs.tla', 707, 62, 'Len(asked)');
+const $722_16 = site('raftkvs.tla', 722, 16, 'state[srvId] # Leader');
+const $723_13 = site('raftkvs.tla', 723, 13, 'state[srvId] = Candidate');
+const $724_13 = site('raftkvs.tla', 724, 13, 'leader[srvId] # source');
+const $732_15 = site('raftkvs.tla', 732, 15, 'config.index');
+const $732_15b = site('raftkvs.tla', 732, 15, 'config.index > 0');
+const $732_35 = site('raftkvs.tla', 732, 35, 'config.index');
+const $732_35b = site('raftkvs.tla', 732, 35, 'config.index <= commitIndex[srvId]');
+const $733_15 = site('raftkvs.tla', 733, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $738_44 = site('raftkvs.tla', 738, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $738_69 = site('raftkvs.tla', 738, 69, 'LastIndex(xlog) + 1');
+const $741_49 = site('raftkvs.tla', 741, 49, 'command @@ [members |-> indexed]');
+const $742_60 = site('raftkvs.tla', 742, 60, 'Len(indexed.servers)');
+const $742_64 = site('raftkvs.tla', 742, 64, 'indexed.servers');
+const $743_58 = site('raftkvs.tla', 743, 58, 'Len(indexed.servers)');
+const $743_62 = site('raftkvs.tla', 743, 62, 'indexed.servers');
+const $751_13 = site('raftkvs.tla', 751, 13, 'state[srvId] # Leader');
+const $753_17 = site('raftkvs.tla', 753, 17, 'Cardinality(waiting)');
+const $753_17b = site('raftkvs.tla', 753, 17, 'Cardinality(waiting) <= MaxSessions');
+const $753_67 = site('raftkvs.tla', 753, 67, 'waiting \\cup {m}');
+const $754_20 = site('raftkvs.tla', 754, 20, 'm.mtype');
+const $754_20b = site('raftkvs.tla', 754, 20, 'm.mtype = ClientCommandRequest');
+const $754_54 = site('raftkvs.tla', 754, 54, 'members[srvId].index');
+const $754_54b = site('raftkvs.tla', 754, 54, 'members[srvId].index = 0');
+const $758_21 = site('raftkvs.tla', 758, 21, 'm.mcmd');
+const $758_21b = site('raftkvs.tla', 758, 21, 'm.mcmd.type');
+const $758_21c = site('raftkvs.tla', 758, 21, 'm.mcmd.type = OpenSession');
+const $758_50 = site('raftkvs.tla', 758, 50, 'm.mcmd');
+const $758_50b = site('raftkvs.tla', 758, 50, 'm.mcmd.value');
+const $758_50c = site('raftkvs.tla', 758, 50, 'm.mcmd.value # "guest"');
+const $758_76 = site('raftkvs.tla', 758, 76, 'known.new');
+const $758_76b = site('raftkvs.tla', 758, 76, 'known.new # Founders');
+const $759_25 = site('raftkvs.tla', 759, 25, 'm.msource');
+const $759_54 = site('raftkvs.tla', 759, 54, 'm.mcmd');
+const $759_74 = site('raftkvs.tla', 759, 74, 'm.msource');
+const $762_20 = site('raftkvs.tla', 762, 20, 'm.mcmd');
+const $762_20b = site('raftkvs.tla', 762, 20, 'm.mcmd.type');
+const $762_20c = site('raftkvs.tla', 762, 20, 'm.mcmd.type = ChangeServer');
+const $766_28 = site('raftkvs.tla', 766, 28, 'm.mcmd');
+const $766_39 = site('raftkvs.tla', 766, 39, 'TermAt(xlog, committed) = currentTerm[srvId]');
+const $769_30 = site('raftkvs.tla', 769, 30, 'Append(reads, m)');
+const $770_28 = site('raftkvs.tla', 770, 28, 'Len(m.mcmd.value)');
+const $770_28b = site('raftkvs.tla', 770, 28, 'Len(m.mcmd.value) < LongValue');
+const $770_32 = site('raftkvs.tla', 770, 32, 'm.mcmd');
+const $770_32b = site('raftkvs.tla', 770, 32, 'm.mcmd.value');
+const $773_74 = site('raftkvs.tla', 773, 74, 'm.msource');
+const $773_93 = site('raftkvs.tla', 773, 93, 'm.mcmd');
+const $775_39 = site('raftkvs.tla', 775, 39, 'Cardinality(members[srvId].voters)');
+const $775_39b = site('raftkvs.tla', 775, 39, 'Cardinality(members[srvId].voters) = 1');
+const $775_51 = site('raftkvs.tla', 775, 51, 'members[srvId].voters');
+const $778_29 = site('raftkvs.tla', 778, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $778_38 = site('raftkvs.tla', 778, 38, '1..Len(matched)');
+const $778_41 = site('raftkvs.tla', 778, 41, 'Len(matched)');
+const $778_56 = site('raftkvs.tla', 778, 56, 'matched[j]');
+const $778_56b = site('raftkvs.tla', 778, 56, 'matched[j] = LastIndex(xlog)');
+const $778_89 = site('raftkvs.tla', 778, 89, 'j # srvId');
+const $789_41 = site('raftkvs.tla', 789, 41, 'm.mprevLogIndex');
+const $789_68 = site('raftkvs.tla', 789, 68, 'm.mentries');
+const $790_36 = site('raftkvs.tla', 790, 36, 'm.mprevLogTerm');
+const $794_28 = site('raftkvs.tla', 794, 28, 'prev + Len(entries)');
+const $794_35 = site('raftkvs.tla', 794, 35, 'Len(entries)');
+const $796_40 = site('raftkvs.tla', 796, 40, 'm.mcommitIndex');
+const $798_25 = site('raftkvs.tla', 798, 25, 'agreed < last');
+const $800_35 = site('raftkvs.tla', 800, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $800_51 = site('raftkvs.tla', 800, 51, 'agreed - prev');
+const $800_51b = site('raftkvs.tla', 800, 51, 'agreed - prev + 1');
+const $800_70 = site('raftkvs.tla', 800, 70, 'Len(entries)');
+const $803_33 = site('raftkvs.tla', 803, 33, 'agreed < LastIndex(xlog)');
+const $804_73 = site('raftkvs.tla', 804, 73, 'LastIndex(xlog) - agreed');
+const $808_33 = site('raftkvs.tla', 808, 33, 'members[srvId].index');
+const $808_33b = site('raftkvs.tla', 808, 33, 'members[srvId].index > agreed');
+const $809_71 = site('raftkvs.tla', 809, 71, 'snapshot[srvId].members');
+const $814_25 = site('raftkvs.tla', 814, 25, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
+const $814_51 = site('raftkvs.tla', 814, 51, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
+const $814_75 = site('raftkvs.tla', 814, 75, 'Len(entries)');
+const $814_75b = site('raftkvs.tla', 814, 75, 'Len(entries) = 0');
+const $815_32 = site('raftkvs.tla', 815, 32, 'committed + 1');
+const $817_25 = site('raftkvs.tla', 817, 25, 'isLearner[srvId]');
+const $820_32 = site('raftkvs.tla', 820, 32, 'versions.old');
+const $820_32b = site('raftkvs.tla', 820, 32, 'versions.old # {}');
+const $820_53 = site('raftkvs.tla', 820, 53, 'members[srvId].index');
+const $820_53b = site('raftkvs.tla', 820, 53, 'members[srvId].index = 0');
+const $821_32 = site('raftkvs.tla', 821, 32, 'last >= m.mcommitIndex');
+const $821_40 = site('raftkvs.tla', 821, 40, 'm.mcommitIndex');
+const $822_32 = site('raftkvs.tla', 822, 32, 'last = 0');
+const $822_44 = site('raftkvs.tla', 822, 44, 'LastTerm(log[srvId]) = m.mterm');
+const $822_67 = site('raftkvs.tla', 822, 67, 'm.mterm');
+const $826_52 = site('raftkvs.tla', 826, 52, 'm.mterm');
+const $826_86 = site('raftkvs.tla', 826, 86, 'm.msource');
+const $829_48 = site('raftkvs.tla', 829, 48, 'm.mterm');
+const $830_61 = site('raftkvs.tla', 830, 61, 'm.msource');
+const $839_17 = site('raftkvs.tla', 839, 17, 'name # Unknown');
+const $840_21 = site('raftkvs.tla', 840, 21, 'j \\in DOMAIN learners');
+const $840_27 = site('raftkvs.tla', 840, 27, 'DOMAIN learners');
+const $840_46 = site('raftkvs.tla', 840, 46, 'learners[j]');
+const $840_46b = site('raftkvs.tla', 840, 46, 'learners[j].name');
+const $840_46c = site('raftkvs.tla', 840, 46, 'learners[j].name # name');
+const $841_39 = site('raftkvs.tla', 841, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $842_42 = site('raftkvs.tla', 842, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $844_24 = site('raftkvs.tla', 844, 24, 'j \\in DOMAIN learners');
+const $844_30 = site('raftkvs.tla', 844, 30, 'DOMAIN learners');
+const $844_49 = site('raftkvs.tla', 844, 49, 'm.msuccess');
+const $844_63 = site('raftkvs.tla', 844, 63, 'm.mmatchIndex');
+const $844_63b = site('raftkvs.tla', 844, 63, 'm.mmatchIndex > learners[j].since');
+const $844_79 = site('raftkvs.tla', 844, 79, 'learners[j]');
+const $844_79b = site('raftkvs.tla', 844, 79, 'learners[j].since');
+const $851_21 = site('raftkvs.tla', 851, 21, 'm.msource');
+const $852_19 = site('raftkvs.tla', 852, 19, 'm.msource');
+const $853_17 = site('raftkvs.tla', 853, 17, 'm.msuccess');
+const $855_25 = site('raftkvs.tla', 855, 25, 'j \\in DOMAIN under');
+const $855_31 = site('raftkvs.tla', 855, 31, 'DOMAIN under');
+const $855_47 = site('raftkvs.tla', 855, 47, 'm.mmatchIndex');
+const $855_47b = site('raftkvs.tla', 855, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
+const $855_71 = site('raftkvs.tla', 855, 71, 'under[j]');
+const $855_71b = site('raftkvs.tla', 855, 71, 'under[j].snapshot');
+const $855_71c = site('raftkvs.tla', 855, 71, 'under[j].snapshot.index');
+const $855_96 = site('raftkvs.tla', 855, 96, 'xlog.index');
+const $860_21 = site('raftkvs.tla', 860, 21, 'm.mmatchIndex');
+const $860_21b = site('raftkvs.tla', 860, 21, 'm.mmatchIndex > matched[j]');
+const $860_37 = site('raftkvs.tla', 860, 37, 'matched[j]');
+const $861_42 = site('raftkvs.tla', 861, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $861_65 = site('raftkvs.tla', 861, 65, 'm.mmatchIndex');
+const $862_25 = site('raftkvs.tla', 862, 25, 'm.mmatchIndex');
+const $862_25b = site('raftkvs.tla', 862, 25, 'm.mmatchIndex >= nexts[j] - 1');
+const $862_42 = site('raftkvs.tla', 862, 42, 'nexts[j]');
+const $862_42b = site('raftkvs.tla', 862, 42, 'nexts[j] - 1');
+const $864_29 = site('raftkvs.tla', 864, 29, 'm.mmatchIndex');
+const $864_29b = site('raftkvs.tla', 864, 29, 'm.mmatchIndex >= nexts[j]');
+const $864_46 = site('raftkvs.tla', 864, 46, 'nexts[j]');
+const $865_49 = site('raftkvs.tla', 865, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
+const $865_70 = site('raftkvs.tla', 865, 70, 'm.mmatchIndex');
+const $865_70b = site('raftkvs.tla', 865, 70, 'm.mmatchIndex + 1');
+const $867_29 = site('raftkvs.tla', 867, 29, 'LastIndex(xlog) > m.mmatchIndex');
+const $867_47 = site('raftkvs.tla', 867, 47, 'm.mmatchIndex');
+const $869_28 = site('raftkvs.tla', 869, 28, 'asked # <<>>');
+const $869_44 = site('raftkvs.tla', 869, 44, 'j \\notin confirmed');
+const $871_42 = site('raftkvs.tla', 871, 42, 'm.mterm');
+const $873_24 = site('raftkvs.tla', 873, 24, 'm.mprevLogIndex');
+const $873_24b = site('raftkvs.tla', 873, 24, 'm.mprevLogIndex > 0');
+const $877_32 = site('raftkvs.tla', 877, 32, 'm.mprevLogIndex');
+const $877_32b = site('raftkvs.tla', 877, 32, 'm.mprevLogIndex > matched[j]');
+const $877_50 = site('raftkvs.tla', 877, 50, 'matched[j]');
+const $877_66 = site('raftkvs.tla', 877, 66, 'matched[j]');
+const $878_36 = site('raftkvs.tla', 878, 36, 'm.mmatchIndex');
+const $879_34 = site('raftkvs.tla', 879, 34, 'prev < xlog.index');
+const $879_41 = site('raftkvs.tla', 879, 41, 'xlog.index');
+const $881_25 = site('raftkvs.tla', 881, 25, 'known < matched[j]');
+const $881_33 = site('raftkvs.tla', 881, 33, 'matched[j]');
+const $881_68 = site('raftkvs.tla', 881, 68, '[matched EXCEPT ![j] = known]');
+const $882_41 = site('raftkvs.tla', 882, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
+const $882_62 = site('raftkvs.tla', 882, 62, 'prev + Len(entries)');
+const $882_62b = site('raftkvs.tla', 882, 62, 'prev + Len(entries) + 1');
+const $882_69 = site('raftkvs.tla', 882, 69, 'Len(entries)');
+const $883_25 = site('raftkvs.tla', 883, 25, 'prev >= xlog.index');
+const $883_33 = site('raftkvs.tla', 883, 33, 'xlog.index');
+const $884_50 = site('raftkvs.tla', 884, 50, 'm.mterm');
+const $885_32 = site('raftkvs.tla', 885, 32, 'j \\notin DOMAIN transfers[srvId]');
+const $885_41 = site('raftkvs.tla', 885, 41, 'DOMAIN transfers[srvId]');
+const $886_52 = site('raftkvs.tla', 886, 52, 'm.mterm');
+const $895_13 = site('raftkvs.tla', 895, 13, 'm.msource');
+const $895_13b = site('raftkvs.tla', 895, 13, 'm.msource \\notin DOMAIN origins[srvId]');
+const $895_30 = site('raftkvs.tla', 895, 30, 'DOMAIN origins[srvId]');
+const $895_55 = site('raftkvs.tla', 895, 55, 'origin = "data"');
+const $896_31 = site('raftkvs.tla', 896, 31, '(m.msource :> origin) @@ origins[srvId]');
+const $896_32 = site('raftkvs.tla', 896, 32, 'm.msource');
+const $903_24 = site('raftkvs.tla', 903, 24, 'm.mterm');
+const $903_24b = site('raftkvs.tla', 903, 24, 'm.mterm = currentTerm[srvId]');
+const $904_24 = site('raftkvs.tla', 904, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $904_44 = site('raftkvs.tla', 904, 44, '{Nil, m.msource}');
+const $904_50 = site('raftkvs.tla', 904, 50, 'm.msource');
+const $908_36 = site('raftkvs.tla', 908, 36, 'm.msource');
+const $911_63 = site('raftkvs.tla', 911, 63, 'm.msource');
+const $913_13 = site('raftkvs.tla', 913, 13, 'isLearner[srvId]');
+const $915_17 = site('raftkvs.tla', 915, 17, 'm.msource');
+const $915_17b = site('raftkvs.tla', 915, 17, 'm.msource \\in versions.old');
+const $915_31 = site('raftkvs.tla', 915, 31, 'versions.old');
+const $915_61 = site('raftkvs.tla', 915, 61, 'm.mlastLogIndex');
+const $915_61b = site('raftkvs.tla', 915, 61, 'm.mlastLogIndex = 0');
+const $920_13 = site('raftkvs.tla', 920, 13, 'LearnerOf(m) # Unknown');
+const $920_62 = site('raftkvs.tla', 920, 62, 'learnerVotes[srvId] \\cup {m.msource}');
+const $920_88 = site('raftkvs.tla', 920, 88, 'm.msource');
+const $924_13 = site('raftkvs.tla', 924, 13, 'm.mterm');
+const $924_13b = site('raftkvs.tla', 924, 13, 'm.mterm = currentTerm[srvId]');
+const $924_45 = site('raftkvs.tla', 924, 45, 'state[srvId] = Candidate');
+const $925_38 = site('raftkvs.tla', 925, 38, 'votesResponded[srvId] \\cup {m.msource}');
+const $925_66 = site('raftkvs.tla', 925, 66, 'm.msource');
+const $926_17 = site('raftkvs.tla', 926, 17, 'm.mvoteGranted');
+const $928_33 = site('raftkvs.tla', 928, 33, 'votesGranted[srvId] \\cup {m.msource}');
+const $928_59 = site('raftkvs.tla', 928, 59, 'm.msource');
+const $941_22 = site('raftkvs.tla', 941, 22, 'state[srvId] # Leader');
+const $941_48 = site('raftkvs.tla', 941, 48, 'leader[srvId] = Nil');
+const $941_71 = site('raftkvs.tla', 941, 71, 'leaseTimeout');
+const $942_31 = site('raftkvs.tla', 942, 31, 'm.mterm');
+const $942_31b = site('raftkvs.tla', 942, 31, 'm.mterm > currentTerm[srvId]');
+const $944_58 = site('raftkvs.tla', 944, 58, 'm.mterm');
+const $944_81 = site('raftkvs.tla', 944, 81, 'm.msource');
+const $949_13 = site('raftkvs.tla', 949, 13, 'm.mvoteGranted');
+const $949_31 = site('raftkvs.tla', 949, 31, 'm.masked');
+const $949_31b = site('raftkvs.tla', 949, 31, 'm.masked = currentTerm[srvId] + 1');
+const $949_42 = site('raftkvs.tla', 949, 42, 'currentTerm[srvId] + 1');
+const $949_68 = site('raftkvs.tla', 949, 68, 'preVotes[srvId] # {}');
+const $951_32 = site('raftkvs.tla', 951, 32, 'preVotes[srvId] \\cup {m.msource}');
+const $951_54 = site('raftkvs.tla', 951, 54, 'm.msource');
+const $958_22 = site('raftkvs.tla', 958, 22, 'incoming.index');
+const $958_22b = site('raftkvs.tla', 958, 22, 'incoming.index = m.mindex');
+const $958_39 = site('raftkvs.tla', 958, 39, 'm.mindex');
+const $958_51 = site('raftkvs.tla', 958, 51, 'incoming.term');
+const $958_51b = site('raftkvs.tla', 958, 51, 'incoming.term = m.mterm');
+const $958_67 = site('raftkvs.tla', 958, 67, 'm.mterm');
+const $959_34 = site('raftkvs.tla', 959, 34, 'm.mindex');
+const $959_44 = site('raftkvs.tla', 959, 44, 'm.mterm');
+const $960_40 = site('raftkvs.tla', 960, 40, 'm.mterm');
+const $960_55 = site('raftkvs.tla', 960, 55, 'm.mindex');
+const $960_65 = site('raftkvs.tla', 960, 65, 'm.mindex');
+const $960_82 = site('raftkvs.tla', 960, 82, 'm.msource');
+const $962_36 = site('raftkvs.tla', 962, 36, 'm.mindex');
+const $962_46 = site('raftkvs.tla', 962, 46, 'm.mindexTerm');
+const $964_24 = site('raftkvs.tla', 964, 24, 'm.mcontent');
+const $964_24b = site('raftkvs.tla', 964, 24, 'm.mcontent = <<>>');
+const $964_45 = site('raftkvs.tla', 964, 45, 'm.mpart');
+const $964_45b = site('raftkvs.tla', 964, 45, 'm.mpart # had.part + 1');
+const $964_55 = site('raftkvs.tla', 964, 55, 'had.part');
+const $964_55b = site('raftkvs.tla', 964, 55, 'had.part + 1');
+const $965_50 = site('raftkvs.tla', 965, 50, 'm.mterm');
+const $965_62 = site('raftkvs.tla', 965, 62, 'had.part');
+const $968_31 = site('raftkvs.tla', 968, 31, 'm.mcontent');
+const $968_31b = site('raftkvs.tla', 968, 31, 'm.mcontent[1]');
+const $969_37 = site('raftkvs.tla', 969, 37, 'had.data');
+const $969_37b = site('raftkvs.tla', 969, 37, 'had.data @@ content.data');
+const $969_49 = site('raftkvs.tla', 969, 49, 'content.data');
+const $969_76 = site('raftkvs.tla', 969, 76, 'had.sessions');
+const $969_76b = site('raftkvs.tla', 969, 76, 'had.sessions @@ content.sessions');
+const $969_92 = site('raftkvs.tla', 969, 92, 'content.sessions');
+const $970_39 = site('raftkvs.tla', 970, 39, 'm.mopened');
+const $971_40 = site('raftkvs.tla', 971, 40, 'm.mindex');
+const $971_59 = site('raftkvs.tla', 971, 59, 'm.mindexTerm');
+const $973_26 = site('raftkvs.tla', 973, 26, 'content.isLast');
+const $974_37 = site('raftkvs.tla', 974, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $974_58 = site('raftkvs.tla', 974, 58, 'm.mpart');
+const $974_76 = site('raftkvs.tla', 974, 76, 'new.data');
+const $974_99 = site('raftkvs.tla', 974, 99, 'new.sessions');
+const $975_58 = site('raftkvs.tla', 975, 58, 'm.mterm');
+const $975_70 = site('raftkvs.tla', 975, 70, 'm.mpart');
+const $977_71 = site('raftkvs.tla', 977, 71, 'm.mindex');
+const $978_39 = site('raftkvs.tla', 978, 39, 'start @@ [entries |-> <<>>]');
+const $979_44 = site('raftkvs.tla', 979, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
+const $979_83 = site('raftkvs.tla', 979, 83, 'm.mmembers');
+const $980_43 = site('raftkvs.tla', 980, 43, 'm.mmembers');
+const $982_44 = site('raftkvs.tla', 982, 44, 'DOMAIN new.data');
+const $982_51 = site('raftkvs.tla', 982, 51, 'new.data');
+const $983_47 = site('raftkvs.tla', 983, 47, 'm.mindex');
+const $996_17 = site('raftkvs.tla', 996, 17, 'm.msource');
+const $999_22 = site('raftkvs.tla', 999, 22, 'j \\in DOMAIN under');
+const $999_28 = site('raftkvs.tla', 999, 28, 'DOMAIN under');
+const $999_46 = site('raftkvs.tla', 999, 46, 'under[j]');
+const $1001_17 = site('raftkvs.tla', 1001, 17, 'nextIndex[srvId][j]');
+const $1001_17b = site('raftkvs.tla', 1001, 17, 'nextIndex[srvId][j] <= log[srvId].index');
+const $1001_40 = site('raftkvs.tla', 1001, 40, 'log[srvId].index');
+const $1001_60 = site('raftkvs.tla', 1001, 60, 'm.mindex');
+const $1001_60b = site('raftkvs.tla', 1001, 60, 'm.mindex = was.snapshot.index');
+const $1001_71 = site('raftkvs.tla', 1001, 71, 'was.snapshot');
+const $1001_71b = site('raftkvs.tla', 1001, 71, 'was.snapshot.index');
+const $1001_93 = site('raftkvs.tla', 1001, 93, 'm.masked');
+const $1001_93b = site('raftkvs.tla', 1001, 93, 'm.masked = was.part');
+const $1001_104 = site('raftkvs.tla', 1001, 104, 'was.part');
+const $1004_34 = site('raftkvs.tla', 1004, 34, 'm.mpart');
+const $1004_34b = site('raftkvs.tla', 1004, 34, 'm.mpart >= was.part');
+const $1004_45 = site('raftkvs.tla', 1004, 45, 'was.part');
+const $1004_58 = site('raftkvs.tla', 1004, 58, 'was.isLast');
+const $1005_39 = site('raftkvs.tla', 1005, 39, 'm.mpart');
+const $1005_39b = site('raftkvs.tla', 1005, 39, 'm.mpart = was.part - 1');
+const $1005_49 = site('raftkvs.tla', 1005, 49, 'was.part');
+const $1005_49b = site('raftkvs.tla', 1005, 49, 'was.part - 1');
+const $1005_65 = site('raftkvs.tla', 1005, 65, 'm.mpart');
+const $1005_65b = site('raftkvs.tla', 1005, 65, 'm.mpart > 0');
+const $1006_36 = site('raftkvs.tla', 1006, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
+const $1006_57 = site('raftkvs.tla', 1006, 57, 'm.mpart');
+const $1006_73 = site('raftkvs.tla', 1006, 73, 'was.from');
+const $1008_44 = site('raftkvs.tla', 1008, 44, 'arrived.snapshot');
+const $1008_44b = site('raftkvs.tla', 1008, 44, 'arrived.snapshot.sm');
+const $1008_65 = site('raftkvs.tla', 1008, 65, 'arrived.to');
+const $1009_28 = site('raftkvs.tla', 1009, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
+const $1009_53 = site('raftkvs.tla', 1009, 53, '@ + 1');
+const $1009_69 = site('raftkvs.tla', 1009, 69, 'arrived.to');
+const $1010_51 = site('raftkvs.tla', 1010, 51, 'content.last');
+const $1010_76 = site('raftkvs.tla', 1010, 76, 'content.isLast');
+const $1012_41 = site('raftkvs.tla', 1012, 41, '(j :> sent) @@ under');
+const $1013_48 = site('raftkvs.tla', 1013, 48, 'm.mterm');
+const $1013_57 = site('raftkvs.tla', 1013, 57, 'sent.snapshot');
+const $1013_72 = site('raftkvs.tla', 1013, 72, 'sent.part');
+const $1020_13 = site('raftkvs.tla', 1020, 13, 'isLearner[srvId]');
+const $1020_33 = site('raftkvs.tla', 1020, 33, 'm.mincarnation');
+const $1020_33b = site('raftkvs.tla', 1020, 33, 'm.mincarnation = incarnation[srvId]');
+const $1021_28 = site('raftkvs.tla', 1021, 28, 'm.misEmpty');
+const $1021_59 = site('raftkvs.tla', 1021, 59, 'LearnerOf(m) = Unknown');
+const $1230_21 = site('raftkvs.tla', 1230, 21, 'm.mtype');
+const $1230_21b = site('raftkvs.tla', 1230, 21, 'm.mtype \\in ClientRequests');
+const $1233_25 = site('raftkvs.tla', 1233, 25, 'm.mtype');
+const $1233_25b = site('raftkvs.tla', 1233, 25, 'm.mtype # PreVoteRequest');
+const $1233_64 = site('raftkvs.tla', 1233, 64, 'm.mterm');
+const $1235_25 = site('raftkvs.tla', 1235, 25, 'm.mtype');
+const $1235_25b = site('raftkvs.tla', 1235, 25, 'm.mtype \\in LeaderResponses');
+const $1236_32 = site('raftkvs.tla', 1236, 32, 'm.mterm');
+const $1236_32b = site('raftkvs.tla', 1236, 32, 'm.mterm = currentTerm[srvId]');
+const $1237_32 = site('raftkvs.tla', 1237, 32, 'state[srvId] = Leader');
+const $1238_32 = site('raftkvs.tla', 1238, 32, 'm.msource');
+const $1238_32b = site('raftkvs.tla', 1238, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1238_46 = site('raftkvs.tla', 1238, 46, 'DOMAIN matchIndex[srvId]');
+const $1239_33 = site('raftkvs.tla', 1239, 33, 'm.mtype');
+const $1239_33b = site('raftkvs.tla', 1239, 33, 'm.mtype = AppendEntriesResponse');
+const $1240_37 = site('raftkvs.tla', 1240, 37, 'm.mmatchIndex');
+const $1240_37b = site('raftkvs.tla', 1240, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1241_40 = site('raftkvs.tla', 1241, 40, 'm.mtype');
+const $1241_40b = site('raftkvs.tla', 1241, 40, 'm.mtype = InstallSnapshotResponse');
+const $1243_40 = site('raftkvs.tla', 1243, 40, 'm.mround');
+const $1243_40b = site('raftkvs.tla', 1243, 40, 'm.mround = 0');
+const $1244_49 = site('raftkvs.tla', 1244, 49, 'heard[srvId] \\cup {m.msource}');
+const $1244_68 = site('raftkvs.tla', 1244, 68, 'm.msource');
+const $1245_40 = site('raftkvs.tla', 1245, 40, 'm.mround');
+const $1245_40b = site('raftkvs.tla', 1245, 40, 'm.mround = round');
+const $1245_60 = site('raftkvs.tla', 1245, 60, 'LearnerOf(m) = Unknown');
+const $1246_46 = site('raftkvs.tla', 1246, 46, 'confirmed \\cup {m.msource}');
+const $1246_62 = site('raftkvs.tla', 1246, 62, 'm.msource');
+const $1249_32 = site('raftkvs.tla', 1249, 32, 'm.mtype');
+const $1249_32b = site('raftkvs.tla', 1249, 32, 'm.mtype \\in LeaderRequests');
+const $1250_29 = site('raftkvs.tla', 1250, 29, 'm.mterm');
+const $1250_29b = site('raftkvs.tla', 1250, 29, 'm.mterm < currentTerm[srvId]');
+const $1252_100 = site('raftkvs.tla', 1252, 100, 'm.msource');
+const $1254_39 = site('raftkvs.tla', 1254, 39, 'm.msource');
+const $1255_33 = site('raftkvs.tla', 1255, 33, 'm.mtype');
+const $1255_33b = site('raftkvs.tla', 1255, 33, 'm.mtype = AppendEntriesRequest');
+const $1257_40 = site('raftkvs.tla', 1257, 40, 'm.mtype');
+const $1257_40b = site('raftkvs.tla', 1257, 40, 'm.mtype = ReadIndexRequest');
+const $1258_60 = site('raftkvs.tla', 1258, 60, 'm.mterm');
+const $1258_69 = site('raftkvs.tla', 1258, 69, 'm.mround');
+const $1258_86 = site('raftkvs.tla', 1258, 86, 'm.msource');
+const $1263_32 = site('raftkvs.tla', 1263, 32, 'm.mtype');
+const $1263_32b = site('raftkvs.tla', 1263, 32, 'm.mtype = RequestVoteRequest');
+const $1265_32 = site('raftkvs.tla', 1265, 32, 'm.mtype');
+const $1265_32b = site('raftkvs.tla', 1265, 32, 'm.mtype = RequestVoteResponse');
+const $1267_32 = site('raftkvs.tla', 1267, 32, 'm.mtype');
+const $1267_32b = site('raftkvs.tla', 1267, 32, 'm.mtype = PreVoteRequest');
+const $1269_32 = site('raftkvs.tla', 1269, 32, 'm.mtype');
+const $1269_32b = site('raftkvs.tla', 1269, 32, 'm.mtype = PreVoteResponse');
+const $1271_32 = site('raftkvs.tla', 1271, 32, 'm.mtype');
+const $1271_32b = site('raftkvs.tla', 1271, 32, 'm.mtype = JoinRequest');
+const $1272_81 = site('raftkvs.tla', 1272, 81, 'LastIndex(log[srvId]) = 0');
+const $1273_54 = site('raftkvs.tla', 1273, 54, 'm.msource');
+const $1278_25 = site('raftkvs.tla', 1278, 25, 'Len(reply)');
+const $1278_25b = site('raftkvs.tla', 1278, 25, 'Len(reply) > 0');
+const $1279_30 = site('raftkvs.tla', 1279, 30, 'reply[1]');
+const $1289_23 = site('raftkvs.tla', 1289, 23, 'waiting # {}');
+const $1290_57 = site('raftkvs.tla', 1290, 57, 'Hints(srvId, leader[srvId], config)');
+const $1291_25 = site('raftkvs.tla', 1291, 25, 'hint # srvId');
+const $1291_48 = site('raftkvs.tla', 1291, 48, 'fd[hint]');
+const $1292_37 = site('raftkvs.tla', 1292, 37, 'CHOOSE r \\in waiting : TRUE');
+const $1293_36 = site('raftkvs.tla', 1293, 36, 'waiting \\ {request}');
+const $1294_29 = site('raftkvs.tla', 1294, 29, 'request.msource');
+const $1301_23 = site('raftkvs.tla', 1301, 23, 'reads # <<>>');
+const $1301_39 = site('raftkvs.tla', 1301, 39, 'asked = <<>>');
+const $1303_27 = site('raftkvs.tla', 1303, 27, 'arrived = 0');
+const $1303_42 = site('raftkvs.tla', 1303, 42, 'Len(reads)');
+const $1303_42b = site('raftkvs.tla', 1303, 42, 'Len(reads) >= MaxAppendEntries');
+const $1307_26 = site('raftkvs.tla', 1307, 26, 'round + 1');
+const $1308_30 = site('raftkvs.tla', 1308, 30, '{srvId}');
+const $1312_24 = site('raftkvs.tla', 1312, 24, 'next <= Len(matchIndex[srvId])');
+const $1312_32 = site('raftkvs.tla', 1312, 32, 'Len(matchIndex[srvId])');
+const $1314_25 = site('raftkvs.tla', 1314, 25, 'next # srvId');
+const $1314_41 = site('raftkvs.tla', 1314, 41, 'next \\in members[srvId].voters');
+const $1314_50 = site('raftkvs.tla', 1314, 50, 'members[srvId].voters');
+const $1318_29 = site('raftkvs.tla', 1318, 29, 'next + 1');
+const $1322_23 = site('raftkvs.tla', 1322, 23, 'asked # <<>>');
+const $1325_24 = site('raftkvs.tla', 1325, 24, 'asked # <<>>');
+const $1327_37 = site('raftkvs.tla', 1327, 37, 'Head(asked)');
+const $1328_29 = site('raftkvs.tla', 1328, 29, 'request.msource');
+const $1328_62 = site('raftkvs.tla', 1328, 62, 'request.mcmd');
+const $1329_69 = site('raftkvs.tla', 1329, 69, 'request.msource');
+const $1331_30 = site('raftkvs.tla', 1331, 30, 'Tail(asked)');
+const $1337_23 = site('raftkvs.tla', 1337, 23, 'idx > 1');
+const $1338_62 = site('raftkvs.tla', 1338, 62, 'idx - 1');
+const $1338_71 = site('raftkvs.tla', 1338, 71, 'from + MaxApply');
+const $1339_25 = site('raftkvs.tla', 1339, 25, 'from < to');
+const $1340_62 = site('raftkvs.tla', 1340, 62, 'from + 1');
+const $1341_42 = site('raftkvs.tla', 1341, 42, 'applied[1]');
+const $1342_48 = site('raftkvs.tla', 1342, 48, 'applied[2]');
+const $1346_25 = site('raftkvs.tla', 1346, 25, 'to = idx - 1');
+const $1346_30 = site('raftkvs.tla', 1346, 30, 'idx - 1');
+const $1376_17 = site('raftkvs.tla', 1376, 17, 'state[srvId] = Leader');
+const $1379_23 = site('raftkvs.tla', 1379, 23, 'SendPulses');
+const $1379_37 = site('raftkvs.tla', 1379, 37, 'quorumTimeout');
+const $1380_23 = site('raftkvs.tla', 1380, 23, 'netLen[srvId] = 0');
+const $1381_48 = site('raftkvs.tla', 1381, 48, 'heard[srvId] \\cup {srvId}');
+const $1391_35 = site('raftkvs.tla', 1391, 35, 'srvId \\in config.leaving');
+const $1391_45 = site('raftkvs.tla', 1391, 45, 'config.leaving');
+const $1391_63 = site('raftkvs.tla', 1391, 63, 'commitIndex[srvId] < config.index');
+const $1391_84 = site('raftkvs.tla', 1391, 84, 'config.index');
+const $1393_29 = site('raftkvs.tla', 1393, 29, 'learns');
+const $1393_45 = site('raftkvs.tla', 1393, 45, 'LastIndex(log[srvId]) > 0');
+const $1394_31 = site('raftkvs.tla', 1394, 31, 'leaderTimeout');
+const $1396_31 = site('raftkvs.tla', 1396, 31, 'netLen[srvId] = 0');
+const $1397_38 = site('raftkvs.tla', 1397, 38, 'config.index');
+const $1397_38b = site('raftkvs.tla', 1397, 38, 'config.index > 0');
+const $1397_58 = site('raftkvs.tla', 1397, 58, 'learns');
+const $1397_68 = site('raftkvs.tla', 1397, 68, 'versions.new');
+const $1397_68b = site('raftkvs.tla', 1397, 68, 'versions.new = Founders');
+const $1399_31 = site('raftkvs.tla', 1399, 31, 'preVotes[srvId] # {}');
+const $1399_55 = site('raftkvs.tla', 1399, 55, 'leader[srvId] = Nil');
+const $1399_78 = site('raftkvs.tla', 1399, 78, 'term = currentTerm[srvId] + 1');
+const $1399_85 = site('raftkvs.tla', 1399, 85, 'currentTerm[srvId] + 1');
+const $1404_29 = site('raftkvs.tla', 1404, 29, 'currentTerm[srvId] + 1');
+const $1409_47 = site('raftkvs.tla', 1409, 47, 'srvId \\notin config.voters \\cup config.leaving');
+const $1409_60 = site('raftkvs.tla', 1409, 60, 'config.voters');
+const $1409_60b = site('raftkvs.tla', 1409, 60, 'config.voters \\cup config.leaving');
+const $1409_79 = site('raftkvs.tla', 1409, 79, 'config.leaving');
+const $1409_99 = site('raftkvs.tla', 1409, 99, 'config.voters');
+const $1410_52 = site('raftkvs.tla', 1410, 52, 'learns');
+const $1410_64 = site('raftkvs.tla', 1410, 64, '{srvId}');
+const $1411_25 = site('raftkvs.tla', 1411, 25, 'isPreVote');
+const $1413_44 = site('raftkvs.tla', 1413, 44, '{srvId}');
+const $1420_50 = site('raftkvs.tla', 1420, 50, '{srvId}');
+const $1421_48 = site('raftkvs.tla', 1421, 48, '{srvId}');
+const $1422_50 = site('raftkvs.tla', 1422, 50, '{srvId}');
+const $1429_20 = site('raftkvs.tla', 1429, 20, 'idx <= Max(Everybody(members[srvId]))');
+const $1431_21 = site('raftkvs.tla', 1431, 21, 'idx # srvId');
+const $1431_36 = site('raftkvs.tla', 1431, 36, 'idx \\in Everybody(members[srvId])');
+const $1432_25 = site('raftkvs.tla', 1432, 25, 'isPreVote');
+const $1434_32 = site('raftkvs.tla', 1434, 32, 'state[srvId] = Candidate');
+const $1434_60 = site('raftkvs.tla', 1434, 60, 'currentTerm[srvId] = term');
+const $1438_24 = site('raftkvs.tla', 1438, 24, 'idx + 1');
+const $1465_19 = site('raftkvs.tla', 1465, 19, 'state[srvId] = Leader');
+const $1466_17 = site('raftkvs.tla', 1466, 17, 'isOwing');
+const $1467_17 = site('raftkvs.tla', 1467, 17, 'inBulk');
+const $1468_18 = site('raftkvs.tla', 1468, 18, 'heartbeat');
+const $1468_32 = site('raftkvs.tla', 1468, 32, 'inBulk');
+const $1472_27 = site('raftkvs.tla', 1472, 27, 'arrived = 0');
+const $1472_42 = site('raftkvs.tla', 1472, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1472_42b = site('raftkvs.tla', 1472, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1478_20 = site('raftkvs.tla', 1478, 20, 'idx <= Len(matchIndex[srvId])');
+const $1478_27 = site('raftkvs.tla', 1478, 27, 'Len(matchIndex[srvId])');
+const $1480_21 = site('raftkvs.tla', 1480, 21, 'idx = srvId');
+const $1480_36 = site('raftkvs.tla', 1480, 36, 'state[srvId] # Leader');
+const $1482_28 = site('raftkvs.tla', 1482, 28, 'idx \\in spare[srvId]');
+const $1482_53 = site('raftkvs.tla', 1482, 53, 'heartbeat');
+const $1482_67 = site('raftkvs.tla', 1482, 67, 'inBulk');
+const $1484_26 = site('raftkvs.tla', 1484, 26, 'isOwing');
+const $1494_33 = site('raftkvs.tla', 1494, 33, 'matchIndex[srvId][idx]');
+const $1496_32 = site('raftkvs.tla', 1496, 32, 'next[idx]');
+const $1496_32b = site('raftkvs.tla', 1496, 32, 'next[idx] - 1');
+const $1499_55 = site('raftkvs.tla', 1499, 55, 'idx \\in config.leaving');
+const $1499_63 = site('raftkvs.tla', 1499, 63, 'config.leaving');
+const $1499_81 = site('raftkvs.tla', 1499, 81, 'match < config.index');
+const $1499_89 = site('raftkvs.tla', 1499, 89, 'config.index');
+const $1500_33 = site('raftkvs.tla', 1500, 33, 'heartbeat');
+const $1500_46 = site('raftkvs.tla', 1500, 46, 'SendPulses');
+const $1503_33 = site('raftkvs.tla', 1503, 33, 'prev >= xlog.index');
+const $1503_41 = site('raftkvs.tla', 1503, 41, 'xlog.index');
+const $1508_52 = site('raftkvs.tla', 1508, 52, 'match = prev');
+const $1509_41 = site('raftkvs.tla', 1509, 41, 'entries # <<>>');
+const $1510_61 = site('raftkvs.tla', 1510, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1510_83 = site('raftkvs.tla', 1510, 83, 'prev + Len(entries)');
+const $1510_83b = site('raftkvs.tla', 1510, 83, 'prev + Len(entries) + 1');
+const $1510_90 = site('raftkvs.tla', 1510, 90, 'Len(entries)');
+const $1512_41 = site('raftkvs.tla', 1512, 41, 'heartbeat');
+const $1512_54 = site('raftkvs.tla', 1512, 54, 'entries # <<>>');
+const $1518_40 = site('raftkvs.tla', 1518, 40, 'heartbeat');
+const $1522_47 = site('raftkvs.tla', 1522, 47, 'idx \\in DOMAIN under');
+const $1522_55 = site('raftkvs.tla', 1522, 55, 'DOMAIN under');
+const $1522_73 = site('raftkvs.tla', 1522, 73, 'under[idx]');
+const $1525_71 = site('raftkvs.tla', 1525, 71, 'sent.snapshot');
+const $1525_86 = site('raftkvs.tla', 1525, 86, 'sent.part');
+const $1532_24 = site('raftkvs.tla', 1532, 24, 'idx + 1');
+const $1537_17 = site('raftkvs.tla', 1537, 17, 'state[srvId] = Leader');
+const $1539_25 = site('raftkvs.tla', 1539, 25, 'matched[srvId]');
+const $1539_25b = site('raftkvs.tla', 1539, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1541_71 = site('raftkvs.tla', 1541, 71, 'matched[srvId]');
+const $1541_71b = site('raftkvs.tla', 1541, 71, 'matched[srvId] + 1');
+const $1542_46 = site('raftkvs.tla', 1542, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1568_19 = site('raftkvs.tla', 1568, 19, 'state[srvId] = Leader');
+const $1571_35 = site('raftkvs.tla', 1571, 35, 'members[srvId].voters');
+const $1574_23 = site('raftkvs.tla', 1574, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $1574_23b = site('raftkvs.tla', 1574, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $1574_23c = site('raftkvs.tla', 1574, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $1574_35 = site('raftkvs.tla', 1574, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $1574_42 = site('raftkvs.tla', 1574, 42, 'DOMAIN matched');
+const $1574_59 = site('raftkvs.tla', 1574, 59, 'matched[k]');
+const $1574_59b = site('raftkvs.tla', 1574, 59, 'matched[k] > committed');
+const $1574_91 = site('raftkvs.tla', 1574, 91, 'Cardinality(DOMAIN matched)');
+const $1574_103 = site('raftkvs.tla', 1574, 103, 'DOMAIN matched');
+const $1576_27 = site('raftkvs.tla', 1576, 27, 'agreed > committed');
+const $1578_27 = site('raftkvs.tla', 1578, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1580_25 = site('raftkvs.tla', 1580, 25, 'Thrifty');
+const $1580_52 = site('raftkvs.tla', 1580, 52, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $1580_59 = site('raftkvs.tla', 1580, 59, 'DOMAIN matched');
+const $1580_76 = site('raftkvs.tla', 1580, 76, 'matched[k]');
+const $1580_76b = site('raftkvs.tla', 1580, 76, 'matched[k] < agreed');
+const $1587_20 = site('raftkvs.tla', 1587, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1593_50 = site('raftkvs.tla', 1593, 50, 'from + MaxApply');
+const $1594_29 = site('raftkvs.tla', 1594, 29, 'TermAt(xlog, far) < ownTerm');
+const $1594_71 = site('raftkvs.tla', 1594, 71, 'from + 1');
+const $1595_46 = site('raftkvs.tla', 1595, 46, 'from + 1');
+const $1598_34 = site('raftkvs.tla', 1598, 34, 'applied[1]');
+const $1599_40 = site('raftkvs.tla', 1599, 40, 'applied[2]');
+const $1601_25 = site('raftkvs.tla', 1601, 25, 'entry.term');
+const $1601_25b = site('raftkvs.tla', 1601, 25, 'entry.term = ownTerm');
+const $1602_63 = site('raftkvs.tla', 1602, 63, 'applied[1]');
+const $1602_75 = site('raftkvs.tla', 1602, 75, 'applied[2]');
+const $1603_33 = site('raftkvs.tla', 1603, 33, 'Len(answer)');
+const $1603_33b = site('raftkvs.tla', 1603, 33, 'Len(answer) > 0');
+const $1604_37 = site('raftkvs.tla', 1604, 37, 'entry.cmd');
+const $1604_37b = site('raftkvs.tla', 1604, 37, 'entry.cmd.type');
+const $1604_37c = site('raftkvs.tla', 1604, 37, 'entry.cmd.type = OpenSession');
+const $1604_69 = site('raftkvs.tla', 1604, 69, 'entry.cmd');
+const $1604_69b = site('raftkvs.tla', 1604, 69, 'entry.cmd.type');
+const $1604_69c = site('raftkvs.tla', 1604, 69, 'entry.cmd.type = ChangeServer');
+const $1605_41 = site('raftkvs.tla', 1605, 41, 'entry.client');
+const $1605_70 = site('raftkvs.tla', 1605, 70, 'answer[1]');
+const $1607_41 = site('raftkvs.tla', 1607, 41, 'entry.client');
+const $1607_58 = site('raftkvs.tla', 1607, 58, 'answer[1]');
+const $1616_20 = site('raftkvs.tla', 1616, 20, 'state[srvId] = Leader');
+const $1618_20 = site('raftkvs.tla', 1618, 20, 'members[srvId].index');
+const $1618_20b = site('raftkvs.tla', 1618, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1644_24 = site('raftkvs.tla', 1644, 24, 'signal');
+const $1645_24 = site('raftkvs.tla', 1645, 24, 'state[srvId] = Candidate');
+const $1647_41 = site('raftkvs.tla', 1647, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1647_48 = site('raftkvs.tla', 1647, 48, 'DOMAIN config.servers');
+const $1647_55 = site('raftkvs.tla', 1647, 55, 'config.servers');
+const $1647_74 = site('raftkvs.tla', 1647, 74, 'LastIndex(xlog) + 1');
+const $1648_42 = site('raftkvs.tla', 1648, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1648_49 = site('raftkvs.tla', 1648, 49, 'DOMAIN config.servers');
+const $1648_56 = site('raftkvs.tla', 1648, 56, 'config.servers');
+const $1648_78 = site('raftkvs.tla', 1648, 78, 'j = srvId');
+const $1655_41 = site('raftkvs.tla', 1655, 41, 'config.voters');
+const $1657_25 = site('raftkvs.tla', 1657, 25, 'config.index');
+const $1657_25b = site('raftkvs.tla', 1657, 25, 'config.index > 0');
+const $1681_28 = site('raftkvs.tla', 1681, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1682_21 = site('raftkvs.tla', 1682, 21, 'state[srvId] # Leader');
+const $1684_27 = site('raftkvs.tla', 1684, 27, 'changesCh[srvId].msource');
+const $1684_27b = site('raftkvs.tla', 1684, 27, 'changesCh[srvId].msource # Nil');
+const $1685_28 = site('raftkvs.tla', 1685, 28, 'config.index');
+const $1685_28b = site('raftkvs.tla', 1685, 28, 'config.index = 0');
+const $1689_31 = site('raftkvs.tla', 1689, 31, 'known.old');
+const $1689_31b = site('raftkvs.tla', 1689, 31, 'known.old = {}');
+const $1690_29 = site('raftkvs.tla', 1690, 29, 'known.new');
+const $1690_29b = site('raftkvs.tla', 1690, 29, 'known.new # Founders');
+const $1690_59 = site('raftkvs.tla', 1690, 59, 'LastIndex(log[srvId]) = 0');
+const $1692_35 = site('raftkvs.tla', 1692, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1695_65 = site('raftkvs.tla', 1695, 65, 'request.mcmd');
+const $1698_43 = site('raftkvs.tla', 1698, 43, '(reachable[srvId] \\cup heard[srvId] \\cup {srvId}) \\ DOMAIN joining[sr...');
+const $1698_44 = site('raftkvs.tla', 1698, 44, 'reachable[srvId] \\cup heard[srvId]');
+const $1698_44b = site('raftkvs.tla', 1698, 44, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1698_95 = site('raftkvs.tla', 1698, 95, 'DOMAIN joining[srvId]');
+const $1699_59 = site('raftkvs.tla', 1699, 59, 'cmd.server');
+const $1699_71 = site('raftkvs.tla', 1699, 71, 'cmd.value');
+const $1700_41 = site('raftkvs.tla', 1700, 41, 'refusal = NoValue');
+const $1700_80 = site('raftkvs.tla', 1700, 80, 'request.msource');
+const $1700_97 = site('raftkvs.tla', 1700, 97, 'sm[srvId].sessions');
+const $1702_80 = site('raftkvs.tla', 1702, 80, 'cmd.server');
+const $1702_92 = site('raftkvs.tla', 1702, 92, 'cmd.value');
+const $1703_47 = site('raftkvs.tla', 1703, 47, 'request.msource');
+const $1703_64 = site('raftkvs.tla', 1703, 64, 'cmd @@ [refusal |-> refusal]');
+const $1708_37 = site('raftkvs.tla', 1708, 37, 'DOMAIN joining[srvId]');
+const $1708_67 = site('raftkvs.tla', 1708, 67, 'joining[srvId][j]');
+const $1708_67b = site('raftkvs.tla', 1708, 67, 'joining[srvId][j].name');
+const $1709_58 = site('raftkvs.tla', 1709, 58, 'config.incarnations');
+const $1709_58b = site('raftkvs.tla', 1709, 58, 'config.incarnations[j]');
+const $1709_58c = site('raftkvs.tla', 1709, 58, 'config.incarnations[j].name');
+const $1709_58d = site('raftkvs.tla', 1709, 58, 'config.incarnations[j].name # name');
+const $1711_72 = site('raftkvs.tla', 1711, 72, 'LastIndex(log[srvId]) + 1');
+const $1712_47 = site('raftkvs.tla', 1712, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1717_37 = site('raftkvs.tla', 1717, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1717_44 = site('raftkvs.tla', 1717, 44, 'DOMAIN config.servers');
+const $1717_44b = site('raftkvs.tla', 1717, 44, 'DOMAIN config.servers \\ config.voters');
+const $1717_51 = site('raftkvs.tla', 1717, 51, 'config.servers');
+const $1717_68 = site('raftkvs.tla', 1717, 68, 'config.voters');
+const $1719_35 = site('raftkvs.tla', 1719, 35, 'j \\in DOMAIN joining[srvId]');
+const $1719_41 = site('raftkvs.tla', 1719, 41, 'DOMAIN joining[srvId]');
+const $1719_66 = site('raftkvs.tla', 1719, 66, 'joining[srvId][j]');
+const $1719_66b = site('raftkvs.tla', 1719, 66, 'joining[srvId][j].name');
+const $1719_66c = site('raftkvs.tla', 1719, 66, 'joining[srvId][j].name = config.incarnations[j].name');
+const $1719_91 = site('raftkvs.tla', 1719, 91, 'config.incarnations');
+const $1719_91b = site('raftkvs.tla', 1719, 91, 'config.incarnations[j]');
+const $1719_91c = site('raftkvs.tla', 1719, 91, 'config.incarnations[j].name');
+const $1720_35 = site('raftkvs.tla', 1720, 35, 'matchIndex[srvId][j]');
+const $1720_35b = site('raftkvs.tla', 1720, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1720_67 = site('raftkvs.tla', 1720, 67, 'config.index');
+const $1720_81 = site('raftkvs.tla', 1720, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1721_43 = site('raftkvs.tla', 1721, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1721_69 = site('raftkvs.tla', 1721, 69, '@ \\cup {j}');
+const $1745_27 = site('raftkvs.tla', 1745, 27, 'cluster[srvId] = Unknown');
+const $1745_55 = site('raftkvs.tla', 1745, 55, 'config.cluster');
+const $1745_55b = site('raftkvs.tla', 1745, 55, 'config.cluster # Unknown');
+const $1746_27 = site('raftkvs.tla', 1746, 27, 'commitIndex[srvId] >= config.index');
+const $1746_49 = site('raftkvs.tla', 1746, 49, 'config.index');
+const $1747_39 = site('raftkvs.tla', 1747, 39, 'config.cluster');
+const $1750_27 = site('raftkvs.tla', 1750, 27, 'isLearner[srvId]');
+const $1750_47 = site('raftkvs.tla', 1750, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1750_57 = site('raftkvs.tla', 1750, 57, 'DOMAIN config.incarnations');
+const $1750_64 = site('raftkvs.tla', 1750, 64, 'config.incarnations');
+const $1751_27 = site('raftkvs.tla', 1751, 27, 'config.incarnations');
+const $1751_27b = site('raftkvs.tla', 1751, 27, 'config.incarnations[srvId]');
+const $1751_27c = site('raftkvs.tla', 1751, 27, 'config.incarnations[srvId].name');
+const $1751_27d = site('raftkvs.tla', 1751, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1752_27 = site('raftkvs.tla', 1752, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1752_49 = site('raftkvs.tla', 1752, 49, 'config.incarnations');
+const $1752_49b = site('raftkvs.tla', 1752, 49, 'config.incarnations[srvId]');
+const $1752_49c = site('raftkvs.tla', 1752, 49, 'config.incarnations[srvId].index');
+const $1756_27 = site('raftkvs.tla', 1756, 27, 'isLearner[srvId]');
+const $1756_47 = site('raftkvs.tla', 1756, 47, 'isVouchedFor[srvId]');
+const $1761_27 = site('raftkvs.tla', 1761, 27, 'isLearner[srvId]');
+const $1761_47 = site('raftkvs.tla', 1761, 47, 'srvId \\in Founders');
+const $1762_27 = site('raftkvs.tla', 1762, 27, 'LastIndex(log[srvId]) = 0');
+const $1763_35 = site('raftkvs.tla', 1763, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1764_31 = site('raftkvs.tla', 1764, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1764_40 = site('raftkvs.tla', 1764, 40, 'DOMAIN known');
+const $1764_55 = site('raftkvs.tla', 1764, 55, 'known[j]');
+const $1764_55b = site('raftkvs.tla', 1764, 55, 'known[j] # "data"');
+const $1765_29 = site('raftkvs.tla', 1765, 29, 'Contacts \\subseteq DOMAIN known');
+const $1765_48 = site('raftkvs.tla', 1765, 48, 'DOMAIN known');
+const $1770_57 = site('raftkvs.tla', 1770, 57, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1770_64 = site('raftkvs.tla', 1770, 64, 'DOMAIN known');
+const $1770_79 = site('raftkvs.tla', 1770, 79, 'known[j]');
+const $1770_79b = site('raftkvs.tla', 1770, 79, 'known[j] = "new"');
+const $1771_39 = site('raftkvs.tla', 1771, 39, 'foundingTimeout');
+const $1775_45 = site('raftkvs.tla', 1775, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
+const $1775_57 = site('raftkvs.tla', 1775, 57, 'DOMAIN known');
+const $1775_57b = site('raftkvs.tla', 1775, 57, 'DOMAIN known \\cup greeted');
+const $1778_48 = site('raftkvs.tla', 1778, 48, 'greeted \\cup {j}');
+const $1782_39 = site('raftkvs.tla', 1782, 39, 'greeted # {}');
+const $1782_55 = site('raftkvs.tla', 1782, 55, 'joinTimeout');
+const $1804_23 = site('raftkvs.tla', 1804, 23, 'config.index');
+const $1804_23b = site('raftkvs.tla', 1804, 23, 'config.index > 0');
+const $1808_34 = site('raftkvs.tla', 1808, 34, 'state[srvId] = Leader');
+const $1808_61 = site('raftkvs.tla', 1808, 61, 'matchIndex[srvId][srvId]');
+const $1815_27 = site('raftkvs.tla', 1815, 27, 'start > xlog.index');
+const $1815_35 = site('raftkvs.tla', 1815, 35, 'xlog.index');
+const $1815_49 = site('raftkvs.tla', 1815, 49, 'written >= committed');
+const $1815_73 = site('raftkvs.tla', 1815, 73, 'config.index');
+const $1815_73b = site('raftkvs.tla', 1815, 73, 'config.index <= committed');
+const $1821_62 = site('raftkvs.tla', 1821, 62, 'start - xlog.index');
+const $1821_70 = site('raftkvs.tla', 1821, 70, 'xlog.index');
+const $1822_25 = site('raftkvs.tla', 1822, 25, 'state[srvId] = Leader');
+const $1822_50 = site('raftkvs.tla', 1822, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1822_50b = site('raftkvs.tla', 1822, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1822_62 = site('raftkvs.tla', 1822, 62, 'DOMAIN now.sessions');
+const $1822_69 = site('raftkvs.tla', 1822, 69, 'now.sessions');
+const $1825_94 = site('raftkvs.tla', 1825, 94, 'before.sm');
+const $1855_23 = site('raftkvs.tla', 1855, 23, 'reqIdx + 1');
+const $1858_17 = site('raftkvs.tla', 1858, 17, 'leader = Nil');
+const $1859_29 = site('raftkvs.tla', 1859, 29, 'servers');
+const $1861_37 = site('raftkvs.tla', 1861, 37, 'fd[i]');
+const $1861_57 = site('raftkvs.tla', 1861, 57, 'timeout');
+const $1865_17 = site('raftkvs.tla', 1865, 17, 'session = Nil');
+const $1866_21 = site('raftkvs.tla', 1866, 21, 'leader \\in versions.old');
+const $1866_32 = site('raftkvs.tla', 1866, 32, 'versions.old');
+const $1866_59 = site('raftkvs.tla', 1866, 59, 'req.session');
+const $1868_17 = site('raftkvs.tla', 1868, 17, 'session # Nil');
+const $1873_25 = site('raftkvs.tla', 1873, 25, 'session = Nil');
+const $1873_88 = site('raftkvs.tla', 1873, 88, 'req.nonce');
+const $1878_23 = site('raftkvs.tla', 1878, 23, 'timeout');
+const $1887_48 = site('raftkvs.tla', 1887, 48, 'message.mresponse');
+const $1889_25 = site('raftkvs.tla', 1889, 25, 'result.session');
+const $1889_25b = site('raftkvs.tla', 1889, 25, 'result.session # session');
+const $1889_53 = site('raftkvs.tla', 1889, 53, 'result.idx');
+const $1889_53b = site('raftkvs.tla', 1889, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $1889_70 = site('raftkvs.tla', 1889, 70, 'session = Nil');
+const $1889_89 = site('raftkvs.tla', 1889, 89, 'req.nonce');
+const $1893_35 = site('raftkvs.tla', 1893, 35, 'message.mleaderHint');
+const $1894_29 = site('raftkvs.tla', 1894, 29, '"mservers" \\in DOMAIN message');
+const $1894_44 = site('raftkvs.tla', 1894, 44, 'DOMAIN message');
+const $1895_40 = site('raftkvs.tla', 1895, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
+const $1895_53 = site('raftkvs.tla', 1895, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
+const $1895_60 = site('raftkvs.tla', 1895, 60, 'DOMAIN message.mservers');
+const $1895_67 = site('raftkvs.tla', 1895, 67, 'message.mservers');
+const $1895_86 = site('raftkvs.tla', 1895, 86, 'message.mservers');
+const $1895_86b = site('raftkvs.tla', 1895, 86, 'message.mservers[j]');
+const $1895_86c = site('raftkvs.tla', 1895, 86, 'message.mservers[j] # Removed');
+const $1897_30 = site('raftkvs.tla', 1897, 30, 'message.msuccess');
+const $1897_50 = site('raftkvs.tla', 1897, 50, 'leader # Nil');
+const $1899_36 = site('raftkvs.tla', 1899, 36, 'session = Nil');
+const $1900_43 = site('raftkvs.tla', 1900, 43, 'result.opened');
+const $1900_43b = site('raftkvs.tla', 1900, 43, 'result.opened = Nil');
+const $1900_68 = site('raftkvs.tla', 1900, 68, 'req.session');
+const $1900_85 = site('raftkvs.tla', 1900, 85, 'result.opened');
+const $1904_34 = site('raftkvs.tla', 1904, 34, 'message.msuccess');
+const $1910_23 = site('raftkvs.tla', 1910, 23, 'fd[leader]');
+const $1911_23 = site('raftkvs.tla', 1911, 23, 'netLen[self] = 0');
+const $1915_23 = site('raftkvs.tla', 1915, 23, 'timeout');
+const $2382_40 = site('raftkvs.tla', 2382, 40, '6 * NumServers');
+const $2382_40b = site('raftkvs.tla', 2382, 40, '6 * NumServers + 1');
+const $2384_33 = site('raftkvs.tla', 2384, 33, '"old" \\o ToString(number)');
+const $2385_8 = site('raftkvs.tla', 2385, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2386_13 = site('raftkvs.tla', 2386, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2386_45 = site('raftkvs.tla', 2386, 45, 'i = 1');
+const $2387_50 = site('raftkvs.tla', 2387, 50, 'i = 2');
+const $2392_5 = site('raftkvs.tla', 2392, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2393_9 = site('raftkvs.tla', 2393, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2394_13 = site('raftkvs.tla', 2394, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2394_34 = site('raftkvs.tla', 2394, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2394_67 = site('raftkvs.tla', 2394, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2395_46 = site('raftkvs.tla', 2395, 46, '6 * NumServers');
+const $2395_46b = site('raftkvs.tla', 2395, 46, '6 * NumServers + 1');
+const $2397_26 = site('raftkvs.tla', 2397, 26, 'i = 1');
+const $2397_47 = site('raftkvs.tla', 2397, 47, 'i = 2');
 //# sourceMappingURL=raftkvs.ts.map

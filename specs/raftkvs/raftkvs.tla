@@ -221,6 +221,13 @@ EntriesAfter(xlog, prev) ==
 Agrees(xlog, index, term) ==
     index <= LastIndex(xlog) /\ (index < xlog.index \/ TermAt(xlog, index) = term)
 
+\* A request is in the log already, and the leader of the given term will answer it. Looking pays only for long values.
+IsPending(request, xlog, committed, term) ==
+    \E k \in (committed + 1)..LastIndex(xlog) :
+        EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-> request.mcmd]
+
+LongValue == 10000
+
 \* Section 5.4.1: a voter's log must not be ahead of the candidate's.
 IsUpToDate(request, xlog) ==
     \/ request.mlastLogTerm > LastTerm(xlog)
@@ -760,7 +767,7 @@ ModelRequest(type, key, n) ==
                     \* Section 8: a leader that has committed an entry of its term has applied all that
                     \* was ever answered, if it still is the leader.
                     reads := Append(reads, m);
-                } else {
+                } else if (Len(m.mcmd.value) < LongValue \/ ~IsPending(m, xlog, committed, currentTerm[srvId])) {
                     \* Nothing is written yet: the disk may work while the followers' do.
                     with (
                         entry = [term |-> currentTerm[srvId], client |-> m.msource, cmd |-> m.mcmd],
@@ -1380,7 +1387,7 @@ ModelRequest(type, key, n) ==
                 with (config = members[srvId], learns = isLearner[srvId]) {
                     either {
                         \* Thesis, section 4.2.2: a server may be needed to commit its own removal.
-                        if (srvId \notin config.voters) {
+                        if (~IsMember(config, srvId)) {
                             await srvId \in config.leaving /\ commitIndex[srvId] < config.index;
                         };
                         if (learns) { await LastIndex(log[srvId]) > 0; };
@@ -1398,7 +1405,9 @@ ModelRequest(type, key, n) ==
                     idx := 1;
                     leaderTimeout := LeaderTimeoutReset;
                     leader[srvId] := Nil;
-                    learnerVotes[srvId] := IF learns THEN {srvId} ELSE {};
+                    \* A member that is no voter yet may have the best log. It needs every vote.
+                    learnerVotes[srvId] := IF srvId \notin config.voters \cup config.leaving THEN config.voters
+                                           ELSE IF learns THEN {srvId} ELSE {};
                     if (isPreVote) {
                         state[srvId] := Follower;
                         preVotes[srvId] := {srvId};
@@ -1605,7 +1614,7 @@ ModelRequest(type, key, n) ==
             \* Thesis, section 4.2.2: a leader that does not belong to the cluster any more leads until that
             \* is committed.
             if (/\ state[srvId] = Leader
-                /\ srvId \notin members[srvId].voters
+                /\ IsRemoved(members[srvId], srvId)
                 /\ members[srvId].index <= commitIndex[srvId]) {
                 Resign();
             };
