@@ -10,7 +10,7 @@ DIST := dist/.built
 SOURCES := $(shell find compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-ycsb mc sim mutants check-mutants lint format typecheck pack clean
+.PHONY: help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -58,6 +58,10 @@ check-generated: generate ## Fail if generated/ is not what specs/ and the compi
 
 bench: $(DIST) ## Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 100 clients
 	npx tsx bench/raftkvs.ts
+
+bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the throughput of mailboxes
+	npx tsx bench/round-trip.ts
+	npx tsx bench/net.ts
 
 bench-ycsb: $(DIST) ## The same under workloads A to F of YCSB
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100

@@ -1,5 +1,6 @@
 import { setLongTimer } from '../timers.ts';
 import type { Environment, Timer } from './seams.ts';
+import { Turns } from './turns.ts';
 
 const nodeTimers = {
   setTimer(delayMilliseconds: number, action: () => void): Timer {
@@ -25,49 +26,8 @@ function onStandstill(listener: () => void): () => void {
   };
 }
 
-/** A turn of the event loop that has taken longer than this serves I/O before it goes on. */
-const longTurnMilliseconds = 0.5;
-
-/**
- * Defers actions to the end of the present turn of the event loop. What they defer in their turn, such as writing the answers of the sections
- * that have just run, follows at once if that took no time, and need not wait for another turn.
- */
-function deferrer(): (action: () => void) => void {
-  let queue: (() => void)[] = [];
-  let isScheduled = false;
-  const schedule = (): void => {
-    isScheduled = true;
-    setImmediate(turn);
-  };
-  const run = (): void => {
-    const actions = queue;
-    queue = [];
-    let position = 0;
-    try {
-      for (; position < actions.length; position += 1) actions[position]?.();
-    } finally {
-      // Whatever an action has thrown, the others follow.
-      if (position < actions.length) queue = [...actions.slice(position + 1), ...queue];
-    }
-  };
-  const turn = (): void => {
-    const start = performance.now();
-    try {
-      run();
-      if (queue.length > 0 && performance.now() - start < longTurnMilliseconds) run();
-    } finally {
-      isScheduled = false;
-      if (queue.length > 0) schedule();
-    }
-  };
-  return (action) => {
-    queue.push(action);
-    if (!isScheduled) schedule();
-  };
-}
-
 /** One for the process: schedulers and hubs that have environments of their own share its turns. */
-const defer = deferrer();
+const turns = new Turns();
 
 /** Node's clock, randomness and event loop: the seams of production. */
 export function nodeEnvironment(): Environment {
@@ -77,7 +37,8 @@ export function nodeEnvironment(): Environment {
       setTimer: (delayMilliseconds, action) => setLongTimer(nodeTimers, delayMilliseconds, action),
     },
     random: () => Math.random(),
-    defer,
+    defer: turns.defer,
+    respond: turns.respond,
     print: (line) => void process.stdout.write(`${line}\n`),
     warn: (problem) => process.emitWarning(problem),
     onStandstill,

@@ -21,6 +21,8 @@ export interface Environment {
   random(): number;
   /** Runs `action` soon, after pending I/O has been served. */
   defer(action: () => void): void;
+  /** Runs `take`, which handles input from `source`. If the process hears nobody else, what `take` defers follows at once. */
+  respond?(source: object, take: () => void): void;
   /** Where `print` statements write. */
   print(line: string): void;
   /** Receives failures that no promise or section can report, such as a listener that throws. Without it they are dropped. */

@@ -4,6 +4,7 @@ export class MalformedBytes extends Error {}
 /** Reads a frame's body; anything it cannot read is a MalformedBytes. */
 export class ByteReader {
   private readonly bytes: Uint8Array;
+  private memory: ArrayBufferLike | undefined = undefined;
   private position = 0;
 
   constructor(bytes: Uint8Array) {
@@ -33,20 +34,20 @@ export class ByteReader {
   }
 
   /** Bytes with their length before them; a view, not a copy. */
-  block(limitBytes: number): Uint8Array {
+  block(limitBytes: number): Buffer {
     const length = this.integer();
     if (length > limitBytes || length > this.bytes.length - this.position) {
       throw new MalformedBytes('block too long');
     }
     const start = this.position;
     this.position += length;
-    return new Uint8Array(this.bytes.buffer, this.bytes.byteOffset + start, length);
+    this.memory ??= this.bytes.buffer;
+    return Buffer.from(this.memory, this.bytes.byteOffset + start, length);
   }
 
   /** Text in UTF-8 with its length in bytes before it. */
   text(limitBytes: number): string {
-    const block = this.block(limitBytes);
-    return Buffer.from(block.buffer, block.byteOffset, block.byteLength).toString('utf8');
+    return this.block(limitBytes).toString('utf8');
   }
 
   /** Must be called where the frame should be over. */

@@ -95,6 +95,7 @@ const chunkBytes = 64 * 1024;
  */
 export class FrameBuilder {
   private chunk = Buffer.alloc(0);
+  private memory: ArrayBufferLike = this.chunk.buffer;
   private start = 0;
   private position = 0;
   private parts: Buffer[] = [];
@@ -153,7 +154,7 @@ export class FrameBuilder {
 
   private closePart(): void {
     if (this.position === this.start) return;
-    this.parts.push(this.chunk.subarray(this.start, this.position));
+    this.parts.push(Buffer.from(this.memory, this.start, this.position - this.start));
     this.partsBytes += this.position - this.start;
     this.start = this.position;
   }
@@ -163,6 +164,7 @@ export class FrameBuilder {
     // What was begun moves along, so that a frame of small messages stays in one piece.
     const begun = this.chunk.subarray(this.start, this.position);
     this.chunk = Buffer.allocUnsafeSlow(Math.max(chunkBytes, begun.length + bytes));
+    this.memory = this.chunk.buffer;
     begun.copy(this.chunk);
     this.start = 0;
     this.position = begun.length;

@@ -118,7 +118,7 @@ export class RelaxedLink {
     }
     const { wire } = this.dialer;
     if (wire?.hasRoom === false) this.watch();
-    wire?.requestAnswer();
+    wire?.requestFlush();
   }
 
   private onFrame(reader: ByteReader): DropCause | undefined {

@@ -181,7 +181,7 @@ export class ReliableLink {
     this.waiting += 1;
     this.order.push(channel);
     const { wire } = this.dialer;
-    if (wire !== undefined) wire.requestAnswer();
+    if (wire !== undefined) wire.requestFlush();
     else this.dialer.request();
   }
 

@@ -16,6 +16,9 @@ const keepAliveMilliseconds = 10_000;
 /** For how long a closed connection may stand still before its last bytes are given up. */
 const lingerMilliseconds = 2_000;
 
+/** Dialled sockets read into this. Copying out of it costs less than the buffer and the stream that Node would make for each read. */
+const readMemory = new ArrayBuffer(64 * 1024);
+
 /** Plain TCP. */
 export const tcpTransport: Transport = {
   listen(address, onConnection) {
@@ -43,8 +46,18 @@ export const tcpTransport: Transport = {
       noDelay: true,
       keepAlive: true,
       keepAliveInitialDelay: keepAliveMilliseconds,
+      onread: {
+        buffer: new Uint8Array(readMemory),
+        callback: (length) => {
+          const bytes = Buffer.allocUnsafe(length);
+          bytes.set(new Uint8Array(readMemory, 0, length));
+          connection.receive(bytes);
+          return true;
+        },
+      },
     });
-    return new TcpConnection(socket, false);
+    const connection = new TcpConnection(socket, false);
+    return connection;
   },
 };
 
@@ -68,6 +81,9 @@ class TcpConnection implements Connection {
   private readonly socket: Socket;
   private readonly accepted: boolean;
   private silent = false;
+  private handler: ConnectionHandler | undefined = undefined;
+  /** Bytes that arrived before `start`. */
+  private readonly early: Uint8Array[] = [];
   /** Bytes not yet handed to the socket. */
   private readonly parts = new Deque<Uint8Array>();
   private partsBytes = 0;
@@ -85,7 +101,9 @@ class TcpConnection implements Connection {
     let ended = false;
     if (this.accepted) handler.onOpen();
     else socket.on('connect', () => this.silent || handler.onOpen());
-    socket.on('data', (bytes) => this.silent || handler.onData(bytes));
+    this.handler = handler;
+    for (const bytes of this.early.splice(0)) this.receive(bytes);
+    socket.on('data', (bytes) => this.receive(bytes));
     socket.on('drain', () => this.silent || handler.onDrain());
     socket.on('end', () => (ended = true));
     socket.on('close', (hadError) => {
@@ -93,6 +111,11 @@ class TcpConnection implements Connection {
       this.silent = true;
       handler.onClose(ended && !hadError ? 'ended' : 'reset');
     });
+  }
+
+  receive(bytes: Uint8Array): void {
+    if (this.handler === undefined) this.early.push(bytes);
+    else if (!this.silent) this.handler.onData(bytes);
   }
 
   write(bytes: Uint8Array): boolean {

@@ -55,6 +55,8 @@ export interface NetEnvironment {
   random(): number;
   /** Runs `action` soon, after pending I/O has been served. */
   defer(action: () => void): void;
+  /** Runs `take`, which handles input from `source`. If the process hears nobody else, what `take` defers follows at once. */
+  respond?(source: object, take: () => void): void;
   /** Receives problems that no promise or section can report, such as a refused message. Without it they are dropped. */
   warn?(problem: Error): void;
 }

@@ -29,7 +29,7 @@ const frameTimeoutMilliseconds = 30_000;
 /** Between two calls of `onProgress`. */
 const progressMilliseconds = 250;
 
-/** What arrives in larger pieces is a stream: its answers had better share frames. */
+/** Input in larger pieces is a stream, whose answers should share frames. */
 const fewBytes = 4 * 1024;
 
 export interface WireHandler {
@@ -64,8 +64,6 @@ export class Wire {
   private closed = false;
   private room = true;
   private flushRequested = false;
-  private isTakingFew = false;
-  private isAnswering = false;
   private deadline: NetTimer | undefined = undefined;
   private bytesIn = 0;
   private bytesOut = 0;
@@ -77,7 +75,7 @@ export class Wire {
   private readonly takeBody = (body: Uint8Array): boolean => this.onBody(body);
   private readonly flushDeferred = (): void => {
     this.flushRequested = false;
-    this.flushNow();
+    if (this.hasRoom) this.handler.onFlush();
   };
 
   /**
@@ -102,7 +100,11 @@ export class Wire {
   start(): void {
     this.connection.start({
       onOpen: () => this.onOpen(),
-      onData: (bytes) => this.onData(bytes),
+      onData: (bytes) => {
+        const { environment } = this.context;
+        if (environment.respond === undefined || bytes.length > fewBytes) this.onData(bytes);
+        else environment.respond(this, () => this.onData(bytes));
+      },
       onDrain: () => {
         this.room = true;
         if (!this.closed) this.handler.onFlush();
@@ -166,12 +168,6 @@ export class Wire {
     this.context.environment.defer(this.flushDeferred);
   }
 
-  /** As `requestFlush`, but an answer to the few messages that are being taken need not wait for the end of the turn. */
-  requestAnswer(): void {
-    if (this.isTakingFew) this.isAnswering = true;
-    else this.requestFlush();
-  }
-
   /** Writes the frame that was built with `frame`. */
   sendFrame(): void {
     if (this.closed) return;
@@ -197,11 +193,6 @@ export class Wire {
     if (this.closed) return;
     this.release('local');
     this.connection.end();
-  }
-
-  private flushNow(): void {
-    this.isAnswering = false;
-    if (this.hasRoom) this.handler.onFlush();
   }
 
   private get isMidway(): boolean {
@@ -236,16 +227,9 @@ export class Wire {
     this.bytesIn += bytes.length;
     const rest = this.preamble === undefined ? bytes : this.takePreamble(this.preamble, bytes);
     if (rest.length === 0 || this.closed) return;
-    this.isTakingFew = bytes.length <= fewBytes;
-    let fault: DropCause | undefined;
-    try {
-      fault = this.decoder.push(rest, this.takeBody);
-    } finally {
-      this.isTakingFew = false;
-    }
+    const fault = this.decoder.push(rest, this.takeBody);
     if (fault !== undefined) this.finish(fault);
     else if (this.isMidway) this.watchFrame();
-    if (this.isAnswering) this.flushNow();
   }
 
   private noteProgress(): void {

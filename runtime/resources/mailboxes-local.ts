@@ -89,14 +89,7 @@ export class LocalMailbox extends Resource implements Inbox {
       this.queueBytes -= message.bytes;
       message.origin?.consumed(message.bytes);
     }
-    const { clock } = scope;
-    const own = written.slice(takenOwn);
-    const sent = clock === undefined ? own : own.map((message) => ({ ...message, clock }));
-    if (sent.length > 0) {
-      this.unreleased += sent.length;
-      this.unreleasedBytes += sent.reduce((sum, { bytes }) => sum + bytes, 0);
-      scope.release(() => this.deliver(sent));
-    }
+    if (written.length > takenOwn) this.sendOwn(written.slice(takenOwn), scope);
     // There is room again for writers, and the length has changed.
     if (taken > 0) this.wake();
   }
@@ -146,6 +139,14 @@ export class LocalMailbox extends Resource implements Inbox {
   private push(message: Received): void {
     this.queue.push(message);
     this.queueBytes += message.bytes;
+  }
+
+  private sendOwn(own: readonly Received[], scope: CommitScope & Witness): void {
+    const { clock } = scope;
+    const sent = clock === undefined ? own : own.map((message) => ({ ...message, clock }));
+    this.unreleased += sent.length;
+    this.unreleasedBytes += sent.reduce((sum, { bytes }) => sum + bytes, 0);
+    scope.release(() => this.deliver(sent));
   }
 
   private deliver(messages: readonly Received[]): void {

@@ -26,6 +26,9 @@ import { compare } from './value.ts';
 /** Up to here a loop is faster than a call of isAscii. */
 const SCANNED_LENGTH = 256;
 
+/** V8 keeps a longer string as the parts it was joined from, and joins them later at a higher price. */
+const JOINED_LENGTH = 12;
+
 const fromUnits = String.fromCharCode;
 
 /** A short ASCII string without a call out of JavaScript, which would cost more than all the rest of decoding it. */
@@ -143,7 +146,9 @@ class Decoder {
     if (length > this.#end - start) return this.#truncated();
     if (!this.#isAscii(start, start + length)) return this.#text(length);
     this.#position = start + length;
-    return asciiString(this.#bytes, start, length);
+    return length <= JOINED_LENGTH
+      ? asciiString(this.#bytes, start, length)
+      : this.#bytes.toString('latin1', start, start + length);
   }
 
   /** UTF-8 text of so many bytes, which are there. */
@@ -205,8 +210,7 @@ class Decoder {
   #values(count: number): Value[] {
     const values: Value[] = [];
     for (let i = 0; i < count; i++) values.push(this.#value());
-    // An array that has grown has room for 16 more, which a stored record would keep.
-    return count < 16 ? values.slice() : values;
+    return values;
   }
 
   #newShape(): RecordShape {
@@ -223,7 +227,10 @@ class Decoder {
   }
 
   #record(shape: RecordShape): TlaRecord {
-    return new TlaRecord(shape, this.#values(shape.names.length));
+    // An array that grows gets room for 16 more, which a stored record would keep.
+    const fields: Value[] = shape.names.slice();
+    for (let i = 0; i < fields.length; i++) fields[i] = this.#value();
+    return new TlaRecord(shape, fields);
   }
 
   #function(count: number): Value {

@@ -22,9 +22,10 @@ import { TlaSet } from './set.ts';
 import { TlaTuple } from './tuple.ts';
 import type { TlaObject, Value } from './value.ts';
 
-const INITIAL_BYTES = 1 << 14;
-/** A buffer that had to grow beyond this is not kept. */
-const KEPT_BYTES = 1 << 20;
+/** Small values are encoded one behind the other into a block of this size, so that none is copied. */
+const BLOCK_BYTES = 1 << 14;
+/** A block with less room is left to the values in it. */
+const LEAST_ROOM_BYTES = 1 << 9;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 const encodedNames = new WeakMap<RecordShape, Uint8Array>();
@@ -39,40 +40,50 @@ function namesOf(shape: RecordShape): Uint8Array | undefined {
 }
 
 class Encoder {
-  #buffer: Buffer;
-  #position: number;
-  #shapes: RecordShape[];
-  #depth: number;
-
-  constructor() {
-    this.#buffer = Buffer.allocUnsafe(INITIAL_BYTES);
-    this.#position = 0;
-    this.#shapes = [];
-    this.#depth = 0;
-  }
+  #buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+  /** The buffer's memory: asking the buffer for it is a call out of JavaScript. */
+  #memory = this.#buffer.buffer;
+  /** The bytes before this position belong to earlier values. */
+  #start = 0;
+  #position = 0;
+  #shapes: RecordShape[] = [];
+  #depth = 0;
 
   encode(v: Value): Uint8Array {
-    this.#position = 0;
+    this.#position = this.#start;
     this.#depth = 0;
-    if (this.#shapes.length > 0) this.#shapes = [];
-    this.#buffer[this.#position++] = FORMAT_VERSION;
+    while (this.#shapes.length > 0) this.#shapes.pop();
+    this.#byte(FORMAT_VERSION);
     this.#value(v);
-    const result = Buffer.allocUnsafe(this.#position);
-    this.#buffer.copy(result, 0, 0, this.#position);
-    if (this.#buffer.length > KEPT_BYTES) this.#buffer = Buffer.allocUnsafe(INITIAL_BYTES);
+    const result = Buffer.from(this.#memory, this.#start, this.#position - this.#start);
+    this.#start = this.#position;
+    if (this.#buffer.length > BLOCK_BYTES || this.#start + LEAST_ROOM_BYTES > BLOCK_BYTES)
+      this.#moveTo(BLOCK_BYTES);
     return result;
+  }
+
+  /** Continues the present value in a new buffer. */
+  #moveTo(bytes: number): void {
+    const buffer = Buffer.allocUnsafeSlow(bytes);
+    this.#position = this.#buffer.copy(buffer, 0, this.#start, this.#position);
+    this.#start = 0;
+    this.#buffer = buffer;
+    this.#memory = buffer.buffer;
   }
 
   /** Makes room for so many more bytes. */
   #reserve(bytes: number): void {
-    const needed = this.#position + bytes;
-    if (needed <= this.#buffer.length) return;
+    if (this.#position + bytes > this.#buffer.length) this.#grow(bytes);
+  }
+
+  #grow(bytes: number): void {
+    const begun = this.#position - this.#start;
+    const needed = begun + bytes;
     if (needed > MAX_ENCODED_BYTES) {
       throw new TlaCodecError('too-large', `a value needs more than ${MAX_ENCODED_BYTES} bytes`);
     }
-    const grown = Buffer.allocUnsafe(Math.max(needed, 2 * this.#buffer.length));
-    this.#buffer.copy(grown, 0, 0, this.#position);
-    this.#buffer = grown;
+    // A long text is mostly followed by a few small fields.
+    this.#moveTo(Math.max(BLOCK_BYTES, needed + LEAST_ROOM_BYTES, 2 * begun));
   }
 
   #byte(byte: number): void {
