@@ -3,6 +3,7 @@ import { parseAddress, addressExpectation } from './address.ts';
 import { startServer } from './bootstrap.ts';
 import type { RunningServer } from './bootstrap.ts';
 import { loadConfig, serversInWords } from './config.ts';
+import { tuneEngine } from './engine-settings.ts';
 import { idFlag, parseFlags, requiredFlag, UsageError } from './flags.ts';
 import type { Flag } from './flags.ts';
 import { makeLogger } from './log.ts';
@@ -57,6 +58,7 @@ async function main(argv: readonly string[]): Promise<number> {
     logger: makeLogger({ debug: config.debug, forPeople }),
     trustData: values.text('trust-data'),
   });
+  tuneEngine();
   return await serve(server, statusAddress);
 }
 
