@@ -38,12 +38,15 @@ export class RemoteMailbox extends Resource {
   override commit(scope: CommitScope & Witness): void {
     if (this.written.length === 0) return;
     const { channel } = this;
-    const written = scope.clock === undefined ? this.written : this.withClock(this.written, scope.clock);
+    const skipsDisk = this.rules.skipsDisk?.() === true;
+    // Validation takes a clock as proof that the sender's earlier writes are on disk.
+    const clock = skipsDisk ? undefined : scope.clock;
+    const written = clock === undefined ? this.written : this.withClock(this.written, clock);
     this.written = [];
     const send = (): void => {
       for (const payload of written) channel.send(payload);
     };
-    if (this.rules.skipsDisk?.() === true) {
+    if (skipsDisk) {
       send();
       return;
     }
