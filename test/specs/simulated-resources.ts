@@ -11,6 +11,7 @@ import {
   subSeq,
 } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import type { Clock, Listener, Witness } from '../../runtime/tracing/index.ts';
 import { takeAny } from './random.ts';
 import type { Random } from '../seeded-random.ts';
 
@@ -24,6 +25,7 @@ export interface Packet {
   readonly source: number;
   readonly dest: number;
   readonly message: Value;
+  readonly clock?: Clock | undefined;
 }
 
 /** Holds packets until the simulation delivers or loses them. */
@@ -83,7 +85,7 @@ export class SimulatedNetwork {
     if (packet === undefined) return false;
     if (packet.dest === this.deaf && packet.source !== packet.dest) return true;
     if (this.cutOff.has(packet.source) === this.cutOff.has(packet.dest)) {
-      this.mailboxes.get(packet.dest)?.receive(packet.message);
+      this.mailboxes.get(packet.dest)?.receive(packet.message, packet.clock);
     }
     return true;
   }
@@ -94,7 +96,7 @@ export class Mailboxes extends Resource {
   readonly length: Resource;
   private readonly network: SimulatedNetwork;
   private readonly id: number;
-  private readonly received: Value[] = [];
+  private readonly received: Pick<Packet, 'message' | 'clock'>[] = [];
   private taken = 0;
   private written: Packet[] = [];
   /** The last message that a section has read and kept. */
@@ -108,18 +110,20 @@ export class Mailboxes extends Resource {
     network.attach(id, this);
   }
 
-  receive(message: Value): void {
-    this.received.push(message);
+  receive(message: Value, clock?: Clock): void {
+    this.received.push({ message, clock });
     this.wake();
     this.length.wake();
   }
 
-  override readAt(attempt: Attempt, index: Value): Value | undefined {
+  override readAt(attempt: Attempt & Listener, index: Value): Value | undefined {
     attempt.touch(this);
     if (index !== this.id) throw new Error(`node ${this.id} reads the mailbox of ${String(index)}`);
-    const message = this.received[this.taken];
-    if (message !== undefined) this.taken += 1;
-    return message;
+    const packet = this.received[this.taken];
+    if (packet === undefined) return undefined;
+    this.taken += 1;
+    attempt.learn?.(packet.clock);
+    return packet.message;
   }
 
   override writeAt(attempt: Attempt, index: Value, value: Value): boolean {
@@ -128,14 +132,15 @@ export class Mailboxes extends Resource {
     return true;
   }
 
-  override commit(scope: CommitScope): void {
+  override commit(scope: CommitScope & Witness): void {
+    const { clock } = scope;
     if (this.taken > 0) {
-      this.lastRead = this.received[this.taken - 1];
+      this.lastRead = this.received[this.taken - 1]?.message;
       this.received.splice(0, this.taken);
       this.taken = 0;
       this.length.wake();
     }
-    for (const packet of this.written) scope.release(() => this.network.send(packet));
+    for (const packet of this.written) scope.release(() => this.network.send({ ...packet, clock }));
     this.written = [];
   }
 

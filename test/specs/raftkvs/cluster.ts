@@ -24,6 +24,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { boundParameters } from '../../../systems/raftkvs/bind-server.ts';
 import { Gauge } from '../../../systems/raftkvs/gauge.ts';
 import { emptySnapshot } from '../../../systems/raftkvs/members.ts';
+import { NodeIds } from '../../../systems/raftkvs/node-ids.ts';
 import { listing } from '../../../systems/raftkvs/portions.ts';
 import { serverParameters } from '../../../systems/raftkvs/server-parameters.ts';
 import { newServerVariables } from '../../../systems/raftkvs/server-variables.ts';
@@ -161,16 +162,19 @@ class Process {
   }
 }
 
-const serverArchetypes = [
-  'AServer',
-  'AServerRequestVote',
-  'AServerAppendEntries',
-  'AServerAdvanceCommitIndex',
-  'AServerBecomeLeader',
-  'AServerReconfigure',
-  'AServerTakeSnapshot',
-  'AServerJoin',
-] as const;
+/** The archetypes of a server, each with the `self` that the specification gives it. */
+function serverArchetypes(ids: NodeIds, id: number): readonly (readonly [keyof RaftkvsModule, number])[] {
+  return [
+    ['AServer', id],
+    ['AServerRequestVote', ids.requestVote(id)],
+    ['AServerAppendEntries', ids.appendEntries(id)],
+    ['AServerAdvanceCommitIndex', ids.advanceCommitIndex(id)],
+    ['AServerBecomeLeader', ids.becomeLeader(id)],
+    ['AServerReconfigure', ids.reconfigure(id)],
+    ['AServerTakeSnapshot', ids.takeSnapshot(id)],
+    ['AServerJoin', ids.join(id)],
+  ];
+}
 
 /** One life of a server, from its start to its crash. Its disk outlives it. */
 export class Server extends Process {
@@ -216,10 +220,10 @@ export class Server extends Process {
       isVouchedFor: false,
     };
     const parameters = serverParameters(timing, id, this.variables, resources, this.environment);
-    for (const name of serverArchetypes) {
+    for (const [name, self] of serverArchetypes(new NodeIds(around.options.numServers), id)) {
       const archetype = around.module[name];
       this.start(
-        id,
+        self,
         archetype,
         ensureMPCalContextConfigs(withDurability(this.store), boundParameters(archetype, id, parameters)),
       );
