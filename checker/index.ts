@@ -14,15 +14,34 @@ export { replayReport } from './replayed.ts';
 export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report.ts';
 
 // Logs of programs.
-export { compileForLogs, logFilesIn, validateTrace } from './validate-trace.ts';
-export type { ValidateTraceOptions } from './validate-trace.ts';
-export { LogProblem, LogReader, validateLogs } from './conformance/index.ts';
+export { validateRun, validateTrace, withAssumptions } from './validate-trace.ts';
+export type { TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
+export { readLogs } from './log-files.ts';
+export { diagramOfLogs, diagramOfTrace, diagramPage, pageMark } from './diagram/index.ts';
+export type { Diagram } from './diagram/index.ts';
+export {
+  LogProblem,
+  LogReader,
+  accessName,
+  assertConforms,
+  conformanceMatchers,
+  conformanceText,
+  counted,
+  historiesOf,
+  loggedText,
+  parseAssumptions,
+} from './conformance/index.ts';
 export type {
+  Assumptions,
   ConformanceReport,
   ConformanceResult,
   Difference,
+  KnownDifference,
   LabelEvents,
+  Log,
   Reason,
+  RestartRules,
+  ValidationOptions,
 } from './conformance/index.ts';
 
 // Configuration files.

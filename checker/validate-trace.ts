@@ -1,88 +1,123 @@
-import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { FindModule, PhaseResult } from '../compiler/index.ts';
 import { Source, hasErrors } from '../compiler/index.ts';
+import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
 import { SpecProblem } from './check.ts';
 import { emptyConfig, parseConfig, withConstants } from './config/index.ts';
-import { LogReader, compileSpec, validateLogs } from './conformance/index.ts';
-import type { CompiledSpec, ConformanceReport } from './conformance/index.ts';
+import type { Config } from './config/index.ts';
+import {
+  LogProblem,
+  compileSpec,
+  isStepRun,
+  parseAssumptions,
+  validateLogs,
+  validateSteps,
+} from './conformance/index.ts';
+import type { Assumptions, ConformanceReport, Log, ValidationOptions } from './conformance/index.ts';
+import { readLogs } from './log-files.ts';
+import type { ReadLogsOptions } from './log-files.ts';
 
 /** A spec with its configuration, as texts. */
 export interface TraceSpec {
   readonly source: Source;
   readonly findModule: FindModule;
   readonly config: Source | undefined;
-  /** `N = 3` or `N <- M`; instead of what the configuration says of N. */
+  /** `N = 3` or `N <- M`; overrides the configuration. */
   readonly constants?: readonly string[];
 }
 
-/** Compiles a spec for logs to be judged by. Pure. */
-export function compileForLogs({
-  source,
-  findModule,
-  config,
-  constants = [],
-}: TraceSpec): PhaseResult<CompiledSpec | undefined> {
-  const overridden =
-    constants.length === 0
-      ? config
-      : new Source(config?.name ?? '--const', withConstants(config ?? new Source('none', ''), constants));
-  const parsed = overridden === undefined ? { value: emptyConfig, diagnostics: [] } : parseConfig(overridden);
-  if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
-  return compileSpec({ source, findModule, config: parsed.value });
+/** Validates logs that are already in memory. Throws SpecProblem and LogProblem. */
+export function validateRun(
+  texts: TraceSpec,
+  logs: readonly Log[],
+  options: ValidationOptions = {},
+): ConformanceReport {
+  const { source, findModule, config, constants = [] } = texts;
+  const recorded = recordedConstants(logs, configWith(config, constants));
+  const spec = { source, findModule, config: configWith(config, [...constants, ...recorded]) };
+  try {
+    // Without any event the kind of log is unknown, and only step logs work with every spec.
+    const isEmpty = logs.every(({ events, starts }) => events.length + starts.length === 0);
+    if (isStepRun(logs)) return valueOf(validateSteps(spec, logs, options));
+    if (isEmpty) return valueOf(validateSteps(spec, logs, {}));
+    const report = validateLogs(valueOf(compileSpec(spec)), logs, options);
+    if (recorded.length === 0) return report;
+    return { ...report, notes: [`Constants from the logs: ${recorded.join(', ')}.`, ...report.notes] };
+  } catch (thrown) {
+    const error = asEvaluationError(thrown);
+    throw error instanceof TlaEvaluationError
+      ? new LogProblem(source.name, `The spec cannot be evaluated: ${error.message}`)
+      : error;
+  }
 }
 
-export interface ValidateTraceOptions {
-  /** Path of the .tla file; modules it extends are looked for beside it. */
+function configWith(config: Source | undefined, constants: readonly string[]): Config {
+  if (constants.length === 0) return config === undefined ? emptyConfig : valueOf(parseConfig(config));
+  return valueOf(
+    parseConfig(
+      new Source(config?.name ?? '--const', withConstants(config ?? new Source('none', ''), constants)),
+    ),
+  );
+}
+
+/** The program's constants that the configuration does not set, as far as a configuration can express them. */
+function recordedConstants(logs: readonly Log[], { values, replacements }: Config): readonly string[] {
+  const constants = new Map(logs.flatMap(({ starts }) => starts.flatMap((start) => [...start.constants])));
+  for (const { name } of [...values, ...replacements]) constants.delete(name.text);
+  return [...constants]
+    .map(([name, value]) => `${name}=${value}`)
+    .filter((text) => !hasErrors(parseConfig(new Source('log', `CONSTANT ${text}`)).diagnostics));
+}
+
+export interface ValidateTraceOptions extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes'> {
+  /** The path of the .tla file. The modules that it extends must be beside it. */
   readonly spec: string;
-  /** Path of the configuration file; by default the one beside the spec that has its name. */
+  /** The path of the configuration. Default: `<spec>.cfg`, `models/<spec>.cfg` or `models/MC.cfg`. */
   readonly config?: string;
   readonly constants?: readonly string[];
-  /** References that anything may be read from, such as `AClient.requests`: what users and the environment supply. */
-  readonly inputs?: readonly string[];
-  /** Paths of log files, or of folders that have them. */
+  /** The path of a JSON file with further inputs, known differences and rules for restarts. */
+  readonly assumptions?: string;
+  /** Log files, or folders that hold them. */
   readonly logs: string | readonly string[];
 }
 
-/**
- * Decides whether a spec has a behaviour that explains all logs together. Throws SpecProblem if the spec or its configuration does not make sense, LogProblem
- * if a log does not, and what the file system throws.
- */
-export function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {
-  return Promise.resolve().then(() => {
-    const { spec, constants = [], logs } = options;
-    const folder = dirname(spec);
-    const beside = join(folder, `${basename(spec, '.tla')}.cfg`);
-    const config = options.config ?? (existsSync(beside) ? beside : undefined);
-    const { value, diagnostics } = compileForLogs({
-      source: sourceIn(spec),
-      findModule: (name) => {
-        const path = join(folder, `${name}.tla`);
-        return existsSync(path) ? sourceIn(path) : undefined;
-      },
-      config: config === undefined ? undefined : sourceIn(config),
-      constants,
-    });
-    if (value === undefined) throw new SpecProblem(diagnostics);
-    const reader = new LogReader();
-    const files = logFilesIn(typeof logs === 'string' ? [logs] : logs);
-    return validateLogs(
-      value,
-      files.map((path) => reader.read(path, readFileSync(path, 'utf8'))),
-      { inputs: options.inputs ?? [] },
-    );
-  });
+/** Decides whether one behaviour of a spec explains all logs. Rejects with SpecProblem, LogProblem, or an error of the file system. */
+export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {
+  const { spec, constants = [], logs, assumptions } = options;
+  const folder = dirname(spec);
+  const own = `${basename(spec, '.tla')}.cfg`;
+  const config =
+    options.config ??
+    [own, `models/${own}`, 'models/MC.cfg'].map((name) => join(folder, name)).find(existsSync);
+  const texts: TraceSpec = {
+    source: sourceIn(spec),
+    findModule: (name) => {
+      const path = join(folder, `${name}.tla`);
+      return existsSync(path) ? sourceIn(path) : undefined;
+    },
+    config: config === undefined ? undefined : sourceIn(config),
+    constants,
+  };
+  const listed =
+    assumptions === undefined ? {} : parseAssumptions(assumptions, readFileSync(assumptions, 'utf8'));
+  return validateRun(texts, readLogs([logs].flat(), options), withAssumptions(options, listed));
 }
 
-/** The log files that paths name: of a folder, those whose names end in .log or .jsonl, in order. */
-export function logFilesIn(paths: readonly string[]): readonly string[] {
-  return paths.flatMap((path) => {
-    if (!statSync(path).isDirectory()) return [path];
-    return readdirSync(path)
-      .filter((name) => /\.(?:log|jsonl)$/.test(name))
-      .sort()
-      .map((name) => join(path, name));
-  });
+/** Adds the assumptions of a file to the options. */
+export function withAssumptions(options: ValidationOptions, listed: Assumptions): ValidationOptions {
+  return {
+    ...listed,
+    ...options,
+    inputs: [...(listed.inputs ?? []), ...(options.inputs ?? [])],
+    knownDifferences: [...(listed.knownDifferences ?? []), ...(options.knownDifferences ?? [])],
+  };
+}
+
+function valueOf<T>({ value, diagnostics }: PhaseResult<T | undefined>): T {
+  if (value === undefined || hasErrors(diagnostics))
+    throw new SpecProblem(diagnostics.filter(({ severity }) => severity === 'error'));
+  return value;
 }
 
 function sourceIn(path: string): Source {

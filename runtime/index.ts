@@ -6,4 +6,5 @@ export * from './tla/index.ts';
 export * from './kernel/index.ts';
 export * from './net/index.ts';
 export * from './resources/index.ts';
+export { clocksFeature } from './tracing/index.ts';
 export type { TracingOptions } from './tracing/index.ts';

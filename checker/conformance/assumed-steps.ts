@@ -1,31 +1,40 @@
 import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent, Touched } from './bound-event.ts';
+import type { BoundEvent } from './bound-event.ts';
 import type { StepRunner } from './step-runner.ts';
 
 /**
- * Adds a step to the end of logs that do not tell the end of their process: a program that is killed may have taken one more than it could write down. The step may be
- * any that the spec allows there, or none. Where clocks tell who knows of whom, it is one that only reads: whoever had
- * seen what it wrote would know of it.
+ * Optional steps after the end of logs: a killed program may have taken one more step than it logged. If the logs have clocks, that step only
+ * consumes. A process that had seen one of its writes would have it in its clock.
  */
-export function withAssumedSteps(
-  { events, parts }: BoundLogs,
+export function assumedSteps(
+  { events, timeline, parts, lastLives }: BoundLogs,
   runner: StepRunner,
-): readonly (readonly BoundEvent[])[] {
-  const isSilent = events
-    .flat()
-    .some(({ needs, process }) => needs.some((count, other) => other !== process && count > 0));
-  return events.map((own, process) => {
+): readonly BoundEvent[] {
+  const isSilent = timeline.some(({ causes }) => causes.length > 0);
+  return events.flatMap((own, process): readonly BoundEvent[] => {
     const last = own.at(-1);
-    if (last === undefined || last.next === 'Done') return own;
-    const touched: Touched = [...(runner.variables[process]?.values() ?? [])].flatMap((variable) =>
-      variable.kind === 'shared'
-        ? parts.partsOf(variable.slot).map((part) => ({ part, isWritten: true }))
-        : [],
-    );
-    const needs = last.needs.slice();
-    needs[process] = own.length;
-    const distinct = [...new Map(touched.map((entry) => [entry.part, entry])).values()];
-    const assumed = { ...last, position: own.length, privates: [], shared: [], needs, touched: distinct };
-    return [...own, { ...assumed, step: undefined, next: undefined, isAssumed: true, isSilent }];
+    if (last === undefined || last.next === 'Done' || lastLives.get(process)?.stop !== undefined) return [];
+    const touched = new Map<number, boolean>();
+    for (const variable of runner.variables[process]?.values() ?? [])
+      if (variable.kind === 'shared')
+        for (const part of parts.partsOf(variable.slot))
+          touched.set(part, !isSilent || variable.isChangedByReads || touched.get(part) === true);
+    return [
+      {
+        ...last,
+        logged: { ...last.logged, isAborted: false, choices: [] },
+        position: own.length,
+        causes: [],
+        needs: last.needs.with(process, own.length),
+        restarted: undefined,
+        step: undefined,
+        next: undefined,
+        privates: [],
+        shared: [],
+        touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
+        isAssumed: true,
+        isSilent,
+      },
+    ];
   });
 }

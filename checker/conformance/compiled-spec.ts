@@ -9,6 +9,9 @@ import type {
 import { emitModelProgram, errorAt, modelLayout, modelSections } from '../../compiler/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
+import { makeSet } from '../../runtime/tla/index.ts';
+import { compileExpression } from '../model/expression.ts';
+import type { ProcessPlace } from '../model/machine.ts';
 import { FrontEnd } from '../model/front-end.ts';
 import type { Population } from '../model/processes.ts';
 import { populationOf } from '../model/processes.ts';
@@ -16,6 +19,7 @@ import type { Program } from '../model/program.ts';
 import { loadProgram } from '../model/program.ts';
 import { Unfolding } from '../model/unfold.ts';
 import { Levels } from '../model/levels.ts';
+import { withNarrowedReads, withRangeMacros } from './yielded-choices.ts';
 
 /** A spec under a configuration, compiled to the sections that the checker runs. */
 export interface CompiledSpec {
@@ -25,11 +29,14 @@ export interface CompiledSpec {
   readonly program: Program;
   readonly constants: readonly Value[];
   readonly population: Population;
-  /** Compiles the same sections again, as code that tells more of what it does. */
+  readonly constantsByName: ReadonlyMap<string, Value>;
+  /** Compiles a state function. Throws ExpressionProblem. */
+  expression(text: string): (state: readonly Value[]) => Value;
+  /** Compiles the sections again for explanations. */
   detailed(): DetailedProgram;
 }
 
-/** Sections that tell what they choose, what they wait for, and which read or write did not get through. */
+/** Sections that report their choices, their false conditions and their blocked accesses. */
 export interface DetailedProgram extends Pick<ModelProgram, 'choices' | 'waits' | 'refusals'> {
   readonly program: Program;
 }
@@ -42,14 +49,20 @@ export interface SpecToCompile {
 
 /** Compiles the algorithm of a spec. Invariants and properties of the configuration play no part. Pure. */
 export function compileSpec(spec: SpecToCompile): PhaseResult<CompiledSpec | undefined> {
-  const { value: bound, diagnostics } = new FrontEnd(spec).bound([]);
+  const front = new FrontEnd(spec);
+  const { value: bound, diagnostics } = front.bound([]);
   if (bound === undefined) return { value: undefined, diagnostics };
   const { algorithm, operators, variables, moduleName: name } = bound.spec;
   if (algorithm === undefined) {
     const span = { source: spec.source, start: 0, end: Math.min(1, spec.source.text.length) };
-    const missing = errorAt('MP801', span, `Module ${name} has no algorithm whose steps a log could be of.`, {
-      hint: 'Name the module that has the algorithm.',
-    });
+    const missing = errorAt(
+      'MP801',
+      span,
+      `Module ${name} has no algorithm, but the logs are of archetypes.`,
+      {
+        hint: 'Name the module that has the algorithm.',
+      },
+    );
     return { value: undefined, diagnostics: [...diagnostics, missing] };
   }
   const layout = modelLayout(algorithm, variables);
@@ -61,12 +74,12 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<CompiledSpec | und
     expressions: [],
     withBodies: true,
   };
-  const emitted = emitModelProgram(request);
+  const emitted = emitModelProgram({ ...request, layout: withRangeMacros(layout) });
   if (emitted.value === undefined)
     return { value: undefined, diagnostics: [...diagnostics, ...emitted.diagnostics] };
-  const program = loadProgram(emitted.value);
+  const program = withNarrowedReads(loadProgram(emitted.value), layout);
   const constants = emitted.value.constants.map((constant): Value => bound.values.get(constant) ?? false);
-  const population = populationOf(layout, program, constants);
+  const population = instancesOf(layout, program, constants);
   return {
     value: population.value && {
       name,
@@ -75,12 +88,41 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<CompiledSpec | und
       program,
       constants,
       population: population.value,
+      constantsByName: new Map([...bound.values].map(([symbol, value]) => [symbol.name, value])),
+      expression: (text) => {
+        const evaluate = compileExpression(text, front, population.value as Population, () => undefined);
+        return (state) => evaluate(state, state);
+      },
       detailed: () => {
         const { value } = emitModelProgram({ ...request, notesChoices: true, notesRefusals: true });
-        if (value === undefined) throw new Error('conformance: code that tells of its choices');
+        if (value === undefined) throw new Error('conformance: the detailed program does not compile');
         return { ...value, program: loadProgram(value) };
       },
     },
     diagnostics: [...diagnostics, ...population.diagnostics],
   };
+}
+
+/** Evaluates the ids of each declaration separately. Logs name the archetype too, so different archetypes may share an id. */
+function instancesOf(
+  layout: ModelLayout,
+  program: Program,
+  constants: readonly Value[],
+): PhaseResult<Population | undefined> {
+  if (layout.isSequential) return populationOf(layout, program, constants);
+  const places: ProcessPlace[] = [];
+  let base = layout.sharedSize;
+  for (const [number, declaration] of layout.declarations.entries()) {
+    const own = populationOf(
+      { ...layout, declarations: [declaration] },
+      { ...program, ids: [program.ids[number]] },
+      constants,
+    );
+    if (own.value === undefined) return own;
+    for (const { self } of own.value.places) {
+      places.push({ declaration: number, base, self });
+      base += declaration.size;
+    }
+  }
+  return { value: { places, procSet: makeSet(places.map(({ self }) => self as Value)) }, diagnostics: [] };
 }

@@ -13,11 +13,11 @@ interface Group {
   latest: number;
 }
 
-/** So many events later a search is not likely to come to the same again. */
+/** A dead end is unlikely to recur this many events later, so it is no longer looked up. */
 const reach = 200;
 
 /**
- * Remembers dead ends by what decided them: the contents of some parts of the state, and the events to come that touch these parts. Wherever both are
+ * Remembers dead ends by their cause: the contents of some parts of the state, and the events to come that touch these parts. Wherever both are
  * the same again, the rest cannot be explained either.
  */
 export class DeadEnds {
@@ -35,7 +35,7 @@ export class DeadEnds {
     this.freedom = freedom;
   }
 
-  /** `count` is how many events have been explained. */
+  /** `count` is the number of explained events. */
   add(parts: ReadonlySet<number>, count: number): void {
     const sorted = [...parts].sort((a, b) => a - b);
     const name = sorted.join(' ');
@@ -46,7 +46,7 @@ export class DeadEnds {
     group.latest = Math.max(group.latest, count);
   }
 
-  /** After an event: the reasons, if the present point is a dead end by what the event has touched. */
+  /** Returns the blamed parts if the event has led to a known dead end. */
   find({ touched }: BoundEvent, count: number): ReadonlySet<number> | undefined {
     for (const { parts, known, latest } of this.groups.values())
       if (

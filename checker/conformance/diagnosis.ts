@@ -1,38 +1,40 @@
 import type { BoundEvent } from './bound-event.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { CompiledSpec, DetailedProgram } from './compiled-spec.ts';
 import { Order } from './order.ts';
-import type { Reason } from './reasons.ts';
+import type { Difference, Reason } from './report.ts';
+import { mergedDifferences } from './report.ts';
 import { distanceOf, reasonOf } from './reasons.ts';
-import type { Mismatch } from './script.ts';
-import type { Impasse } from './search.ts';
+import type { Mismatch } from './mismatch.ts';
+import type { Impasse } from './impasses.ts';
 import { StepRunner } from './step-runner.ts';
 
-/** An event that the spec does not allow where the search has ended. */
-export interface StuckEvent {
-  readonly event: BoundEvent;
-  /** Why not, for each way the step could go. */
-  readonly reasons: readonly Reason[];
-}
-
-/**
- * The events that the spec does not allow at an impasse, first the one to look at first: one that is wrong whatever the other processes do, before those that may
- * only wait for it. Processes that can go on do so first, as far as no order has to be chosen for that.
- */
-export function stuckEvents(
+/** Explains the stuck events at the furthest points of a search. */
+export function differencesAt(
   spec: CompiledSpec,
   events: readonly (readonly BoundEvent[])[],
-  { explained, state }: Impasse,
-  inputs: ReadonlySet<string>,
-): readonly StuckEvent[] {
+  impasses: readonly Impasse[],
+): readonly Difference[] {
+  if (impasses.length === 0) return [];
   const detailed = spec.detailed();
-  const runner = new StepRunner(spec, inputs, detailed.program);
+  const runner = new StepRunner(spec, detailed.program);
+  runner.acceptsKnownDifferences = true;
+  return mergedDifferences(impasses.flatMap((impasse) => stuckEvents(runner, detailed, events, impasse)));
+}
+
+/** Takes all steps that need no choice, then lists the stuck events. An event that no other process can repair comes first. */
+function stuckEvents(
+  runner: StepRunner,
+  detailed: DetailedProgram,
+  events: readonly (readonly BoundEvent[])[],
+  { explained, state, count }: Impasse,
+): readonly Difference[] {
   const order = new Order(events);
   order.explained.set(explained);
   runner.begin(state);
   const ready = (): readonly BoundEvent[] =>
     events.flatMap((_, process) => {
       const event = order.frontier(process);
-      return event === undefined || event.isAssumed === true || order.awaited(event) !== undefined
+      return event === undefined || event.restarted !== undefined || order.awaited(event) !== undefined
         ? []
         : [event];
     });
@@ -44,6 +46,14 @@ export function stuckEvents(
     (order.explained[event.process] as number) += 1;
     return true;
   };
+  const attempts =
+    count -
+    events
+      .flat()
+      .filter(
+        ({ restarted, process, position }) =>
+          restarted !== undefined && position < (explained[process] as number),
+      ).length;
   while (ready().some(takeCertain));
   const stuck = ready().flatMap((event) => {
     const found: { readonly reason: Reason; readonly progress: number; readonly distance: number }[] = [];
@@ -55,15 +65,22 @@ export function stuckEvents(
     });
     if (outcomes.length > 0) return [];
     const isFinal = order.rivals(event, runner.blamed).length === 0;
-    // The ways that come closest say most.
     found.sort((a, b) => b.progress - a.progress || a.distance - b.distance);
     const reasons = found.map(({ reason }) => reason);
     return [{ event, reasons, rank: (isFinal ? 0 : 10) + lightest }];
   });
-  return stuck.sort((a, b) => a.rank - b.rank);
+  return stuck
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ event: { logged, label }, reasons }) => ({
+      ...logged.place,
+      process: logged.context.name,
+      label,
+      explained: attempts,
+      reasons,
+    }));
 }
 
-/** How likely it is that another event is to blame. */
+/** Higher if another event is more likely to be the cause. */
 function weight(mismatch: Mismatch): number {
   if (mismatch.kind !== 'value') return 0;
   return mismatch.found === undefined ? 2 : 1;

@@ -1,9 +1,19 @@
-/** Logs of programs against a spec: is there a behaviour that explains them? */
+/** Validates the logs of programs against a spec. */
+export { parseAssumptions } from './assumptions.ts';
+export type { Assumptions, KnownDifference, RestartRules } from './assumptions.ts';
 export { compileSpec } from './compiled-spec.ts';
 export type { CompiledSpec, SpecToCompile } from './compiled-spec.ts';
-export { LogProblem } from './log.ts';
-export type { Log, LogPlace } from './log.ts';
-export { LogReader } from './read-log.ts';
-export type { Condition, Reason } from './reasons.ts';
-export type { ConformanceReport, ConformanceResult, Difference, LabelEvents } from './report.ts';
+export { historiesOf } from './histories.ts';
+export { LogProblem, accessName, loggedText, placeText, splitName } from './log.ts';
+export type { Log, LogPlace, LoggedAccess } from './log.ts';
+export { assertConforms, conformanceMatchers } from './matchers.ts';
+export { fileNotes } from './notes.ts';
+export type { ValidationOptions } from './options.ts';
+export { LogReader, isStepRun } from './read-log.ts';
+export { conformanceText, differenceLines } from './report-text.ts';
+export { counted } from './report.ts';
+export type { ConformanceReport, ConformanceResult, Difference, LabelEvents, Reason } from './report.ts';
+export { validateSteps } from './steps/validate-steps.ts';
+export { timelineOf } from './timeline.ts';
+export type { TimelineEvent } from './timeline.ts';
 export { validateLogs } from './validate.ts';

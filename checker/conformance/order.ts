@@ -1,6 +1,7 @@
 import type { BoundEvent } from './bound-event.ts';
+import { firstWhere } from './first-where.ts';
 
-/** Where a process touches a part: positions of events, ascending. */
+/** The positions of a process's events that touch a part, ascending. */
 interface Touches {
   readonly all: number[];
   readonly writes: number[];
@@ -38,17 +39,14 @@ export class Order {
     return this.events[process]?.[this.explained[process] as number];
   }
 
-  /** A process whose events must come first; undefined if an event can be next as far as clocks tell. */
-  awaited({ needs }: BoundEvent): number | undefined {
-    for (let process = 0; process < needs.length; process += 1)
-      if ((needs[process] as number) > (this.explained[process] as number)) return process;
+  /** A process that must go first; undefined if the clocks allow the event next. */
+  awaited({ causes }: BoundEvent): number | undefined {
+    for (const { process, position } of causes)
+      if (position >= (this.explained[process] as number)) return process;
     return undefined;
   }
 
-  /**
-   * True if no other process may do something in conflict with an event before it. The last rival found is remembered: it stays one until its event
-   * has been explained.
-   */
+  /** True if no conflicting event can come first. A rival stays one until it is explained, so the last one is cached. */
   isAlone(event: BoundEvent): boolean {
     const { process, position } = event;
     const known = this.lastRivals[process];
@@ -62,12 +60,12 @@ export class Order {
     return rival === undefined;
   }
 
-  /** The processes that may do something in conflict with an event before it; as far as `parts` are concerned, if they are given. */
+  /** The processes with a conflicting event that can come first. `parts` restricts the conflicts. */
   rivals(event: BoundEvent, parts?: ReadonlySet<number>): readonly number[] {
     return this.rivalsOf(event, parts, false).map(({ process }) => process);
   }
 
-  /** Of each rival the first event in conflict. */
+  /** The first conflicting event of each rival. */
   private rivalsOf(
     event: BoundEvent,
     parts: ReadonlySet<number> | undefined,
@@ -106,8 +104,8 @@ export class Order {
   }
 
   /**
-   * How soon another process looks at something that it could not know without the event: the number of its accesses to the same parts
-   * before that. Messages of several senders are mostly taken from a queue in the order in which they came.
+   * The number of accesses to the written parts before another process learns of the event. For a queue, this estimates the position of a
+   * message.
    */
   urgency(event: BoundEvent): number {
     let soonest = Infinity;
@@ -131,16 +129,4 @@ export class Order {
 /** The place of the first position that is at least `least`. */
 function firstFrom(positions: readonly number[], least: number): number {
   return firstWhere(0, positions.length, (place) => (positions[place] as number) >= least);
-}
-
-/** The first place in [low, high) of which a condition holds that holds of all later ones; `high` if there is none. */
-function firstWhere(low: number, high: number, holds: (place: number) => boolean): number {
-  let from = low;
-  let to = high;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (holds(middle)) to = middle;
-    else from = middle + 1;
-  }
-  return from;
 }

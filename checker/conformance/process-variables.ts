@@ -2,11 +2,14 @@ import type { ModelLayout, ModelVariable } from '../../compiler/index.ts';
 import { stepsWithin } from '../../compiler/index.ts';
 import type { ProcessPlace } from '../model/machine.ts';
 
-/** What a reference parameter of a process stands for. */
+/** The variable behind a reference parameter. */
 export interface SharedVariable {
   readonly kind: 'shared';
   readonly slot: number;
-  /** Whether reading changes the variable: mapping macros take messages from queues. */
+  /** The parameter (`AClient.net`), then the global variable (`network`). */
+  readonly names: readonly [string, ...string[]];
+  readonly macro?: ModelLayout['mappingMacros'][number] | undefined;
+  /** True if a read changes the variable, for example by taking a message. */
   readonly isChangedByReads: boolean;
 }
 
@@ -16,7 +19,7 @@ export interface PrivateVariable {
   readonly slot: number;
 }
 
-/** A procedure's parameter by reference: stands for what the caller has given. */
+/** A reference parameter of a procedure. */
 export interface HandedVariable {
   readonly kind: 'handed';
   readonly slot: number;
@@ -48,7 +51,8 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
     if (variable === undefined) return;
     const macro = layout.mappingMacros.find(({ name }) => name === instance?.mappings[position]);
     const isChangedByReads = stepsWithin(macro?.read ?? []).some(({ kind }) => kind === 'setMapped');
-    found.set(`${body.name}.${parameter.name}`, { kind: 'shared', slot: slotOf(variable), isChangedByReads });
+    const names = [`${body.name}.${parameter.name}`, variable.name] as const;
+    found.set(names[0], { kind: 'shared', names, macro, slot: slotOf(variable), isChangedByReads });
   });
   return found;
 }

@@ -1,105 +1,105 @@
-import type { Value } from '../../runtime/tla/index.ts';
-import { TlaParseError, parseTlaValue } from '../../runtime/tla/parse.ts';
-import type { ClockEntry, Log, LogPlace, LoggedAccess, LoggedEvent } from './log.ts';
-import { Digest, LogProblem } from './log.ts';
+import { traceFormat } from '../../runtime/tracing/index.ts';
+import type { Fields } from './formats/fields.ts';
+import { Interner, isFields } from './formats/fields.ts';
+import { pgoEvent } from './formats/pgo.ts';
+import { RecordedLines } from './formats/recorded.ts';
+import { loggedStep } from './formats/steps.ts';
+import type { Log, LogPlace } from './log.ts';
+import { LogProblem } from './log.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
-
-/** Texts of values whose values are remembered: logs repeat themselves. */
-const mostKnownValues = 100_000;
-
-/** Reads logs in PGo's format: JSON lines, one for each attempt at a label. Pure. */
+/** Reads the logs of one run: ours, PGo's, or step logs. Use one reader for all files of the run. Pure. */
 export class LogReader {
-  private readonly values = new Map<string, Value>();
+  private readonly interner = new Interner();
 
   /** Throws LogProblem. */
   read(file: string, text: string): Log {
-    const events: LoggedEvent[] = [];
-    const lines = text.split('\n');
-    const lastLine = lines.findLastIndex((line) => line.trim() !== '');
-    for (const [index, line] of lines.entries()) {
-      if (line.trim() === '') continue;
-      const place = { file, line: index + 1 };
-      const parsed = parseJson(line);
-      if (parsed === undefined) {
-        if (index === lastLine && events.length > 0) return { file, events, torn: place };
-        throw new LogProblem(place, 'This line is no JSON object. A log has one object a line.');
-      }
-      events.push(this.event(parsed, place));
-    }
-    return { file, events, torn: undefined };
+    const parser = this.open(file);
+    for (const line of text.split('\n')) parser.add(line);
+    return parser.log;
   }
 
-  private event(fields: Fields, place: LogPlace): LoggedEvent {
-    const { archetypeName, self, csElements, clock, choices, isAbort, endTime } = fields;
-    if (typeof archetypeName !== 'string') throw missing('archetypeName', 'a text', place);
-    if (!Array.isArray(csElements)) throw missing('csElements', 'a list of reads and writes', place);
-    if (!Array.isArray(clock)) throw missing('clock', 'a list of [[archetype, self], count]', place);
-    const time = typeof endTime === 'string' ? Date.parse(endTime) : Number.NaN;
-    return {
-      place,
-      archetype: archetypeName,
-      self: this.value(self, 'self', place),
-      isAborted: isAbort === true,
-      accesses: csElements.map((element) => this.access(element, place)),
-      clock: clock.map((entry) => this.clockEntry(entry, place)),
-      choices: Array.isArray(choices) ? choices.map(Number) : undefined,
-      endTime: Number.isNaN(time) ? undefined : time,
-    };
+  open(file: string): LineParser {
+    return new LineParser(file, this.interner);
+  }
+}
+
+/** Builds the log of one file line by line. */
+export class LineParser {
+  readonly log: Log;
+  lines = 0;
+  private readonly interner: Interner;
+  private recorded: RecordedLines | undefined = undefined;
+
+  constructor(file: string, interner: Interner) {
+    this.log = { file, events: [], steps: [], starts: [], stops: [], torn: undefined, unread: undefined };
+    this.interner = interner;
   }
 
-  private access(element: unknown, place: LogPlace): LoggedAccess {
-    const { tag, name, indices, value, digest, oldValue } = fieldsOf(element);
-    const { prefix, name: ownName } = fieldsOf(name);
-    if (tag !== 'read' && tag !== 'write') throw missing('tag', '"read" or "write"', place);
-    if (typeof ownName !== 'string') throw missing('name', 'an object with a name', place);
-    return {
-      kind: tag,
-      owner: typeof prefix === 'string' ? prefix : '',
-      name: ownName,
-      indices: Array.isArray(indices) ? indices.map((index) => this.value(index, 'indices', place)) : [],
-      value: typeof digest === 'string' ? new Digest(digest) : this.value(value, 'value', place),
-      old: oldValue === undefined ? undefined : this.value(oldValue, 'oldValue', place),
-    };
+  /** Throws LogProblem. */
+  add(line: string): void {
+    const { log } = this;
+    this.lines += 1;
+    const text = line.trim();
+    if (text === '') return;
+    if (log.torn !== undefined) throw notJson(log.torn);
+    const place = { file: log.file, line: this.lines };
+    const fields = parsed(text);
+    if (isFields(fields)) this.addFields(fields, place);
+    else if (isCutOff(text)) log.torn = place;
+    else throw notJson(place);
   }
 
-  private clockEntry(entry: unknown, place: LogPlace): ClockEntry {
-    const [process, count] = Array.isArray(entry) ? (entry as unknown[]) : [];
-    const [archetype, self] = Array.isArray(process) ? (process as unknown[]) : [];
-    if (typeof archetype !== 'string' || typeof count !== 'number' || !Number.isSafeInteger(count))
-      throw missing('clock', 'a list of [[archetype, self], count]', place);
-    return { archetype, self: this.value(self, 'clock', place), count };
-  }
-
-  private value(text: unknown, field: string, place: LogPlace): Value {
-    if (typeof text !== 'string') throw missing(field, 'a value as text', place);
-    const known = this.values.get(text);
-    if (known !== undefined) return known;
-    try {
-      const value = parseTlaValue(text);
-      if (this.values.size >= mostKnownValues) this.values.clear();
-      this.values.set(text, value);
-      return value;
-    } catch (error) {
-      if (!(error instanceof TlaParseError)) throw error;
-      throw new LogProblem(place, `${field} is no value in TLA+ notation: ${error.message}`);
+  private addFields(fields: Fields, place: LogPlace): void {
+    const { log, interner, recorded } = this;
+    if (fields['format'] === traceFormat.format) {
+      this.recorded = new RecordedLines(fields, place, interner);
+      log.starts.push(this.recorded.start);
+    } else if (recorded !== undefined) {
+      if ('stopped' in fields) log.stops.push(recorded.stop(fields, place));
+      else log.events.push(recorded.event(fields, place));
+    } else if ('csElements' in fields || 'archetypeName' in fields) {
+      log.events.push(pgoEvent(fields, place, interner));
+    } else if ('accesses' in fields || 'stopped' in fields) {
+      throw new LogProblem(
+        place,
+        'The header of the recording is missing. Use the whole file, in its original order.',
+      );
+    } else {
+      log.steps.push(loggedStep(fields, place));
     }
   }
 }
 
-function parseJson(line: string): Fields | undefined {
+function parsed(text: string): unknown {
   try {
-    const parsed: unknown = JSON.parse(line);
-    return typeof parsed === 'object' && parsed !== null ? (parsed as Fields) : undefined;
+    return JSON.parse(text);
   } catch {
     return undefined;
   }
 }
 
-function fieldsOf(value: unknown): Fields {
-  return typeof value === 'object' && value !== null ? (value as Fields) : {};
+/** A crash leaves an unclosed object, or zero bytes. A complete line with a syntax error is a mistake. */
+function isCutOff(text: string): boolean {
+  if (!text.startsWith('{')) return text.startsWith('\0');
+  const structure = text.replace(/\\./g, '').replace(/"[^"]*(?:"|$)/g, '');
+  return structure.split('{').length > structure.split('}').length;
 }
 
-function missing(field: string, expected: string, place: LogPlace): LogProblem {
-  return new LogProblem(place, `The event has no valid ${field}; expected ${expected}.`);
+function notJson(place: LogPlace): LogProblem {
+  return new LogProblem(
+    place,
+    'The line is not a JSON object. A log needs one complete object on each line.',
+  );
+}
+
+/** True for step logs, false for recorded ones. Throws LogProblem for a mixture. */
+export function isStepRun(logs: readonly Log[]): boolean {
+  const step = logs.find(({ steps }) => steps.length > 0)?.steps[0];
+  const recorded = logs.find(({ events }) => events.length > 0);
+  if (step !== undefined && recorded !== undefined)
+    throw new LogProblem(
+      step.place,
+      `This is a step log, but ${recorded.file} is a recording. Give logs of one kind only.`,
+    );
+  return step !== undefined;
 }

@@ -7,26 +7,10 @@ import type { Place } from '../trace/index.ts';
 import type { BoundEvent } from './bound-event.ts';
 import type { DetailedProgram } from './compiled-spec.ts';
 import type { LoggedValue } from './log.ts';
-import { Digest } from './log.ts';
-import type { Mismatch } from './script.ts';
+import { Digest, accessName, loggedText } from './log.ts';
+import type { Mismatch } from './mismatch.ts';
+import type { Reason } from './report.ts';
 import type { StepRunner } from './step-runner.ts';
-
-/** A condition of the spec that is FALSE, or a set that is empty, with the values it depends on. */
-export interface Condition {
-  readonly text: string;
-  readonly place: Place;
-  readonly values: readonly { readonly name: string; readonly value: string }[];
-}
-
-/** Why the spec does not allow an event, on one way through its step. */
-export interface Reason {
-  readonly message: string;
-  /** In the spec. */
-  readonly place: Place | undefined;
-  readonly condition: Condition | undefined;
-  /** What was chosen on this way: `x = 3`, `branch 2 of either (line 7)`. */
-  readonly choices: readonly string[];
-}
 
 /** Longer values are compared part by part. */
 const longestValue = 100;
@@ -44,7 +28,13 @@ export function reasonOf(
   const label = event.step === undefined ? undefined : explorer.steps[event.step]?.span;
   const span = refusals[refusal ?? -1] ?? label;
   const waited = wait && waits[wait.number];
+  // A wrong written value comes from the section. Other mismatches of values come from the variable.
+  const isOfVariable =
+    mismatch.kind === 'value' && (mismatch.access.kind === 'read' || mismatch.found === undefined);
+  const variable = isOfVariable ? runner.variables[event.process]?.get(mismatch.access.variable) : undefined;
+  const macro = variable?.kind === 'shared' ? variable.macro : undefined;
   return {
+    macro: macro && { name: macro.name, place: placeOf(macro.span) },
     message: messageOf(event, mismatch),
     place: failurePlace(mismatch) ?? (span && placeOf(span)),
     condition: waited && {
@@ -56,14 +46,17 @@ export function reasonOf(
     },
     choices: noted.flatMap(({ number, value }) => {
       const choice = choices[number];
-      if (choice === undefined) return [];
-      if (choice.kind === 'with') return [`${choice.name ?? ''} = ${shortened(toTlaString(value))}`];
-      return [`branch ${Number(value) + 1} of either (line ${placeOf(choice.span).line})`];
+      return choice === undefined ? [] : [choiceText(choice, value)];
     }),
   };
 }
 
-/** How much a value of the spec differs from that of the log; 0 where no values are compared. */
+export function choiceText({ kind, name, span }: DetailedProgram['choices'][number], value: Value): string {
+  if (kind === 'with') return `${name ?? ''} = ${shortened(toTlaString(value))}`;
+  return `branch ${Number(value) + 1} of either (line ${placeOf(span).line})`;
+}
+
+/** The number of differences between the spec's value and the logged one. */
 export function distanceOf(mismatch: Mismatch): number {
   if (mismatch.kind !== 'value') return 0;
   const { access, found } = mismatch;
@@ -77,78 +70,68 @@ function messageOf(event: BoundEvent, mismatch: Mismatch): string {
   switch (mismatch.kind) {
     case 'label':
       if (mismatch.when === 'after')
-        return `step ${label} leads to ${mismatch.found}; the log goes on at ${event.next ?? ''}`;
-      if (mismatch.found === label) return `${event.logged.archetype} has no label ${label} of that name`;
+        return `step ${label} leads to ${mismatch.found}; the log continues at ${event.next ?? ''}`;
+      if (event.step === undefined)
+        return `the spec has no label ${event.logged.label}; the log may be of another version`;
       return `the process is at ${mismatch.found}; the log has a step of ${label}`;
     case 'private': {
       const { access, found, when } = mismatch;
-      const expected =
-        when === 'before' && access.kind === 'write' && access.old !== undefined ? access.old : access.value;
-      return when === 'before'
-        ? contrast(access.variable, 'is', found, expected)
-        : contrast(access.variable, 'becomes', found, expected);
+      if (found === undefined) return `${accessName(access)} does not exist in the spec`;
+      return contrast(accessName(access), when === 'before' ? 'is' : 'becomes', found, access.value);
     }
     case 'value': {
       const { access, found } = mismatch;
-      const name = access.variable + indicesText(access.indices);
+      const name = accessName(access);
       if (found === undefined)
         return access.kind === 'read'
-          ? `${name} cannot be read now; the log has read ${shortened(textOf(access.value))}`
-          : `${name} cannot be written now; the log has written ${shortened(textOf(access.value))}`;
+          ? `${name} cannot be read now; the log has read ${shortened(loggedText(access.value))}`
+          : `${name} cannot be written now; the log has written ${shortened(loggedText(access.value))}`;
       return contrast(name, access.kind === 'read' ? 'is' : 'is set to', found, access.value);
     }
     case 'unlogged': {
       const { access, value } = mismatch;
-      const name = access.variable + indicesText(access.indices);
+      const name = accessName(access);
       const text = value === undefined ? '' : ` ${shortened(toTlaString(value))}`;
       return access.kind === 'read'
         ? `the step reads ${name}; the log does not`
         : `the step sets ${name} to${text}; the log does not`;
     }
     case 'missing': {
-      const { kind, variable, indices, value } = mismatch.access;
-      const name = variable + indicesText(indices);
-      const text = shortened(textOf(value));
+      const { kind, value } = mismatch.access;
+      const name = accessName(mismatch.access);
+      const text = shortened(loggedText(value));
       return kind === 'read'
         ? `the log has read ${text} from ${name}; the step does not read it`
         : `the log has set ${name} to ${text}; the step does not`;
     }
     case 'blocked':
-      return 'the step has to wait, by what it has read';
+      return 'the step is blocked';
     case 'failure':
       return (mismatch.error.message.split('\n')[0] ?? '').trim();
   }
 }
 
 function contrast(name: string, verb: string, found: Value, logged: LoggedValue): string {
-  const texts = [found, logged].map(textOf);
+  const texts = [found, logged].map(loggedText);
   if (texts.every(({ length }) => length <= longestValue))
     return `${name} ${verb} ${texts[0] ?? ''} in the spec; the log has ${texts[1] ?? ''}`;
   if (logged instanceof Digest)
     return `${name} ${verb} ${shortened(texts[0] ?? '')} in the spec; the log has another value`;
   const changes = differences(new Map([[name, found]]), new Map([[name, logged]]));
-  const told = changes.slice(0, mostDifferences).map(({ path, before, after }) => {
+  const shown = changes.slice(0, mostDifferences).map(({ path, before, after }) => {
     const inSpec = before === undefined ? 'absent' : shortened(toTlaString(before));
     const inLog = after === undefined ? 'absent' : shortened(toTlaString(after));
     return `${path} ${verb} ${inSpec} in the spec; the log has ${inLog}`;
   });
-  const others = changes.length - told.length;
-  return told.join('; ') + (others > 0 ? `; and ${others} other differences` : '');
+  const others = changes.length - shown.length;
+  return shown.join('; ') + (others > 0 ? `; and ${others} other differences` : '');
 }
 
-function textOf(value: LoggedValue): string {
-  return value instanceof Digest ? 'a long value' : toTlaString(value);
-}
-
-function indicesText(indices: readonly Value[]): string {
-  return indices.map((index) => `[${toTlaString(index)}]`).join('');
-}
-
-function shortened(text: string): string {
+export function shortened(text: string): string {
   return text.length <= longestValue ? text : `${text.slice(0, longestValue - 1)}…`;
 }
 
-function quoted(span: Span): { readonly text: string; readonly place: Place } {
+export function quoted(span: Span): { readonly text: string; readonly place: Place } {
   return { text: spanText(span).replace(/\s+/g, ' '), place: placeOf(span) };
 }
 
@@ -158,7 +141,7 @@ function failurePlace(mismatch: Mismatch): Place | undefined {
   return site && { file: site.file, line: site.line, column: site.column };
 }
 
-/** The name of what an expression reads: a variable, or what a reference was read into. */
+/** The name of a variable, or of the temporary that holds a read. */
 function nameOf(read: object): string {
   if ('name' in read && typeof read.name === 'string') return read.name;
   return 'hint' in read && typeof read.hint === 'string' ? read.hint : '';

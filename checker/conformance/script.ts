@@ -1,128 +1,123 @@
 import type { Site, Value } from '../../runtime/tla/index.ts';
-import { sameValue } from '../../runtime/tla/index.ts';
+import { compare, elementAt, elementCount, sameValue } from '../../runtime/tla/index.ts';
 import type { Machine } from '../model/machine.ts';
+import type { Odometer } from '../model/odometer.ts';
 import type { Reference } from '../model/reference.ts';
-import type { BoundEvent, PrivateAccess, SharedAccess } from './bound-event.ts';
+import type { KnownDifference } from './assumptions.ts';
+import type { BoundEvent, SharedAccess } from './bound-event.ts';
+import { firstWhere } from './first-where.ts';
 import { Digest, isLogged } from './log.ts';
+import type { Mismatch } from './mismatch.ts';
 
-/** Thrown where an attempt that was given up has done all that the log tells of it. */
-export const attemptEnds: unique symbol = Symbol('the attempt ends here');
+/** One run of a section. */
+interface Run {
+  /** The choices outside mapping macros that the log left open. */
+  path: string;
+  /** The number of logged accesses that it made. */
+  progress: number;
+  /** The part whose contents ended it. */
+  blamed: number | undefined;
+}
 
-/** Why a section under certain choices does not do what the log says. */
-export type Mismatch =
-  /** The process has another value in a variable of its own: before the step, or after it. */
-  | {
-      readonly kind: 'private';
-      readonly when: 'before' | 'after';
-      readonly access: PrivateAccess;
-      readonly found: Value;
-    }
-  /** The process is at another label: before the step, or after it. */
-  | { readonly kind: 'label'; readonly when: 'before' | 'after'; readonly found: string }
-  /** The section waits for a condition on what it has read. */
-  | { readonly kind: 'blocked' }
-  /** The section has done all that it does, and the log tells of more. */
-  | { readonly kind: 'missing'; readonly access: SharedAccess }
-  /** An assertion fails, or an expression has no value. */
-  | { readonly kind: 'failure'; readonly error: Error }
-  /** The section reads or writes another value there. `isWaiting`: it has to wait, in a mapping macro. */
-  | {
-      readonly kind: 'value';
-      readonly access: SharedAccess;
-      readonly found: Value | undefined;
-    }
-  /** The section does something that the log does not tell of. */
-  | {
-      readonly kind: 'unlogged';
-      readonly access: Omit<SharedAccess, 'value' | 'part'>;
-      readonly value: Value | undefined;
-    };
-
-/** What a section is to read and write, in the order of the log; different variables, and different elements, may be accessed in another order. */
+/** Holds a section to the accesses of an event. Different variables and different elements may be accessed in any order. */
 export class Script {
+  mismatch: Mismatch | undefined = undefined;
+  /** The known differences that the current run has used. */
+  known: KnownDifference[] = [];
+  /** Undefined while initial values are computed. */
+  private event: BoundEvent | undefined = undefined;
   private accesses: readonly SharedAccess[] = [];
+  private isLenient = false;
   private readonly isDone: boolean[] = [];
-  private left = 0;
-  /** References that anything may be read from: what users and the environment supply. */
-  private readonly inputs: ReadonlySet<string>;
-  private isAborted = false;
-  /** True if nothing is known of what the section does. */
-  private isFree = false;
-  private isSilent = false;
-  private choices: readonly number[] = [];
   private choiceCount = 0;
-  mismatch: Mismatch | undefined;
-  /** True while a reference is being read or written, and the part that it is about. */
+  private runs: Run[] = [];
+  private run: Run = { path: '', progress: 0, blamed: undefined };
   private isMapping = false;
-  private part: number | undefined;
-  /** Parts whose contents decided that runs did not match. */
-  readonly blamed = new Set<number>();
+  /** The logged access whose mapping macro is running. */
+  private mapped: SharedAccess | undefined = undefined;
+  /** The only alternatives of the macro's next choice that can match. */
+  private narrowed: readonly number[] | undefined = undefined;
 
-  constructor(inputs: ReadonlySet<string>) {
-    this.inputs = inputs;
+  /** A lenient script accepts known differences. */
+  begin(event: BoundEvent | undefined, isLenient = false): void {
+    this.event = event;
+    this.accesses = event?.shared ?? [];
+    this.isLenient = isLenient;
+    this.runs = [];
   }
 
-  begin({ isAssumed = false, isSilent = false, logged, shared }: BoundEvent): void {
-    this.isSilent = isSilent;
-    this.isFree = isAssumed;
-    this.accesses = shared;
-    this.isAborted = logged.isAborted;
-    this.choices = logged.choices ?? [];
-    this.blamed.clear();
-  }
-
-  /** Before each run of the section. */
   beginRun(): void {
-    this.left = this.accesses.length;
+    this.run = { path: '', progress: 0, blamed: undefined };
+    this.runs.push(this.run);
     this.choiceCount = 0;
-    for (let place = 0; place < this.left; place += 1) this.isDone[place] = false;
+    for (let place = 0; place < this.accesses.length; place += 1) this.isDone[place] = false;
     this.mismatch = undefined;
+    this.known = [];
   }
 
-  /** After a run that an error has ended: whatever a mapping macro fails on is to blame. */
+  /** Records the error that ended the run. */
   failed(error: Error): void {
-    if (this.isMapping && this.part !== undefined) this.blamed.add(this.part);
-    this.isMapping = false;
+    this.run.blamed = this.mapped?.part;
+    this.leaveMacro();
     this.mismatch = { kind: 'failure', error };
   }
 
-  /** What the log says of the next choice of the section; undefined if it does not, as of choices of mapping macros. */
-  chosen(ceiling: number): number | undefined {
-    if (this.isMapping) return undefined;
-    const choice = this.choices[this.choiceCount];
-    this.choiceCount += 1;
-    return choice !== undefined && choice < ceiling ? choice : undefined;
+  /** The parts whose contents ruled the event out. An access is not to blame if another run got past it on the same path. */
+  get blamed(): ReadonlySet<number> {
+    const furthest = new Map<string, number>();
+    for (const { path, progress } of this.runs)
+      furthest.set(path, Math.max(progress, furthest.get(path) ?? 0));
+    const parts = new Set<number>();
+    for (const { path, progress, blamed } of this.runs)
+      if (
+        blamed !== undefined &&
+        !parts.has(blamed) &&
+        ![...furthest].some(([other, most]) => most > progress && other.startsWith(path))
+      )
+        parts.add(blamed);
+    return parts;
   }
 
-  /** How many accesses of the log the run has made. */
   get progress(): number {
-    return this.accesses.length - this.left;
+    return this.run.progress;
   }
 
   get isComplete(): boolean {
-    return this.left === 0;
+    return this.run.progress === this.accesses.length;
   }
 
-  /** The first access that the run has left out. */
+  /** The first logged access that the run has not made. */
   get missing(): SharedAccess | undefined {
     return this.accesses.find((_, place) => this.isDone[place] === false);
   }
 
-  /** The place of the next access to something; -1 if the log has none. */
-  private find(variable: string, indices: readonly Value[]): number {
-    if (this.left === 0 && this.isAborted) throw attemptEnds;
-    return this.accesses.findIndex(
-      (access, place) =>
-        this.isDone[place] === false &&
-        access.variable === variable &&
-        access.indices.length === indices.length &&
-        access.indices.every((index, position) => sameValue(index, indices[position] as Value)),
-    );
+  /** Takes the logged choice if there is one, and otherwise the odometer's. */
+  choose(ceiling: number, odometer: Odometer): number {
+    const { narrowed } = this;
+    this.narrowed = undefined;
+    if (narrowed !== undefined) return narrowed[odometer.choose(narrowed.length)] as number;
+    if (this.mapped !== undefined || this.event === undefined) return odometer.choose(ceiling);
+    if (!this.isMapping) {
+      const logged = this.event.logged.choices[this.choiceCount];
+      this.choiceCount += 1;
+      if (logged !== undefined && logged < ceiling) return logged;
+    }
+    const chosen = odometer.choose(ceiling);
+    this.run.path += `${chosen},`;
+    return chosen;
   }
 
-  private done(place: number): void {
-    this.isDone[place] = true;
-    this.left -= 1;
+  /** The running macro will yield an element of `set`. Returns false if none matches the log. */
+  narrow(set: Value): boolean {
+    if (this.mapped === undefined || this.isLenient) return true;
+    const { value } = this.mapped;
+    const size = elementCount(set);
+    const places =
+      value instanceof Digest
+        ? Array.from({ length: size }, (_, place) => place)
+        : [firstWhere(0, size, (place) => compare(elementAt(set, place), value) >= 0)];
+    this.narrowed = places.filter((place) => place < size && isLogged(elementAt(set, place), value));
+    return this.narrowed.length > 0;
   }
 
   read(
@@ -132,29 +127,27 @@ export class Script {
     indices: readonly Value[],
     hasEffects: boolean,
   ): Value | undefined {
-    if (this.isFree) return reference.read(machine, indices);
+    if (this.event === undefined || this.event.isAssumed) return reference.read(machine, indices);
     const place = this.find(variable, indices);
-    const access = this.accesses[place];
-    if (access?.kind === 'read' && this.inputs.has(variable) && !(access.value instanceof Digest)) {
-      this.done(place);
-      return access.value;
-    }
-    this.part = access?.part;
-    this.isMapping = true;
+    const access = this.accesses[place]?.kind === 'read' ? this.accesses[place] : undefined;
+    if (access?.isInput === true) return this.done(place, access.value as Value);
+    // A known difference may leave the variable alone, like a duplicate, or change it, like a corrupted message.
+    if (this.isExcused(access) && hasEffects && machine.choices.choose(2) === 1)
+      return this.done(place, this.excuse(access));
+    this.enterMacro(access);
     const value = reference.read(machine, indices);
-    this.isMapping = false;
-    if (access?.kind === 'read') {
-      if (value !== undefined && isLogged(value, access.value)) {
-        this.done(place);
-        return value;
-      }
-      this.blamed.add(access.part);
-      this.mismatch = { kind: 'value', access, found: value };
+    this.leaveMacro();
+    if (access === undefined) {
+      // A program may skip a read whose value cannot matter.
+      if (!hasEffects && value !== undefined) return value;
+      this.mismatch = { kind: 'unlogged', access: { kind: 'read', variable, indices }, value };
       return undefined;
     }
-    // Conditions may be evaluated further than a program does; that changes nothing.
-    if (!hasEffects && value !== undefined) return value;
-    this.mismatch = { kind: 'unlogged', access: { kind: 'read', variable, indices }, value };
+    if (value !== undefined && isLogged(value, access.value)) return this.done(place, value);
+    if (this.isExcused(access) && (value !== undefined || !hasEffects))
+      return this.done(place, this.excuse(access));
+    this.run.blamed = access.part;
+    this.mismatch = { kind: 'value', access, found: value };
     return undefined;
   }
 
@@ -166,27 +159,68 @@ export class Script {
     value: Value,
     site: Site | undefined,
   ): boolean {
-    if (this.isFree) return !this.isSilent && reference.write(machine, indices, value, site);
+    if (this.event?.isAssumed === true)
+      return !this.event.isSilent && reference.write(machine, indices, value, site);
     const place = this.find(variable, indices);
     const access = this.accesses[place];
     if (access?.kind !== 'write') {
       this.mismatch = { kind: 'unlogged', access: { kind: 'write', variable, indices }, value };
       return false;
     }
-    if (!isLogged(value, access.value)) {
+    const written = isLogged(value, access.value)
+      ? value
+      : this.isExcused(access)
+        ? this.excuse(access)
+        : undefined;
+    if (written === undefined) {
       this.mismatch = { kind: 'value', access, found: value };
       return false;
     }
-    this.part = access.part;
+    this.enterMacro(access);
+    const isWritten = reference.write(machine, indices, written, site);
+    this.leaveMacro();
+    if (isWritten) return this.done(place, true);
+    this.run.blamed = access.part;
+    this.mismatch = { kind: 'value', access, found: undefined };
+    return false;
+  }
+
+  /** The place of the next logged access to an element; -1 if there is none. */
+  private find(variable: string, indices: readonly Value[]): number {
+    return this.accesses.findIndex(
+      (access, place) =>
+        this.isDone[place] === false &&
+        access.variable === variable &&
+        access.indices.length === indices.length &&
+        access.indices.every((index, position) => sameValue(index, indices[position] as Value)),
+    );
+  }
+
+  private done<T>(place: number, result: T): T {
+    this.isDone[place] = true;
+    this.run.progress += 1;
+    return result;
+  }
+
+  private isExcused(access: SharedAccess | undefined): access is ExcusedAccess {
+    return this.isLenient && access?.known !== undefined && !(access.value instanceof Digest);
+  }
+
+  private excuse({ known, value }: ExcusedAccess): Value {
+    this.known.push(known);
+    return value;
+  }
+
+  private enterMacro(access: SharedAccess | undefined): void {
     this.isMapping = true;
-    const isWritten = reference.write(machine, indices, value, site);
+    this.mapped = access;
+  }
+
+  private leaveMacro(): void {
     this.isMapping = false;
-    if (!isWritten) {
-      this.blamed.add(access.part);
-      this.mismatch = { kind: 'value', access, found: undefined };
-      return false;
-    }
-    this.done(place);
-    return true;
+    this.mapped = undefined;
+    this.narrowed = undefined;
   }
 }
+
+type ExcusedAccess = SharedAccess & { readonly known: KnownDifference; readonly value: Value };

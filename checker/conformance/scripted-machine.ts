@@ -1,6 +1,6 @@
 import type { ModelDeclaration, ModelLayout, ModelSection } from '../../compiler/index.ts';
 import type { Site, Value } from '../../runtime/tla/index.ts';
-import { TlaTuple } from '../../runtime/tla/index.ts';
+import { TlaTuple, emptyTuple } from '../../runtime/tla/index.ts';
 import { Explorer } from '../model/explorer.ts';
 import type { ExplorerProcess, ExplorerStep } from '../model/explorer.ts';
 import { Machine } from '../model/machine.ts';
@@ -33,16 +33,16 @@ class ScriptedReference implements Reference {
   }
 }
 
-/** A machine on which all that passes through references passes by a script. */
+/** A machine whose references and choices follow a script. */
 export class ScriptedMachine extends Machine {
-  private readonly script: Script;
+  readonly script: Script;
   /** The names that logs have for variables, by number. */
   private readonly names = new Map<number, string>();
   /** The archetype whose section runs. */
   archetype = '';
   /** References whose reads change something. */
   readonly changedByReads = new Set<Reference>();
-  /** Where the present run has to wait, by number, and the values of what is read there. Only detailed programs tell. */
+  /** The condition that blocked the current run, with the values that it read. Set by detailed programs only. */
   wait: { readonly number: number; readonly values: readonly unknown[] } | undefined;
   /** The read or write that did not get through in the present run. */
   refusal: number | undefined;
@@ -62,7 +62,7 @@ export class ScriptedMachine extends Machine {
       }
   }
 
-  /** What a reference parameter of a procedure stands for, by the name that its archetype has for it. */
+  /** The reference behind a procedure's parameter, under the archetype's name for it. */
   override reference(variable: number): Reference {
     const value = this.referenceValue(variable);
     const [frame] = value instanceof TlaTuple ? value.toArray() : [];
@@ -70,12 +70,16 @@ export class ScriptedMachine extends Machine {
     return this.scripted(super.reference(variable), name ?? '');
   }
 
-  override choose(site: number, ceiling: number): number {
-    return this.script.chosen(ceiling) ?? super.choose(site, ceiling);
+  override choose(_site: number, ceiling: number): number {
+    return this.script.choose(ceiling, this.choices);
   }
 
   override noteWait(number: number, values: readonly unknown[]): void {
     this.wait = { number, values };
+  }
+
+  override print(): void {
+    // The program has printed this already.
   }
 
   /** Called by detailed programs. */
@@ -97,7 +101,7 @@ export class ScriptedMachine extends Machine {
 /** Runs single sections of processes on a scripted machine. */
 export class ScriptedExplorer extends Explorer {
   private readonly scripted: ScriptedMachine;
-  /** By process declaration, what its archetype is called and its parameters. */
+  /** By process declaration, its archetype. */
   private readonly bodies: readonly ModelDeclaration['body'][];
   private readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
   /** By process, once it has run. */
@@ -117,7 +121,7 @@ export class ScriptedExplorer extends Explorer {
     this.variables = variables;
   }
 
-  /** Makes the machine the process that takes a step; answers what runs. */
+  /** Switches the machine to the process of a step. */
   prepare(step: number): { readonly process: ExplorerProcess; readonly own: ExplorerStep } {
     const { process, own } = this.parts(step);
     if (process === undefined || own === undefined) throw new Error('conformance: there is no such step');
@@ -126,6 +130,17 @@ export class ScriptedExplorer extends Explorer {
     this.scripted.archetype = this.bodies[process.declaration]?.name ?? '';
     this.scripted.references = this.references[number] ??= this.wrapped(process, number);
     return { process, own };
+  }
+
+  /** Resets the local variables, the stack and the label of a process in `machine.next`. */
+  restart(number: number, program: Program, { stack }: ModelLayout): void {
+    const { process } = this.prepare(this.steps.findIndex((step) => step.process === number));
+    const { scripted } = this;
+    program.initProcedures(scripted);
+    program.initOwn[process.declaration]?.(scripted);
+    if (stack !== undefined && stack.place.kind !== 'shared')
+      scripted.next[process.base + stack.place.offset] = emptyTuple;
+    scripted.next[process.pcSlot] = this.bodies[process.declaration]?.sections[0]?.label ?? 'Done';
   }
 
   /** Runs the section of a prepared step; false if it is blocked. */

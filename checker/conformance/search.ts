@@ -1,43 +1,45 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { sameValue } from '../../runtime/tla/index.ts';
-import type { BoundEvent } from './bound-event.ts';
+import type { KnownDifference } from './assumptions.ts';
+import type { BoundEvent, Change } from './bound-event.ts';
+import type { Impasse, Impasses } from './impasses.ts';
 import { DeadEnds } from './dead-ends.ts';
 import { Order } from './order.ts';
 import type { Parts } from './parts.ts';
-import type { Change, StepRunner } from './step-runner.ts';
+import type { StepRunner } from './step-runner.ts';
 
-/** A point that the search has reached and could not leave. */
-export interface Impasse {
-  /** By process, how many of its events have been explained. */
-  readonly explained: Int32Array;
-  readonly count: number;
-  /** The state of the spec there. */
-  readonly state: readonly Value[];
+/** An explained event, linked to those before it. */
+export interface Move {
+  readonly event: BoundEvent;
+  readonly known: readonly KnownDifference[];
+  readonly previous: Move | undefined;
+}
+
+export interface SearchImpasse extends Impasse {
+  readonly last: Move | undefined;
 }
 
 export type SearchResult =
-  | { readonly kind: 'explained'; readonly order: readonly BoundEvent[] }
-  | { readonly kind: 'unexplained'; readonly furthest: Impasse }
-  /** The search was given up. */
-  | { readonly kind: 'undecided'; readonly furthest: Impasse | undefined };
+  | { readonly kind: 'explained'; readonly last: Move | undefined }
+  | { readonly kind: 'unexplained'; readonly blamed: ReadonlySet<number> }
+  | { readonly kind: 'undecided' };
 
-/** A point on the way, with what can be done there. */
+/** A point on the current path, with its alternatives. */
 interface Node {
-  /** Events of which one comes next, in every behaviour that explains the logs. */
-  readonly candidates: readonly BoundEvent[];
+  /** If the logs can be explained from here, then they can with one of these events next. */
+  readonly candidates: BoundEvent[];
   place: number;
-  /** What the present candidate can lead to. */
+  /** The outcomes of the current candidate. */
   outcomes: readonly Change[];
   outcome: number;
   undo: Change | undefined;
-  /** Parts that decided that what has been tried leads nowhere. */
+  /** The parts that ruled out the alternatives tried so far. */
   readonly reasons: Set<number>;
 }
 
 /**
- * Looks for an order of all events that is a behaviour of the spec: depth-first over the orders that clocks leave open. Where events are not in
- * conflict one order is enough. A dead end comes with its reasons, the parts of the state that decided it: what has nothing to do with them is not tried
- * again in another way.
+ * Searches depth-first for an order of all events that is a behaviour of the spec. Only conflicting events are tried in several orders. A dead end
+ * blames parts of the state, and the search jumps back to the last choice that affects them.
  */
 export class Search {
   private readonly runner: StepRunner;
@@ -45,45 +47,55 @@ export class Search {
   private readonly deadEnds: DeadEnds;
   private readonly total: number;
   private count = 0;
-  private attempts = 0;
-  /** Processes, those first that were stuck last. */
+  private budget = { attempts: 0 };
+  private last: Move | undefined = undefined;
+  /** All processes, the most recently stuck first. */
   private readonly suspects: number[];
-  private furthest: Impasse | undefined;
+  private readonly impasses: Impasses<SearchImpasse>;
   /** The parts that decided the last dead end. */
   private focus: ReadonlySet<number> | undefined;
   private readonly parts: Parts;
   /** Processes whose own variables the logs do not determine. */
   private readonly freedom = new Set<number>();
 
-  constructor(runner: StepRunner, events: readonly (readonly BoundEvent[])[], parts: Parts) {
+  constructor(
+    runner: StepRunner,
+    events: readonly (readonly BoundEvent[])[],
+    parts: Parts,
+    impasses: Impasses<SearchImpasse>,
+  ) {
+    this.impasses = impasses;
     this.runner = runner;
     this.parts = parts;
     this.order = new Order(events);
     this.deadEnds = new DeadEnds(this.order, parts, runner, this.freedom);
-    this.total = events.flat().filter(({ isAssumed }) => isAssumed !== true).length;
+    this.total = events.flat().filter(({ isAssumed }) => !isAssumed).length;
     this.suspects = events.map((_, process) => process);
   }
 
-  /** Begins in the present state of the runner. Gives up after `mostAttempts` events have been tried. */
-  run(mostAttempts = Infinity): SearchResult {
+  /** Starts in the runner's state. Each event tried takes one attempt from the budget. */
+  run(budget: { attempts: number }): SearchResult {
+    this.budget = budget;
     const path: Node[] = [];
     while (this.count < this.total) {
       path.push(this.newNode());
       for (;;) {
         const node = path.at(-1) as Node;
-        if (this.attempts > mostAttempts) return { kind: 'undecided', furthest: this.furthest };
+        if (budget.attempts <= 0) {
+          this.noteImpasse();
+          return { kind: 'undecided' };
+        }
         const reasons = this.advance(node);
         if (reasons === undefined) break;
         this.focus = reasons;
         path.pop();
-        if (!this.retreat(path, reasons)) return { kind: 'unexplained', furthest: this.furthest as Impasse };
+        if (!this.retreat(path, reasons)) return { kind: 'unexplained', blamed: reasons };
       }
     }
-    const order = path.map(({ candidates, place }) => candidates[place] as BoundEvent);
-    return { kind: 'explained', order };
+    return { kind: 'explained', last: this.last };
   }
 
-  /** Takes the next step from a node; the reasons if there is none. */
+  /** Takes the next alternative of a node. Returns the blamed parts if none is left. */
   private advance(node: Node): ReadonlySet<number> | undefined {
     for (;;) {
       const event = node.candidates[node.place];
@@ -98,20 +110,28 @@ export class Search {
         node.outcome += 1;
         continue;
       }
+      if (event !== undefined && node.outcomes.length > 0 && this.isInevitable(event, node.reasons))
+        return node.reasons;
       node.place += 1;
       const next = node.candidates[node.place];
       if (next === undefined) {
         this.noteImpasse();
         return node.reasons;
       }
-      this.attempts += 1;
+      this.budget.attempts -= 1;
       node.outcomes = this.outcomesOf(next);
       node.outcome = 0;
+      if ((node.outcomes[0]?.known?.length ?? 0) > 0 && node.candidates.indexOf(next) === node.place) {
+        // Another order may not need the known difference, so this event goes last.
+        node.candidates.push(next);
+        node.outcomes = [];
+        continue;
+      }
       if (node.outcomes.length > 1) this.noteFreedom(next, node.outcomes);
       if (node.outcomes.length > 0) continue;
-      const blamed = new Set(this.runner.blamed);
+      const blamed = next.isAssumed ? new Set(next.touched.map(({ part }) => part)) : this.runner.blamed;
       this.suspect(next.process);
-      if (this.order.rivals(next, blamed).length === 0) {
+      if (this.isInevitable(next, blamed)) {
         this.noteImpasse();
         return blamed;
       }
@@ -119,10 +139,10 @@ export class Search {
     }
   }
 
-  /** What an event can change. A step that no log has is of use only if it changes what others see. */
+  /** An assumed step is useful only if it changes shared state. */
   private outcomesOf(event: BoundEvent): readonly Change[] {
     const outcomes = this.runner.outcomesOf(event);
-    if (event.isAssumed !== true) return outcomes;
+    if (!event.isAssumed) return outcomes;
     return outcomes.filter(({ slots }) => slots.some((slot) => this.parts.isPart(slot)));
   }
 
@@ -130,7 +150,7 @@ export class Search {
   private retreat(path: Node[], reasons: ReadonlySet<number>): boolean {
     for (let node = path.at(-1); node !== undefined; node = path.at(-1)) {
       const event = node.candidates[node.place] as BoundEvent;
-      // Up to here nothing has changed of what the reasons are about.
+      // The blamed parts have not changed since this event.
       if (event.touched.some(({ part }) => reasons.has(part))) this.deadEnds.add(reasons, this.count);
       this.undo(node, event);
       if (!this.isBeyondRepair(node, event, reasons)) {
@@ -143,37 +163,40 @@ export class Search {
     return false;
   }
 
-  /** True if neither another outcome of an event nor another order can change what the reasons are about. */
-  private isBeyondRepair(
-    { outcomes, outcome }: Node,
-    event: BoundEvent,
-    reasons: ReadonlySet<number>,
-  ): boolean {
+  /** True if neither another outcome of an event nor another order can change the blamed parts. */
+  private isBeyondRepair({ outcomes }: Node, event: BoundEvent, reasons: ReadonlySet<number>): boolean {
     const isOtherwisePossible =
-      outcome + 1 < outcomes.length &&
+      outcomes.length > 1 &&
       (this.freedom.has(event.process) ||
         event.touched.some(({ part, isWritten }) => isWritten && reasons.has(part)));
-    return !isOtherwisePossible && this.order.rivals(event, reasons).length === 0;
+    return !isOtherwisePossible && this.isInevitable(event, reasons);
   }
 
-  /** Logs say what a process has read, and so mostly what its own variables are. Where they do not, its dead ends are its own. */
-  private noteFreedom({ process }: BoundEvent, outcomes: readonly Change[]): void {
+  /** True if the event must happen, and nothing can come before it that conflicts on these parts. */
+  private isInevitable(event: BoundEvent, parts: ReadonlySet<number>): boolean {
+    return !event.isAssumed && this.order.rivals(event, parts).length === 0;
+  }
+
+  /** Logged reads usually determine the local variables. If they do not, dead ends must include those variables. */
+  private noteFreedom({ process, restarted = [process] }: BoundEvent, outcomes: readonly Change[]): void {
     if (this.freedom.has(process)) return;
     if (outcomes.some((other) => differsPrivately(other, outcomes[0] as Change, this.parts)))
-      this.freedom.add(process);
+      for (const free of restarted) this.freedom.add(free);
   }
 
   private take(node: Node, event: BoundEvent, change: Change): void {
     node.undo = this.runner.apply(change);
+    this.last = { event, known: change.known ?? [], previous: this.last };
     (this.order.explained[event.process] as number) += 1;
-    if (event.isAssumed !== true) this.count += 1;
+    if (!event.isAssumed) this.count += 1;
   }
 
   private undo(node: Node, event: BoundEvent): void {
     if (node.undo !== undefined) this.runner.apply(node.undo);
     node.undo = undefined;
+    this.last = this.last?.previous;
     (this.order.explained[event.process] as number) -= 1;
-    if (event.isAssumed !== true) this.count -= 1;
+    if (!event.isAssumed) this.count -= 1;
   }
 
   private suspect(process: number): void {
@@ -183,16 +206,22 @@ export class Search {
   }
 
   private noteImpasse(): void {
-    if (this.furthest !== undefined && this.count <= this.furthest.count) return;
-    const explained = this.order.explained.slice();
-    this.furthest = { explained, count: this.count, state: this.runner.state.slice() };
+    const { count, last } = this;
+    const { explained } = this.order;
+    const { state } = this.runner;
+    this.impasses.add({ explained, count, state }, () => ({
+      explained: explained.slice(),
+      count,
+      state: state.slice(),
+      last,
+    }));
   }
 
-  // --- what comes next ---
+  // --- candidates ---
 
   private newNode(): Node {
     return {
-      candidates: this.candidates(),
+      candidates: [...this.candidates()],
       place: -1,
       outcomes: [],
       outcome: 0,
@@ -206,7 +235,7 @@ export class Search {
     const ready: BoundEvent[] = [];
     for (const process of this.suspects) {
       const event = order.frontier(process);
-      if (event === undefined || event.isAssumed === true || order.awaited(event) !== undefined) continue;
+      if (event === undefined || event.isAssumed || order.awaited(event) !== undefined) continue;
       if (this.isInFocus(event))
         return order.isAlone(event) ? [event] : this.byPromise(this.closure(process));
       ready.push(event);
@@ -218,13 +247,14 @@ export class Search {
       const found = this.closure(process);
       if (smallest === undefined || found.length < smallest.length) smallest = found;
     }
-    if (smallest === undefined) throw new Error('conformance: clocks that contradict one another');
+    if (smallest === undefined) throw new Error('conformance: no event is ready');
     return this.byPromise(smallest);
   }
 
-  /** After a dead end, events come first that touch what decided it: so it soon shows whether another order makes a difference. */
+  /** After a dead end, events on the blamed parts go first. This soon shows whether the new order helps. */
   private isInFocus({ touched }: BoundEvent): boolean {
-    const { focus, furthest } = this;
+    const { focus } = this;
+    const [furthest] = this.impasses.furthest;
     return (
       focus !== undefined &&
       this.count <= (furthest?.count ?? 0) &&
@@ -232,7 +262,7 @@ export class Search {
     );
   }
 
-  /** The next event of a process with those of all that may get in its way, and in theirs. */
+  /** A persistent set: the next event of a process, those of its rivals, and so on. */
   private closure(first: number): readonly BoundEvent[] {
     const { order } = this;
     const processes = [first];
@@ -248,14 +278,14 @@ export class Search {
     return found;
   }
 
-  /** Those first that are likely to come first: what only looks, then what others know of soonest. */
+  /** Sorts the likely events first: readers, then the writers that others learn of soonest. */
   private byPromise(events: readonly BoundEvent[]): readonly BoundEvent[] {
     const ranked = events.map((event) => ({
       event,
       isWriter: event.shared.every(({ kind }) => kind === 'write'),
-      isAssumed: event.isAssumed === true,
+      isAssumed: event.isAssumed,
       urgency: this.order.urgency(event),
-      time: event.logged.endTime ?? 0,
+      time: event.logged.time,
     }));
     ranked.sort(
       (a, b) =>
@@ -268,7 +298,7 @@ export class Search {
   }
 }
 
-/** Whether two outcomes of a step leave other values in the process's own variables. */
+/** True if two outcomes differ in local variables. */
 function differsPrivately(a: Change, b: Change, parts: Parts): boolean {
   const own = ({ slots, values }: Change): ReadonlyMap<number, Value> =>
     new Map(slots.flatMap((slot, place) => (parts.isPart(slot) ? [] : [[slot, values[place] as Value]])));

@@ -1,116 +1,147 @@
 import type { Value } from '../../runtime/tla/index.ts';
-import { withAssumedSteps } from './assumed-steps.ts';
+import { assumedSteps } from './assumed-steps.ts';
 import { bindLogs } from './bind-logs.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
-import { stuckEvents } from './diagnosis.ts';
+import { differencesAt } from './diagnosis.ts';
+import { Impasses } from './impasses.ts';
 import type { Log } from './log.ts';
-import { processName } from './log.ts';
-import type { ConformanceReport, Difference } from './report.ts';
-import { assumptionOf, coverageOf, notesOf } from './report.ts';
-import type { SearchResult } from './search.ts';
+import { LogProblem, placeText } from './log.ts';
+import { constantNotes, fileNotes, limitNote, scopeNotes, truncationNote } from './notes.ts';
+import type { ValidationOptions } from './options.ts';
+import { attemptLimit } from './options.ts';
+import type { ConformanceReport } from './report.ts';
+import { reportOf } from './report.ts';
+import { Restarts } from './restarts.ts';
+import type { Move, SearchImpasse } from './search.ts';
 import { Search } from './search.ts';
 import { StepRunner } from './step-runner.ts';
 
-export interface ValidationOptions {
-  /** References that anything may be read from, such as `AClient.requests`: what users and the environment supply. */
-  readonly inputs?: readonly string[];
+interface Decision {
+  readonly result: 'conforms' | 'differs' | 'undecided';
+  /** The last move of the behaviour, or of the longest prefix. */
+  readonly last: Move | undefined;
+  readonly impasses: readonly SearchImpasse[];
+  /** The parts of the state that ruled out every behaviour. */
+  readonly blamed: ReadonlySet<number>;
 }
 
-/** Decides whether the spec has a behaviour that explains all logs together. Throws LogProblem. */
+/** Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. Throws LogProblem. */
 export function validateLogs(
   spec: CompiledSpec,
   logs: readonly Log[],
   options: ValidationOptions = {},
 ): ConformanceReport {
   const begin = performance.now();
-  const inputs = new Set(options.inputs);
-  const runner = new StepRunner(spec, inputs);
-  const bound = bindLogs(logs, spec, runner);
-  const judged = bound.events.reduce((sum, own) => sum + own.length, 0);
-  const result = judged === 0 ? undefined : decided(runner, bound);
-  const explained = explainedBy(result, bound);
-  const assumed = explained.filter(({ isAssumed }) => isAssumed === true);
-  const differences =
-    result?.kind === 'unexplained'
-      ? stuckEvents(spec, bound.events, result.furthest, inputs).map(({ event, reasons }): Difference => {
-          const { place } = event.logged;
-          return { ...place, process: processName(event.logged), label: event.label, reasons };
-        })
-      : [];
-  return {
+  const runner = new StepRunner(spec);
+  const bound = bindLogs(logs, spec, runner, options);
+  const restarts = new Restarts(spec, bound, options.restarts);
+  runner.restarts = restarts;
+  const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
+  if (initial.length === 0)
+    throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
+  const judged = bound.timeline.filter(isAttempt).length;
+  const limit = attemptLimit(options, judged);
+  const { result, last, impasses, blamed } = decide(runner, bound, initial, limit);
+  const moves: Move[] = [];
+  for (let move = last; move !== undefined; move = move.previous) moves.push(move);
+  moves.reverse();
+  const isTruncated = logs.some(
+    ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
+  );
+  const isOpen = result === 'differs' && isTruncated && blamed.size > 0;
+  return reportOf({
     spec: spec.name,
-    ...verdictOf(result, spec.name, judged, differences),
-    events: explained.length - assumed.length,
+    result: judged === 0 ? 'nothing-checked' : isOpen ? 'undecided' : result,
     judged,
-    differences,
-    coverage: coverageOf(runner, explained),
-    notes: [...notesOf(logs, bound), ...assumed.map(assumptionOf)],
+    unjudged: bound.unjudged.reduce((sum, { count }) => sum + count, 0),
+    isTruncated,
+    explained: moves
+      .filter(({ event }) => isAttempt(event))
+      .map(({ event: { logged, step }, known }) => ({
+        place: logged.place,
+        step: logged.isAborted ? undefined : step,
+        known,
+      })),
+    steps: runner.explorer.steps,
+    listed: options.knownDifferences ?? [],
+    differences: differencesAt(spec, bound.events, impasses),
+    notes: [
+      ...constantNotes(logs, spec),
+      ...fileNotes(logs),
+      ...scopeNotes(bound),
+      ...moves
+        .filter(({ event }) => event.isAssumed)
+        .map(
+          ({ event: { logged } }) =>
+            `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
+        ),
+      ...(result === 'undecided' ? [limitNote(limit)] : []),
+      ...(isOpen ? [truncationNote] : []),
+    ],
     seconds: (performance.now() - begin) / 1000,
-  };
+  });
 }
 
-/** What is tried with steps that no log has, per event. */
-const attemptsPerEvent = 10;
-const leastAttempts = 10_000;
-
-/** Looks for a behaviour that has the events of the logs only, and then for one that goes on where logs end. */
-function decided(runner: StepRunner, bound: BoundLogs): SearchResult | undefined {
-  const { events, parts } = bound;
-  const result = searched(runner, events, parts, Infinity);
-  if (result?.kind !== 'unexplained') return result;
-  const most = Math.max(leastAttempts, attemptsPerEvent * events.flat().length);
-  const further = searched(runner, withAssumedSteps(bound, runner), parts, most);
-  return further?.kind === 'explained' ? further : result;
+function isAttempt({ isAssumed, restarted }: BoundEvent): boolean {
+  return !isAssumed && restarted === undefined;
 }
 
-/** Tries each initial state. */
-function searched(
+/** Searches strictly first. Known differences and assumed steps are allowed only if that fails. */
+function decide(
   runner: StepRunner,
-  events: BoundLogs['events'],
-  parts: BoundLogs['parts'],
-  mostAttempts: number,
-): SearchResult | undefined {
-  const initial: (readonly Value[])[] = [];
-  runner.explorer.initialStates((state) => initial.push(state.slice()));
-  let furthest: SearchResult | undefined;
+  bound: BoundLogs,
+  initial: readonly (readonly Value[])[],
+  limit: number,
+): Decision {
+  let decision = search(runner, bound, initial, limit);
+  if (
+    decision.result !== 'conforms' &&
+    bound.timeline.some(({ shared }) => shared.some(({ known }) => known !== undefined))
+  ) {
+    runner.acceptsKnownDifferences = true;
+    decision = search(runner, bound, initial, limit);
+  }
+  if (decision.result !== 'differs') return decision;
+  const { blamed } = decision;
+  const assumed = assumedSteps(bound, runner);
+  if (!assumed.some(({ touched }) => touched.some(({ part, isWritten }) => isWritten && blamed.has(part))))
+    return decision;
+  const events = bound.events.map((own, process) => [
+    ...own,
+    ...assumed.filter((event) => event.process === process),
+  ]);
+  const further = search(
+    runner,
+    { ...bound, events },
+    initial,
+    Math.min(limit, 10_000 + 10 * bound.timeline.length),
+  );
+  return further.result === 'conforms' ? further : decision;
+}
+
+function search(
+  runner: StepRunner,
+  { events, parts }: BoundLogs,
+  initial: readonly (readonly Value[])[],
+  limit: number,
+): Decision {
+  const impasses = new Impasses<SearchImpasse>();
+  const blamed = new Set<number>();
+  const failure = (result: Decision['result']): Decision => ({
+    result,
+    last: impasses.furthest[0]?.last,
+    impasses: impasses.furthest,
+    blamed,
+  });
+  const budget = { attempts: limit };
   for (const state of initial) {
     runner.begin(state);
-    const result = new Search(runner, events, parts).run(mostAttempts);
-    if (result.kind === 'explained') return result;
-    if (furthest === undefined || countOf(result) > countOf(furthest)) furthest = result;
+    const outcome = new Search(runner, events, parts, impasses).run(budget);
+    if (outcome.kind === 'explained') return { result: 'conforms', last: outcome.last, impasses: [], blamed };
+    if (outcome.kind === 'undecided') return failure('undecided');
+    for (const part of outcome.blamed) blamed.add(part);
   }
-  return furthest;
-}
-
-function countOf(result: SearchResult): number {
-  return result.kind === 'explained' ? result.order.length : (result.furthest?.count ?? 0);
-}
-
-function explainedBy(result: SearchResult | undefined, { events }: BoundLogs): readonly BoundEvent[] {
-  if (result === undefined) return [];
-  if (result.kind === 'explained') return result.order;
-  const { explained } = result.furthest ?? {};
-  return events.flatMap((own, process) => own.slice(0, explained?.[process] ?? 0));
-}
-
-function verdictOf(
-  result: SearchResult | undefined,
-  spec: string,
-  judged: number,
-  [first]: readonly Difference[],
-): Pick<ConformanceReport, 'result' | 'message'> {
-  switch (result?.kind) {
-    case undefined:
-      return { result: 'nothing-checked', message: 'Nothing was checked: the logs have no event to judge' };
-    case 'explained':
-      return { result: 'conforms', message: `${spec} has a behaviour that explains all ${judged} events` };
-    case 'undecided':
-      return { result: 'undecided', message: 'The search was given up before it was over' };
-    case 'unexplained': {
-      const place = first === undefined ? '' : `${first.file}:${first.line}: `;
-      return { result: 'differs', message: `${place}${spec} has no behaviour that explains this event` };
-    }
-  }
+  return failure('differs');
 }

@@ -10,10 +10,12 @@ import type { Terminal } from '../terminal.ts';
 export interface TraceFiles {
   readonly itf: string | undefined;
   readonly traceTla: string | undefined;
+  readonly html: string | undefined;
 }
 
 /** Refuses, before anything is explored, files that must not be written. Throws InputProblem and UsageError. */
-export async function refuseTraceFiles({ traceTla }: TraceFiles, terminal: Terminal): Promise<void> {
+export async function refuseTraceFiles({ traceTla, html }: TraceFiles, terminal: Terminal): Promise<void> {
+  if (html !== undefined) (await import('../tracing/page-file.ts')).refusePageFile(html, terminal);
   if (traceTla === undefined) return;
   const { writtenBy } = await import('../../checker/index.ts');
   const path = resolve(terminal.workingDirectory, traceTla);
@@ -29,12 +31,16 @@ export async function refuseTraceFiles({ traceTla }: TraceFiles, terminal: Termi
 
 /** Writes the trace of a report, if it has one. Throws InputProblem. */
 export async function writeTraceFiles(
-  { trace }: CheckReport,
-  { itf, traceTla }: TraceFiles,
+  { trace, message }: CheckReport,
+  { itf, traceTla, html }: TraceFiles,
   terminal: Terminal,
 ): Promise<void> {
   if (trace === undefined) return;
-  const { traceToItf, traceToModule } = await import('../../checker/index.ts');
+  const { diagramOfTrace, traceToItf, traceToModule } = await import('../../checker/index.ts');
+  if (html !== undefined) {
+    const { writePage } = await import('../tracing/page-file.ts');
+    writePage(html, diagramOfTrace(trace, message), terminal);
+  }
   if (itf !== undefined) {
     const path = resolve(terminal.workingDirectory, itf);
     writeAtomically(path, `${JSON.stringify(traceToItf(trace), undefined, 1)}\n`);

@@ -18,6 +18,7 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly json: boolean;
   readonly itf: string | undefined;
   readonly 'trace-tla': string | undefined;
+  readonly html: string | undefined;
 }
 
 /** Options of all verbs that explore a spec under a configuration. */
@@ -85,5 +86,10 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
       requiresArg: true,
       describe: 'Write the trace to this .tla file, as a module, with a .cfg file beside it',
     })
-    .group(['itf', 'trace-tla'], 'Files to write:');
+    .option('html', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Write the trace to this file, as a page for a browser',
+    })
+    .group(['itf', 'trace-tla', 'html'], 'Files to write:');
 }

@@ -1,80 +1,89 @@
-import type { Argv, ArgumentsCamelCase } from 'yargs';
+import type { ArgumentsCamelCase } from 'yargs';
+import { countOf, seedOf } from '../checking/amounts.ts';
 import type { Command } from '../command.ts';
-import { UsageError } from '../failures.ts';
-import { severalValues, withExamples, withModulePath } from '../options.ts';
-import type { ModulePathArgument } from '../options.ts';
+import { InputProblem, UsageError } from '../failures.ts';
+import { printDiagnostics } from '../inputs.ts';
+import { withoutProtection } from '../protected-arguments.ts';
+import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
+import { optionsOfAction, withTraceOptions } from '../tracing/trace-options.ts';
+import type { TraceArguments } from '../tracing/trace-options.ts';
 
-interface TraceArguments extends ModulePathArgument {
-  readonly action: string;
-  readonly files: string[];
-  readonly config: string | undefined;
-  readonly const: string[];
-  readonly input: string[];
-  readonly coverage: boolean;
-  readonly json: boolean;
-}
+type Arguments = ArgumentsCamelCase<TraceArguments>;
 
-const actions = ['validate'] as const;
-
-/** `mpcal-ts trace validate SPEC LOGS...`: what programs have logged, against a spec. */
+/** `mpcal-ts trace validate | show | harvest` */
 export const traceCommand: Command<TraceArguments> = {
-  usage: 'trace <action> [files..]',
-  summary: 'Compare what a program has logged with its spec',
-  options: (yargs: Argv): Argv<TraceArguments> =>
-    withExamples(
-      withModulePath(yargs)
-        .positional('action', {
-          type: 'string',
-          choices: actions,
-          demandOption: true,
-          describe: 'validate: find a behaviour of the spec that explains all logs together',
-        })
-        .positional('files', {
-          type: 'string',
-          array: true,
-          default: [] as string[],
-          describe: 'The spec, then its logs, or folders with logs',
-        })
-        .option('config', {
-          alias: 'c',
-          type: 'string',
-          requiresArg: true,
-          describe:
-            "Configuration in TLC's format; by default <spec>.cfg, models/<spec>.cfg or models/MC.cfg",
-        })
-        .option('const', {
-          ...severalValues,
-          describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated",
-        })
-        .option('input', {
-          ...severalValues,
-          describe:
-            'Accept whatever was read from this reference, such as AClient.requests: what users supply; can be repeated',
-        })
-        .option('coverage', {
-          type: 'boolean',
-          default: false,
-          describe: 'Print how many events each label has',
-        })
-        .option('json', { type: 'boolean', default: false, describe: 'Print the result as one JSON object' })
-        .epilogue(
-          'Exit codes of validate: 0 the spec explains the logs, 12 it does not, 1 there was nothing to check, or a file cannot be read.',
-        ),
-      [
-        ['$0 trace validate locksvc.tla logs/', 'All logs of a folder, with locksvc.cfg'],
-        ['$0 trace validate locksvc.tla -c five.cfg logs/*.log --coverage', 'Which labels the logs cover'],
-      ],
-    ),
+  usage: 'trace [action] [files..]',
+  summary: 'Validate, draw or collect recorded runs',
+  options: withTraceOptions,
   run,
 };
 
-async function run(args: ArgumentsCamelCase<TraceArguments>, terminal: Terminal): Promise<ExitCode> {
-  const [spec, ...logs] = args.files;
-  if (spec === undefined || logs.length === 0)
+async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+  const { action } = args;
+  if (action !== 'validate' && action !== 'show' && action !== 'harvest')
     throw new UsageError(
-      'validate needs a spec and its logs, as in: mpcal-ts trace validate queue.tla logs/',
+      `trace needs validate, show or harvest${action === undefined ? '' : `, not ${action}`}.`,
     );
+  for (const option of Object.values(optionsOfAction).flat())
+    if ([args[option] ?? []].flat().length > 0 && !optionsOfAction[action].includes(option))
+      throw new UsageError(`--${option} is not an option of trace ${action}.`);
+  const { LogProblem, SpecProblem } = await import('../../checker/index.ts');
+  try {
+    return await { validate, show, harvest }[action](args, terminal);
+  } catch (error) {
+    if (error instanceof LogProblem) throw new InputProblem(error.message, { cause: error });
+    if (!(error instanceof SpecProblem)) throw error;
+    await printDiagnostics(error.diagnostics, terminal);
+    return exitCode.inputProblem;
+  }
+}
+
+async function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+  const [spec, ...logs] = args.files;
+  if (spec === undefined || logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
+    throw new UsageError('name the spec, then its logs: mpcal-ts trace validate queue.tla logs/');
+  const { maxUnlogged = 0 } = args;
+  if (!Number.isSafeInteger(maxUnlogged) || maxUnlogged < 0)
+    throw new UsageError('--max-unlogged: expected a whole number from 0 up');
+  const maxAttempts = countOf('--max-attempts', args.maxAttempts);
+  const maxMegabytes = countOf('--max-megabytes', args.maxMegabytes);
   const { runValidate } = await import('../tracing/run-validate.ts');
-  return runValidate({ ...args, spec, logs }, terminal);
+  return runValidate({ ...args, spec, logs, inputs: args.input, maxAttempts, maxMegabytes }, terminal);
+}
+
+async function show(
+  { files: logs, output, html, maxMegabytes }: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  if (logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
+    throw new UsageError('show needs logs and no spec: mpcal-ts trace show logs/');
+  if (output !== undefined && html !== undefined)
+    throw new UsageError('-o and --html both name the page. Give one of them.');
+  const { runShow } = await import('../tracing/run-show.ts');
+  return runShow(
+    { logs, output: output ?? html ?? 'trace.html', maxMegabytes: countOf('--max-megabytes', maxMegabytes) },
+    terminal,
+  );
+}
+
+async function harvest(
+  { files, runs, seed, timeout = 60, output = 'harvest' }: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  if ((files[0] ?? '') === '')
+    throw new UsageError('harvest needs a command: mpcal-ts trace harvest -- node main.js');
+  if (!(timeout > 0)) throw new UsageError('--timeout: expected a positive number of seconds');
+  const { runHarvest } = await import('../tracing/run-harvest.ts');
+  const command = files.map(withoutProtection);
+  return runHarvest(
+    {
+      command,
+      runs: countOf('--runs', runs) ?? 10,
+      firstSeed: seedOf(seed) ?? 1,
+      timeoutSeconds: timeout,
+      output,
+    },
+    terminal,
+  );
 }

@@ -1,11 +1,30 @@
-import { readFileSync } from 'node:fs';
+import { readLogs } from '../../checker/index.ts';
+import type { Log } from '../../checker/index.ts';
 import { InputProblem, causeOf } from '../failures.ts';
+import { pathOf, shownPath } from '../inputs.ts';
+import type { Terminal } from '../terminal.ts';
 
-/** The text of a log. Throws InputProblem. */
-export function readLogText(path: string): string {
+/** Reads the logs that the user named. Throws InputProblem and LogProblem. */
+export function readNamedLogs(
+  names: readonly string[],
+  maxMegabytes: number | undefined,
+  terminal: Terminal,
+): readonly Log[] {
+  const nameOf = (path: string): string => shownPath(path, terminal);
   try {
-    return readFileSync(path, 'utf8');
+    const logs = readLogs(
+      names.map((name) => pathOf(name, terminal)),
+      { maxMegabytes, nameOf },
+    );
+    if (logs.length > 0) return logs;
   } catch (error) {
-    throw new InputProblem(`cannot read ${path}: ${causeOf(error)}`, { cause: error });
+    if (!(error instanceof Error && 'syscall' in error)) throw error;
+    throw new InputProblem(
+      `cannot read ${'path' in error ? nameOf(String(error.path)) : 'the logs'}: ${causeOf(error)}`,
+      { cause: error },
+    );
   }
+  throw new InputProblem(
+    `${names.join(', ')} has no .log, .jsonl or .ndjson file. Name the folder of one run, or its files.`,
+  );
 }

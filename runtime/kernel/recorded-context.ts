@@ -1,21 +1,24 @@
 import type { Value } from '../tla/index.ts';
-import { Recorder } from '../tracing/index.ts';
+import { toTlaString } from '../tla/index.ts';
+import { Disruption, Recorder, VariableText, tracingFault } from '../tracing/index.ts';
 import type { Clock, Listener, TracingOptions, Witness } from '../tracing/index.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
+import { FairChooser } from './chooser.ts';
+import { ContextConfigError } from './errors.ts';
 import { Resource } from './resource.ts';
 
-/** A resource by the name that logs give it. Sections know it instead of the resource, and hand it on to procedures. */
+/** A resource with its name in the log. Sections use it in place of the resource, and pass it to procedures. */
 class NamedResource extends Resource {
   readonly resource: Resource;
-  readonly name: string;
+  readonly name: VariableText;
 
   constructor(resource: Resource, name: string) {
     super();
     this.resource = resource;
-    this.name = name;
+    this.name = new VariableText(name);
   }
 
   override commit(): void {
@@ -34,65 +37,89 @@ class NamedResource extends Resource {
 export class RecordedContext extends MPCalContext implements Listener, Witness {
   private readonly recorder: Recorder;
   private readonly names = new WeakMap<Resource, NamedResource>();
-  /** What the effects of the section that commits carry. */
-  clock: Clock = [];
-  private owner = '';
+  private readonly disruption: Disruption | undefined;
+  /** The clock of the committing section, for its messages. */
+  clock: Clock | undefined = undefined;
+  /** The label of the attempt whose body is running. */
+  private running: string | undefined = undefined;
+  private wasDelayed = false;
 
   constructor(self: Value, archetype: MPCalArchetype, settings: ContextSettings, options: TracingOptions) {
-    super(self, archetype, settings);
-    const { clock, warn } = this.scheduler.environment;
-    // Logs tell the time of day.
-    const origin = Date.now() - clock.nowMilliseconds();
+    const fault = tracingFault(options);
+    if (fault !== undefined) throw new ContextConfigError(fault);
+    const { disruptionSeed } = options;
+    const disruption =
+      disruptionSeed === undefined
+        ? undefined
+        : new Disruption(disruptionSeed, `${archetype.name}(${toTlaString(self)})`);
+    const chooser = settings.chooser ?? (disruption && new FairChooser(() => disruption.random()));
+    super(self, archetype, { ...settings, chooser });
+    this.disruption = disruption;
     this.recorder = new Recorder(
-      archetype.name,
-      self,
+      { archetype: archetype.name, self, constants: settings.constants },
       options,
-      () => origin + clock.nowMilliseconds(),
-      (problem) => warn?.(problem),
+      this.scheduler,
     );
     const fields = this.frame as unknown as Record<string, Resource>;
     for (const [name, resource] of settings.refParams)
       fields[archetype.fieldNames?.[name] ?? name] = new NamedResource(resource, `${archetype.name}.${name}`);
   }
 
-  // --- the life of an attempt ---
+  override run(): Promise<void> {
+    const ended = super.run();
+    if (this.currentLabel !== undefined) this.recorder.start();
+    return ended;
+  }
+
+  override runSection(): void {
+    const delay = this.wasDelayed ? 0 : (this.disruption?.nextDelayMilliseconds() ?? 0);
+    this.wasDelayed = delay > 0;
+    if (delay > 0) this.scheduler.environment.clock.setTimer(delay, () => this.scheduler.makeReady(this));
+    else super.runSection();
+  }
+
+  // --- attempts ---
 
   protected override attempt(section: MPCalCriticalSection): number | undefined {
-    this.owner = section.name.slice(0, section.name.indexOf('.'));
+    this.running = section.name;
     this.recorder.beginAttempt(section.name);
     const next = super.attempt(section);
-    if (next === BLOCKED) this.recorder.aborted(this.touched);
+    this.running = undefined;
+    if (next === BLOCKED) this.recorder.abort();
     return next;
   }
 
   protected override veto(saved: Frame | undefined): void {
-    this.recorder.aborted(this.touched);
+    this.recorder.abort();
     super.veto(saved);
   }
 
   protected override commitTouched(next: number): void {
-    this.clock = this.recorder.commits(this.touched);
+    this.clock = this.recorder.commit(
+      next === DONE ? `${this.archetype.name}.Done` : (this.sections[next] as MPCalCriticalSection).name,
+    );
     super.commitTouched(next);
   }
 
-  protected override finishCommit(next: number): void {
-    this.recorder.committed(
-      next === DONE ? `${this.archetype.name}.Done` : (this.sections[next]?.name ?? ''),
-    );
-    super.finishCommit(next);
-  }
-
   protected override end(error: unknown): void {
+    // The reads of a failed attempt often show why it failed.
+    if (this.running !== undefined) this.recorder.abort();
+    this.recorder.end(error === undefined ? undefined : String(error));
     super.end(error);
-    this.recorder.end();
   }
 
-  /** Called by resources whose contents carry clocks of their own, such as messages. */
-  learn(clock: Clock | Uint8Array | undefined): void {
+  // --- called by resources ---
+
+  learn(clock: Clock | undefined): void {
     this.recorder.learn(clock);
   }
 
-  // --- what bodies call ---
+  override touch(resource: Resource): void {
+    this.recorder.touch(resource);
+    super.touch(resource);
+  }
+
+  // --- called by sections ---
 
   override read(resource: Resource): Value | undefined {
     const { resource: behind, name } = resource as NamedResource;
@@ -112,7 +139,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   override readNested(resource: Resource, indices: readonly Value[]): Value {
     const { resource: behind, name } = resource as NamedResource;
     const value = super.readNested(behind, indices);
-    this.recorder.access('read', name, indices, value);
+    this.recorder.read(name, indices, value);
     return value;
   }
 
@@ -141,17 +168,23 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     const variable = super.localRef(frame, name);
     let named = this.names.get(variable);
     if (named === undefined)
-      this.names.set(variable, (named = new NamedResource(variable, `${this.owner}.${name}`)));
+      this.names.set(
+        variable,
+        (named = new NamedResource(
+          variable,
+          `${this.running?.split('.')[0] ?? this.archetype.name}.${name}`,
+        )),
+      );
     return named;
   }
 
-  private noted(name: string, indices: readonly Value[], value: Value | undefined): Value | undefined {
-    if (value !== undefined) this.recorder.access('read', name, indices, value);
+  private noted(name: VariableText, indices: readonly Value[], value: Value | undefined): Value | undefined {
+    if (value !== undefined) this.recorder.read(name, indices, value);
     return value;
   }
 
-  private wrote(name: string, indices: readonly Value[], value: Value): true {
-    this.recorder.access('write', name, indices, value);
+  private wrote(name: VariableText, indices: readonly Value[], value: Value): true {
+    this.recorder.write(name, indices, value);
     return true;
   }
 }

@@ -13,7 +13,7 @@ interface Received {
   readonly bytes: number;
   readonly origin: MessageOrigin | undefined;
   /** Of the section that has sent it, if that was recorded. */
-  readonly clock?: Clock | Uint8Array | undefined;
+  readonly clock?: Clock | undefined;
 }
 
 /** The limits of a mailbox. */

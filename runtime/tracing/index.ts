@@ -1,8 +1,10 @@
-/** Recording what archetypes do, for `mpcal-ts trace`. */
+/** Records the attempts of archetypes, for `mpcal-ts trace`. */
 export type { Clock } from './clock.ts';
-export { tracingOfEnvironment } from './options.ts';
+export { digestOf } from './digest.ts';
+export { Disruption } from './disruption.ts';
+export { tracingFault, tracingOfEnvironment } from './options.ts';
 export type { TracingOptions } from './options.ts';
-export { digestOf } from './value-text.ts';
 export type { Listener, Witness } from './recorder.ts';
-export { Recorder } from './recorder.ts';
+export { Recorder, traceFormat } from './recorder.ts';
 export { clocksFeature, sealed, unsealed } from './sealed-message.ts';
+export { VariableText } from './variable-text.ts';

@@ -1,146 +1,180 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Clock } from './clock.ts';
-import { clockEntries, merged, processNumber, ticked } from './clock.ts';
+import { nowMicroseconds } from './clock.ts';
+import { lifeOf } from './lives.ts';
 import type { TracingOptions } from './options.ts';
-import { clockIn } from './sealed-message.ts';
 import { TraceFiles } from './trace-files.ts';
-import { valueField } from './value-text.ts';
+import type { TraceHost } from './trace-files.ts';
+import type { VariableText } from './variable-text.ts';
 
-/** What is known of the resources of this program that several contexts use: who has used them last. */
-const clocks = new WeakMap<object, Clock>();
+/** Opens every file. The version changes with the layout of lines, and with `digestOf`. */
+export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
 
-/** What commits, if it records: what others read later carries its clock. */
+/** The commit scope of a recording context. A resource attaches this clock to the messages that the section sends. */
 export interface Witness {
-  readonly clock?: Clock;
+  readonly clock?: Clock | undefined;
 }
 
-/** An attempt, if it records: resources tell it what the clocks of their contents are. */
+/** The attempt of a recording context. A resource passes it the clock of each message that it delivers. */
 export interface Listener {
-  learn?(clock: Clock | Uint8Array | undefined): void;
+  learn?(clock: Clock | undefined): void;
 }
 
-/** A resource whose contents carry clocks of their own: whoever has used it does not know of all who have used it before. */
-interface ClockCarrier {
-  readonly carriesClocks?: boolean;
+/** The last use of a resource by any recording context. */
+interface Use {
+  clock: Clock | undefined;
+  life: string;
+  isWritten: boolean;
+  /** The resource has a clock for each message, so its users do not depend on each other. */
+  readonly carriesClocks: boolean;
 }
 
-/** Writes down what one context does: a JSON line for each attempt at a section. */
+const uses = new WeakMap<object, Use>();
+
+/** The context that a recorder describes. */
+export interface RecordedProcess {
+  readonly archetype: string;
+  readonly self: Value;
+  readonly constants: ReadonlyMap<string, Value>;
+}
+
+/** Writes one JSON line for each attempt of a context. docs/recording.md describes the format. */
 export class Recorder {
   private readonly files: TraceFiles;
-  private readonly archetype: string;
-  private readonly self: string;
-  private readonly number: number;
-  private readonly now: () => number;
-  private clock: Clock = [];
-  /** What the last line has told of the clock. */
-  private told: Clock = [];
+  private readonly life: string;
+  private readonly context: string;
+  private readonly linePrefix: string;
+  private readonly clockPrefix: string;
+  private count = 0;
+  /** By context, the last clock entry in the log. */
+  private readonly logged = new Map<string, { readonly prefix: string; count: number }>();
   private label = '';
-  private begin = 0;
-  private accesses: string[] = [];
-  private choices: number[] = [];
-  private learned: Clock[] = [];
-  /** The last attempt that was given up: one that has seen the same tells nothing new. */
+  private startMicroseconds = 0;
+  private accesses = '';
+  private choices = '';
+  private causes: Clock[] = [];
+  private used: Use[] = [];
+  private lastUse: Use | undefined = undefined;
+  private isReceiving = false;
+  /** An aborted attempt that repeats the previous one is not logged. */
   private lastAborted = '';
 
-  constructor(
-    archetype: string,
-    self: Value,
-    options: TracingOptions,
-    now: () => number,
-    warn: (problem: Error) => void,
-  ) {
-    this.archetype = archetype;
-    this.self = toTlaString(self);
-    this.number = processNumber(archetype, this.self);
-    this.files = new TraceFiles(options, `${archetype}-${this.self}`, warn);
-    this.now = now;
+  constructor({ archetype, self, constants }: RecordedProcess, options: TracingOptions, host: TraceHost) {
+    const selfText = toTlaString(self);
+    const process = `${archetype}(${selfText})`;
+    this.life = lifeOf(host, process);
+    this.context = `${process}@${this.life}`;
+    this.linePrefix = `{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`;
+    this.clockPrefix = `,"clock":{${JSON.stringify(this.context)}:`;
+    const header = JSON.stringify({
+      ...traceFormat,
+      context: this.context,
+      origin: performance.timeOrigin,
+      start: nowMicroseconds(),
+      constants: Object.fromEntries([...constants].map(([name, value]) => [name, toTlaString(value)])),
+    });
+    const name = `${archetype}-${selfText}`.replace(/[^\w-]+/g, '_').slice(0, 80);
+    this.files = new TraceFiles(options, `trace-${name}-${this.life}`, header, host);
+  }
+
+  /** Creates the file, so that a context without events still leaves a log. */
+  start(): void {
+    this.files.open();
   }
 
   beginAttempt(label: string): void {
     this.label = label;
-    this.begin = this.now();
-    this.accesses = [];
-    this.choices = [];
-    this.learned = [];
+    this.startMicroseconds = nowMicroseconds();
+    this.accesses = '';
+    this.choices = '';
+    this.causes = [];
+    this.used = [];
   }
 
-  access(kind: 'read' | 'write', name: string, indices: readonly Value[], value: Value): void {
-    const dot = name.indexOf('.');
-    const at = indices.map((index) => JSON.stringify(toTlaString(index))).join(',');
-    this.accesses.push(
-      `{"tag":"${kind}","name":{"prefix":"${name.slice(0, dot)}","name":"${name.slice(dot + 1)}","self":${JSON.stringify(this.self)}},"indices":[${at}],${valueField(value)}}`,
-    );
+  touch(resource: object): void {
+    let use = uses.get(resource);
+    if (use === undefined) {
+      const carriesClocks = 'carriesClocks' in resource && resource.carriesClocks === true;
+      uses.set(resource, (use = { clock: undefined, life: '', isWritten: false, carriesClocks }));
+    }
+    this.lastUse = use;
+    if (!use.carriesClocks) this.used.push(use);
+  }
+
+  /** The current read delivers a message. */
+  learn(clock: Clock | undefined): void {
+    this.isReceiving = true;
+    if (clock !== undefined) this.causes.push(clock);
+  }
+
+  read(variable: VariableText, indices: readonly Value[], value: Value): void {
+    const { isReceiving } = this;
+    this.isReceiving = false;
+    const text = variable.of(indices, value, !isReceiving && this.lastUse?.isWritten !== true);
+    if (isReceiving) this.accesses += (this.accesses === '' ? '["receive",' : ',["receive",') + text;
+    else this.accesses += (this.accesses === '' ? '["read",' : ',["read",') + text;
+  }
+
+  write(variable: VariableText, indices: readonly Value[], value: Value): void {
+    if (this.lastUse !== undefined) this.lastUse.isWritten = true;
+    this.accesses += (this.accesses === '' ? '["write",' : ',["write",') + variable.of(indices, value, false);
   }
 
   choice(chosen: number): void {
-    this.choices.push(chosen);
+    this.choices += this.choices === '' ? `${chosen}` : `,${chosen}`;
   }
 
-  /** The attempt has seen something whose writer knew this. */
-  learn(clock: Clock | Uint8Array | undefined): void {
-    const known = clock instanceof Uint8Array ? clockIn(clock) : clock;
-    if (known !== undefined) this.learned.push(known);
+  abort(): void {
+    if (this.accesses === '' || this.accesses === this.lastAborted) return;
+    this.lastAborted = this.accesses;
+    this.log('null');
   }
 
-  /** The attempt was given up. */
-  aborted(touched: readonly object[]): void {
-    if (this.accesses.length === 0) return;
-    const seen = `${this.label} ${this.accesses.join()}`;
-    if (seen === this.lastAborted) return;
-    this.lastAborted = seen;
-    this.tick(touched);
-    this.write(undefined);
-  }
-
-  /** The attempt commits; answers the clock that its effects carry. */
-  commits(touched: readonly object[]): Clock {
+  /** Logs the attempt as committed. Returns the clock that its messages carry. */
+  commit(next: string): Clock {
     this.lastAborted = '';
-    this.tick(touched);
-    return this.clock;
+    return this.log(`"${next}"`);
   }
 
-  /** The attempt has committed and leads to `next`. */
-  committed(next: string): void {
-    this.write(next);
+  end(failure: string | undefined): void {
+    this.files.close(failure === undefined ? { stopped: 'end' } : { stopped: 'failure', message: failure });
   }
 
-  end(): void {
-    this.files.close();
-  }
-
-  /** Whoever uses a resource knows of all who have used it before, and is known to all who use it later. */
-  private tick(touched: readonly object[]): void {
-    let { clock } = this;
-    for (const learned of this.learned) clock = merged(clock, learned);
-    for (const resource of touched) {
-      const known = clocks.get(resource);
-      if (known !== undefined) clock = merged(clock, known);
+  private log(next: string): Clock {
+    this.count += 1;
+    const clock = { context: this.context, count: this.count };
+    for (const use of this.used) {
+      // A resource that nobody writes carries no information from one node to another.
+      if (
+        use.clock !== undefined &&
+        use.clock.context !== this.context &&
+        (use.isWritten || use.life === this.life)
+      )
+        this.causes.push(use.clock);
+      use.clock = clock;
+      use.life = this.life;
     }
-    this.clock = ticked(clock, this.number);
-    for (const resource of touched)
-      if ((resource as ClockCarrier).carriesClocks !== true) clocks.set(resource, this.clock);
+    this.files.append(
+      `${this.linePrefix}${this.label}","choices":[${this.choices}],"accesses":[${this.accesses}],"next":${next}` +
+        `${this.clockPrefix}${this.count}${this.newClockEntries()}},"start":${this.startMicroseconds},"end":${nowMicroseconds()}}\n`,
+    );
+    return clock;
   }
 
-  private write(next: string | undefined): void {
-    const self = JSON.stringify(this.self);
-    const pc = (tag: string, label: string): string =>
-      `{"tag":"${tag}","name":{"prefix":"","name":".pc","self":${self}},"indices":[],"value":${JSON.stringify(`"${label}"`)}}`;
-    const accesses = [
-      pc('read', this.label),
-      ...this.accesses,
-      ...(next === undefined ? [] : [pc('write', next)]),
-    ];
-    const { told } = this;
-    const news = clockEntries(this.clock.map((count, number) => (count === told[number] ? 0 : count)));
-    this.told = this.clock;
-    const clock = news.map(
-      ({ process, count }) => `[["${process.archetype}",${JSON.stringify(process.self)}],${count}]`,
-    );
-    const time = (milliseconds: number): string => new Date(milliseconds).toISOString();
-    this.files.append(
-      `{"archetypeName":"${this.archetype}","self":${self},"isAbort":${next === undefined},"clock":[${clock.join(',')}],` +
-        `"choices":[${this.choices.join(',')}],"csElements":[${accesses.join(',')}],"startTime":"${time(this.begin)}","endTime":"${time(this.now())}"}`,
-    );
+  private newClockEntries(): string {
+    const raised = [];
+    for (const { context, count } of this.causes) {
+      if (context === this.context) continue;
+      let entry = this.logged.get(context);
+      if (entry === undefined)
+        this.logged.set(context, (entry = { prefix: `,${JSON.stringify(context)}:`, count: 0 }));
+      if (count <= entry.count) continue;
+      entry.count = count;
+      if (raised.indexOf(entry) < 0) raised.push(entry);
+    }
+    let text = '';
+    for (const { prefix, count } of raised) text += `${prefix}${count}`;
+    return text;
   }
 }

@@ -1,99 +1,131 @@
+import { Buffer } from 'node:buffer';
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TracingOptions } from './options.ts';
 
-/** Files of this program have names of their own, also when it runs again. */
-const run = `${Date.now().toString(36)}${process.pid.toString(36)}`;
-let lastFile = 0;
+/** The part of a scheduler that recording uses. */
+export interface TraceHost {
+  readonly environment: { readonly warn?: ((problem: Error) => void) | undefined };
+  onceAtSliceEnd(action: () => void): void;
+}
 
-/** Lines are written at least as often as this many bytes have gathered. */
-const bufferBytes = 1 << 18;
+const mostPendingCharacters = 1 << 16;
+/** Shared by all contexts, since each flush is synchronous. A character takes at most three bytes. */
+let scratch: Buffer | undefined;
 
-/**
- * The files of one context. Lines wait for the end of what runs now, such as a slice of sections, and are written before anything else happens: a program that is
- * killed loses the events of one slice at most.
- */
+/** By scheduler, the files with unwritten lines. */
+const unflushed = new WeakMap<TraceHost, TraceFiles[]>();
+let lastSerial = 0;
+
+/** The files of one context. Lines are written at the end of each slice, before its messages and disk writes leave the process. */
 export class TraceFiles {
-  private readonly options: TracingOptions;
+  private readonly directory: string;
+  private readonly maxFileBytes: number;
+  private readonly maxBytes: number;
   private readonly name: string;
-  private readonly warn: (problem: Error) => void;
-  private lines: string[] = [];
-  private waiting = 0;
-  private descriptor: number | undefined;
+  private readonly header: string;
+  private readonly host: TraceHost;
+  private readonly queue: TraceFiles[];
+  private pending = '';
+  private descriptor: number | undefined = undefined;
   private fileBytes = 0;
-  private allBytes = 0;
+  private totalBytes = 0;
   private fileCount = 0;
-  private isOver = false;
 
-  constructor(options: TracingOptions, name: string, warn: (problem: Error) => void) {
-    this.options = options;
-    lastFile += 1;
-    this.name = `trace-${name.replace(/[^\w-]+/g, '_').slice(0, 80)}-${run}-${lastFile}`;
-    this.warn = warn;
+  constructor(options: TracingOptions, name: string, header: string, host: TraceHost) {
+    this.directory = options.directory;
+    this.maxFileBytes = options.maxFileBytes ?? 1 << 26;
+    this.maxBytes = options.maxBytes ?? 1 << 30;
+    lastSerial += 1;
+    this.name = `${name}-${lastSerial}`;
+    this.header = header;
+    this.host = host;
+    this.queue = unflushed.get(host) ?? [];
+    unflushed.set(host, this.queue);
+  }
+
+  /** Starts the next file. Never overwrites one. */
+  open(): void {
+    this.fileCount += 1;
+    const part = this.fileCount === 1 ? '' : `.${this.fileCount}`;
+    try {
+      this.closeFile();
+      mkdirSync(this.directory, { recursive: true });
+      this.descriptor = openSync(join(this.directory, `${this.name}${part}.log`), 'ax');
+    } catch (error) {
+      this.fail(error);
+    }
+    this.fileBytes = 0;
+    this.pending = `${this.header}\n`;
+    this.flush();
   }
 
   append(line: string): void {
-    if (this.isOver) return;
-    const { maxBytes = 1 << 30 } = this.options;
-    if (this.allBytes + this.waiting + line.length > maxBytes) {
-      this.flush();
-      this.end(new Error(`${this.name}: recording stopped at the limit of ${maxBytes} bytes`));
+    if (this.descriptor === undefined) return;
+    if (this.totalBytes + this.pending.length + line.length > this.maxBytes) {
+      this.close({ stopped: 'limit' });
+      this.warn(`at the limit of ${this.maxBytes} bytes. Raise MPCAL_TRACE_MAX_BYTES to record more.`);
       return;
     }
-    if (this.lines.length === 0) queueMicrotask(() => this.flush());
-    this.lines.push(line);
-    this.waiting += line.length;
-    if (this.waiting >= bufferBytes) this.flush();
+    if (this.fileBytes + this.pending.length >= this.maxFileBytes) {
+      this.flush();
+      if (this.descriptor !== undefined) this.open();
+    }
+    if (this.pending === '') this.scheduleFlush();
+    this.pending += line;
+    if (this.pending.length >= mostPendingCharacters) this.flush();
+  }
+
+  /** Writes the pending lines and a last line that says why the log ends. */
+  close(trailer: object): void {
+    this.pending += `${JSON.stringify(trailer)}\n`;
+    this.flush();
+    this.closeFile();
+  }
+
+  private scheduleFlush(): void {
+    const { queue } = this;
+    if (queue.push(this) > 1) return;
+    const flushAll = (): void => {
+      for (const files of queue.splice(0)) files.flush();
+    };
+    this.host.onceAtSliceEnd(flushAll);
+    // An asynchronous commit happens outside a slice.
+    void Promise.resolve().then(flushAll);
   }
 
   private flush(): void {
-    if (this.lines.length === 0) return;
-    const text = Buffer.from(`${this.lines.join('\n')}\n`);
-    this.lines = [];
-    this.waiting = 0;
-    const { maxFileBytes = 1 << 26 } = this.options;
+    const { pending, descriptor } = this;
+    this.pending = '';
+    if (pending === '' || descriptor === undefined) return;
+    scratch ??= Buffer.allocUnsafe(6 * mostPendingCharacters);
+    const bytes =
+      3 * pending.length <= scratch.length ? scratch : Buffer.allocUnsafe(Buffer.byteLength(pending));
+    const length = bytes.write(pending);
     try {
-      if (this.descriptor === undefined || this.fileBytes >= maxFileBytes) this.openNext();
-      writeAll(this.descriptor as number, text);
-      this.fileBytes += text.length;
-      this.allBytes += text.length;
+      for (let written = 0; written < length;)
+        written += writeSync(descriptor, bytes, written, length - written);
     } catch (error) {
-      this.end(new Error(`${this.name}: recording stopped, since it cannot be written`, { cause: error }));
+      this.fail(error);
     }
+    this.fileBytes += length;
+    this.totalBytes += length;
   }
 
-  private openNext(): void {
+  private fail(error: unknown): void {
     this.closeFile();
-    const { directory } = this.options;
-    mkdirSync(directory, { recursive: true });
-    this.fileCount += 1;
-    const part = this.fileCount === 1 ? '' : `.${this.fileCount}`;
-    this.descriptor = openSync(join(directory, `${this.name}${part}.log`), 'ax');
-    this.fileBytes = 0;
+    this.warn(
+      `because ${this.directory} cannot be written: ${error instanceof Error ? error.message : String(error)}`,
+    );
   }
 
-  private end(problem: Error): void {
-    this.isOver = true;
-    this.closeFile();
-    this.warn(problem);
-  }
-
-  /** Writes what waits, and closes the file. */
-  close(): void {
-    this.flush();
-    this.closeFile();
-    this.isOver = true;
+  private warn(reason: string): void {
+    this.host.environment.warn?.(new Error(`${this.name}: recording stopped ${reason}`));
   }
 
   private closeFile(): void {
-    if (this.descriptor === undefined) return;
     const { descriptor } = this;
     this.descriptor = undefined;
-    closeSync(descriptor);
+    if (descriptor !== undefined) closeSync(descriptor);
   }
-}
-
-function writeAll(descriptor: number, bytes: Uint8Array): void {
-  for (let written = 0; written < bytes.length;)
-    written += writeSync(descriptor, bytes, written, bytes.length - written);
 }

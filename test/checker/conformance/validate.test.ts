@@ -1,70 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { Source } from '../../../compiler/index.ts';
-import { LogReader, compileForLogs, validateLogs } from '../../../checker/index.ts';
-import type { ConformanceReport } from '../../../checker/index.ts';
+import { assertConforms, conformanceMatchers, validateRun } from '../../../checker/index.ts';
+import type { ConformanceReport, ValidationOptions } from '../../../checker/index.ts';
 import type { Attempt } from './log-lines.ts';
 import { logsOf } from './log-lines.ts';
+import { a, b, box, mailSpec, parsed, send, specOf, take } from './mail.ts';
 
-/** Senders put numbers into a bounded queue; a receiver adds them up. */
-const mail = `---- MODULE mail ----
-EXTENDS Naturals, Sequences
-CONSTANT Senders
-(*
---mpcal mail {
-  mapping macro Fifo {
-    read { await $variable # <<>>; with (m = Head($variable)) { $variable := Tail($variable); yield m; } }
-    write { await Len($variable) < 2; yield Append($variable, $value); }
+declare module 'vitest' {
+  interface Assertion {
+    toConform(): void;
   }
-  mapping macro Lossy {
-    read { await $variable # <<>>; with (m = Head($variable)) { $variable := Tail($variable); yield m; } }
-    write { either { yield Append($variable, $value); } or { yield $variable; } }
-  }
-  archetype ASender(ref net[_]) variables sent = 0;
-  {
-    send: while (sent < 3) {
-      sent := sent + 1;
-      net["box"] := sent;
-    };
-  }
-  archetype AReceiver(ref net[_]) variables sum = 0;
-  {
-    take: while (TRUE) {
-      with (m = net[self]) { sum := sum + m; };
-    };
-  }
-  variables boxes = [b \\in {"box"} |-> <<>>];
-  fair process (Sender \\in Senders) == instance ASender(ref boxes[_]) mapping boxes[_] via MACRO;
-  fair process (Receiver = "box") == instance AReceiver(ref boxes[_]) mapping boxes[_] via MACRO;
 }
-*)
-====`;
+expect.extend(conformanceMatchers);
 
-function validated(attempts: readonly Attempt[], macro = 'Fifo'): ConformanceReport {
-  const { value, diagnostics } = compileForLogs({
-    source: new Source('mail.tla', mail.replaceAll('MACRO', macro)),
-    findModule: () => undefined,
-    config: new Source('mail.cfg', 'CONSTANT Senders = {"a", "b"}'),
-  });
-  if (value === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
-  const reader = new LogReader();
-  return validateLogs(
-    value,
-    [...logsOf(attempts)].map(([file, text]) => reader.read(file, text)),
-  );
-}
-
-const a = 'ASender("a")';
-const b = 'ASender("b")';
-const box = 'AReceiver("box")';
-
-function send(of: string, number: number): Attempt {
-  const does = [`read sent = ${number - 1}`, `write sent = ${number}`, `write net["box"] = ${number}`];
-  return { of, step: 'send -> send', does };
-}
-
-function take(message: number, sum: number, knows: Readonly<Record<string, number>> = {}): Attempt {
-  const does = [`read net["box"] = ${message}`, `read sum = ${sum}`, `write sum = ${sum + message}`];
-  return { of: box, step: 'take -> take', does, knows };
+function validated(
+  attempts: readonly Attempt[],
+  macro = 'Fifo',
+  options: ValidationOptions = {},
+): ConformanceReport {
+  return validateRun(mailSpec(macro), parsed(logsOf(attempts)), options);
 }
 
 function firstDifference(report: ConformanceReport): string {
@@ -74,7 +27,7 @@ function firstDifference(report: ConformanceReport): string {
     : `${first.file}:${first.line}: ${first.reasons[0]?.message ?? ''}`;
 }
 
-describe('validateLogs', () => {
+describe('validation', () => {
   it('finds the order in which concurrent messages were sent', () => {
     const sent = [send(a, 1), send(b, 1), send(b, 2), send(a, 2)];
     const taken = [take(1, 0), take(2, 1, { [b]: 2 }), take(1, 3, { [a]: 1 }), take(2, 4, { [a]: 2 })];
@@ -122,7 +75,7 @@ describe('validateLogs', () => {
     expect(validated([...sent, take(3, 0, { [a]: 3 }), take(2, 3)], 'Lossy').result).toBe('differs');
   });
 
-  it('holds an attempt that was given up to what it has read', () => {
+  it('checks the reads of an aborted attempt', () => {
     const seen = (message: number): Attempt => ({
       of: box,
       step: 'take',
@@ -136,7 +89,8 @@ describe('validateLogs', () => {
     const report = validated([send(a, 1), take(1, 0), take(9, 1, { [b]: 1 }), take(9, 10)]);
     expect(report).toMatchObject({ result: 'conforms', events: 2 });
     expect(report.notes).toEqual([
-      `2 events from ${box}.log:2 on were not judged: they depend on an event of ${b} that no log has.`,
+      `Not judged: 2 events from ${box}.log:2 on, because an earlier event of ${b} is in no log.`,
+      `No log, so assumed to take no step: ${b}.`,
     ]);
   });
 
@@ -146,6 +100,59 @@ describe('validateLogs', () => {
       'ASender.send 2',
       'AReceiver.take 0',
     ]);
+  });
+
+  it('compares indexed accesses to a local variable element by element', () => {
+    const spec = specOf(
+      'tally',
+      `---- MODULE tally ----
+EXTENDS Naturals
+(* --mpcal tally {
+  archetype A() variables seen = <<0, 5>>; { count: seen[1] := seen[2] + 1; }
+  process (P = 1) == instance A();
+} *)
+====`,
+    );
+    const run = (value: number): ConformanceReport =>
+      validateRun(
+        spec,
+        parsed(
+          logsOf([
+            { of: 'A(1)', step: 'count -> Done', does: ['read seen[2] = 5', `write seen[1] = ${value}`] },
+          ]),
+        ),
+      );
+    expect(run(6)).toConform();
+    expect(firstDifference(run(7))).toContain('A.seen becomes <<6, 5>> in the spec; the log has <<7, 5>>');
+  });
+
+  it('reports a furthest point for each order that explains other events', () => {
+    const report = validated([send(a, 1), send(a, 2), send(b, 1)]);
+    expect(report.differences.map(({ process }) => process).sort()).toEqual([a, b]);
+  });
+
+  it('gives no verdict when it runs out of attempts', () => {
+    const report = validated([send(a, 1), send(a, 2), take(1, 0)], 'Fifo', { maxAttempts: 1 });
+    expect(report.result).toBe('undecided');
+    expect(report.notes.at(-1)).toContain('--max-attempts');
+  });
+
+  it('takes constants from the recording only if the configuration omits them', () => {
+    const header = {
+      format: 'mpcal-trace',
+      version: 1,
+      context: `${a}@1f`,
+      origin: 0,
+      start: 0,
+      constants: { Senders: '{"a"}' },
+    };
+    const logs = parsed([['a.log', JSON.stringify(header)]]);
+    expect(validateRun({ ...mailSpec(), config: undefined }, logs).notes[0]).toBe(
+      'Constants from the logs: Senders={"a"}.',
+    );
+    expect(validateRun(mailSpec(), logs).notes[0]).toBe(
+      'The program ran with Senders = {"a"}, but the configuration has {"a", "b"}.',
+    );
   });
 
   it('fails where there is nothing to check', () => {
@@ -158,11 +165,47 @@ describe('a process that was killed', () => {
     const sent = [send(a, 1), send(a, 2), take(1, 0, { [a]: 1 }), send(a, 3), send(b, 1)];
     const report = validated(sent);
     expect(report).toMatchObject({ result: 'conforms', events: 5 });
-    expect(report.notes).toEqual([`${box} has to have taken a step after ${box}.log:1, where its log ends.`]);
+    expect(report.notes).toEqual([`Assumed: ${box} took one more step after its log ends at ${box}.log:1.`]);
     expect(validated([...sent, send(b, 2)]).result).toBe('differs');
   });
 
   it('has not sent what others have read without knowing of it', () => {
     expect(validated([send(a, 1), take(1, 0, { [a]: 1 }), take(2, 1)]).result).toBe('differs');
+  });
+});
+
+describe('a known difference', () => {
+  const duplicate = [send(a, 1), take(1, 0, { [a]: 1 }), take(1, 1), send(a, 2), take(2, 2, { [a]: 2 })];
+  const known = { variable: 'AReceiver.net', value: '1', reason: 'The first message is retried.' };
+
+  it('is accepted and counted', () => {
+    expect(validated(duplicate)).not.toConform();
+    const report = validated(duplicate, 'Fifo', { knownDifferences: [known] });
+    expect(report.message).toContain('all 5 events, 1 of them by known differences');
+    expect(report.knownDifferences).toEqual([{ ...known, count: 1, first: { file: `${box}.log`, line: 2 } }]);
+  });
+
+  it('does not excuse another value', () => {
+    expect(
+      firstDifference(validated([...duplicate, take(2, 4)], 'Fifo', { knownDifferences: [known] })),
+    ).toContain('.log:4');
+  });
+
+  it('is not used if some order works without it', () => {
+    expect(
+      validated([take(1, 0), send(a, 1)], 'Fifo', { knownDifferences: [known] }).knownDifferences[0]?.count,
+    ).toBe(0);
+  });
+});
+
+describe('the test helpers', () => {
+  it('fail with the explanation', () => {
+    const report = validated([send(a, 1), take(7, 0, { [a]: 1 })]);
+    expect(() => assertConforms(report)).toThrow(/the log has 7[^]*mapping macro Fifo/);
+    expect(() => expect(report).toConform()).toThrow('the log has 7');
+  });
+
+  it('do not take empty logs for a rejection', () => {
+    expect(() => expect(validated([])).not.toConform()).toThrow('Nothing was checked');
   });
 });

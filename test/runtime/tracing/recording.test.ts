@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -94,7 +94,7 @@ describe('a recorded run', () => {
     }
   });
 
-  it('of a program with a defect is none', async () => {
+  it('of a defective program is rejected', async () => {
     const mutant = edited(specText('locksvc/locksvc.tla'), 'if (waiting = <<>>) {', 'if (TRUE) {');
     const directory = temporaryFolder();
     await record(directory, { module: (await loadCompiled('locksvc', mutant)) as typeof locksvc });
@@ -103,37 +103,49 @@ describe('a recorded run', () => {
     expect(differences[0]?.reasons[0]?.message).toMatch(/the log has set AServer\.net\[\d\] to/);
   });
 
-  it('goes on in another file when one is full', async () => {
+  it('continues in a new file when one is full', async () => {
     const directory = temporaryFolder();
-    await record(directory, { maxFileBytes: 1 });
+    await record(directory, { maxFileBytes: 2000 });
+    expect(readdirSync(directory).length).toBeGreaterThan(20);
     const report = await validated(directory);
     expect(report).toMatchObject({ result: 'conforms', notes: [] });
   });
 
-  it('keeps its beginning, and warns, where it comes to its limit', async () => {
+  it('keeps its start and warns at the size limit', async () => {
     const directory = temporaryFolder();
     const warnings = await record(directory, { maxBytes: 5000, steps: 200 });
     expect(warnings[0]?.message).toMatch(/recording stopped at the limit of 5000 bytes/);
-    const { result, events } = await validated(directory);
+    const { result, message } = await validated(directory);
     expect(result).toBe('conforms');
-    expect(events).toBeLessThan(40);
+    expect(message).toContain('the rest of the run was not judged');
   });
 
-  it('tells processes, labels, choices and what was read and written', async () => {
+  it('warns and keeps running if its folder cannot be written', async () => {
+    const file = join(temporaryFolder(), 'file');
+    writeFileSync(file, '');
+    expect((await record(file, { steps: 30 }))[0]?.message).toContain('cannot be written');
+  });
+
+  it('refuses a limit that is not a number', async () => {
+    await expect(record(temporaryFolder(), { maxBytes: Number('1GB') })).rejects.toThrow(
+      'MPCAL_TRACE_MAX_BYTES',
+    );
+  });
+
+  it('logs the process, the labels, the choices and the accesses', async () => {
     const directory = temporaryFolder();
     await record(directory, { steps: 30 });
     const server = readdirSync(directory).find((name) => name.startsWith('trace-AServer-0-')) ?? '';
-    const [first = ''] = readFileSync(join(directory, server), 'utf8').split('\n');
+    const [, first = ''] = readFileSync(join(directory, server), 'utf8').split('\n');
     expect(JSON.parse(first)).toMatchObject({
-      archetypeName: 'AServer',
+      archetype: 'AServer',
       self: '0',
-      isAbort: false,
+      label: 'AServer.serverLoop',
+      next: 'AServer.serverLoop',
       choices: [],
-      csElements: [
-        { tag: 'read', name: { name: '.pc' }, value: '"AServer.serverLoop"' },
-        { tag: 'read', name: { prefix: 'AServer', name: 'net' }, indices: ['0'] },
-        { tag: 'write', name: { prefix: 'AServer', name: 'net' } },
-        { tag: 'write', name: { name: '.pc' }, value: '"AServer.serverLoop"' },
+      accesses: [
+        ['read', 'AServer.net', ['0'], expect.stringContaining('"lkr"')],
+        ['write', 'AServer.net', [expect.any(String)], '[msource |-> 0, mtype |-> "lkg"]'],
       ],
     });
   });

@@ -1,0 +1,11 @@
+/** Binary search: the first place in [low, high) where a monotonic condition holds, or `high`. */
+export function firstWhere(low: number, high: number, holds: (place: number) => boolean): number {
+  let from = low;
+  let to = high;
+  while (from < to) {
+    const middle = Math.floor((from + to) / 2);
+    if (holds(middle)) to = middle;
+    else from = middle + 1;
+  }
+  return from;
+}

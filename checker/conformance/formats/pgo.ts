@@ -1,0 +1,63 @@
+import type { ClockEntry, LogPlace, LoggedAccess, LoggedEvent } from '../log.ts';
+import { LogProblem } from '../log.ts';
+import type { Fields, Interner } from './fields.ts';
+import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
+
+/** Reads one line of a log that PGo recorded. Go writes an empty list as null. */
+export function pgoEvent(fields: Fields, place: LogPlace, interner: Interner): LoggedEvent {
+  const { archetypeName, self, csElements, clock, isAbort, endTime } = fields;
+  const accesses = listIn(csElements, 'csElements', place).map((element) =>
+    accessOf(element, place, interner),
+  );
+  const labels = accesses.filter(({ variable }) => variable === '.pc');
+  const label = labels.find(({ kind }) => kind === 'read')?.value;
+  const next = labels.findLast(({ kind }) => kind === 'write')?.value;
+  if (typeof label !== 'string' || (next !== undefined && typeof next !== 'string'))
+    throw new LogProblem(
+      place,
+      'The event has no label. It must read .pc, with a value such as "AClient.start".',
+    );
+  return {
+    context: interner.context(textIn(archetypeName, 'archetypeName', place), self, '', place),
+    place,
+    label,
+    next: isAbort === true ? undefined : next,
+    isAborted: isAbort === true,
+    accesses: accesses.filter(({ variable }) => variable !== '.pc'),
+    clock: listIn(clock === null ? [] : clock, 'clock', place).map((entry) =>
+      clockEntry(entry, place, interner),
+    ),
+    choices: [],
+    time: typeof endTime === 'string' ? millisecondsOf(endTime) : 0,
+  };
+}
+
+/** Keeps the digits after the milliseconds, which `Date.parse` drops. */
+function millisecondsOf(time: string): number {
+  return (Date.parse(time) || 0) + Number(`0.${/\.\d{3}(\d+)/.exec(time)?.[1] ?? 0}`);
+}
+
+function accessOf(element: unknown, place: LogPlace, interner: Interner): LoggedAccess {
+  if (!isFields(element)) throw badField('csElements', 'a list of objects', place);
+  const { tag, name, indices, value, oldValue = null } = element;
+  if (tag !== 'read' && tag !== 'write') throw badField('tag', '"read" or "write"', place);
+  if (!isFields(name)) throw badField('name', 'an object with a prefix and a name', place);
+  const prefix = textIn(name['prefix'] ?? '', 'prefix', place);
+  const own = textIn(name['name'], 'name', place);
+  return {
+    kind: tag,
+    variable: interner.name(prefix === '' ? own : `${prefix}.${own}`, 'name', place),
+    indices: listIn(indices ?? [], 'indices', place).map((index) => interner.value(index, 'indices', place)),
+    value: interner.value(value, 'value', place),
+    old: oldValue === null ? undefined : interner.value(oldValue, 'oldValue', place),
+    isMessage: undefined,
+  };
+}
+
+function clockEntry(entry: unknown, place: LogPlace, interner: Interner): ClockEntry {
+  const [process, count] = Array.isArray(entry) ? (entry as unknown[]) : [];
+  const [archetype, self] = Array.isArray(process) ? (process as unknown[]) : [];
+  if (typeof archetype !== 'string' || !isCount(count))
+    throw badField('clock', 'a list of [[archetype, self], count]', place);
+  return { context: interner.context(archetype, self, '', place), count };
+}

@@ -1,0 +1,70 @@
+import type { Log, LogPlace, LoggedContext, LoggedEvent, LoggedStop } from './log.ts';
+import { LogProblem, placeText } from './log.ts';
+
+/** The events of one context from all files, in order. */
+export interface History {
+  readonly context: LoggedContext;
+  readonly place: LogPlace;
+  readonly time: number;
+  readonly events: LoggedEvent[];
+  stop: LoggedStop | undefined;
+}
+
+/** The number of an event in its context, from 1; undefined if its clock does not say. */
+export function ownCount({ clock, context }: LoggedEvent): number | undefined {
+  return clock.find((entry) => entry.context === context)?.count;
+}
+
+/** Groups events by context, oldest context first. Throws LogProblem for repeated events and for clocks that go backwards. */
+export function historiesOf(logs: readonly Log[]): readonly History[] {
+  const histories = new Map<LoggedContext, History>();
+  const historyOf = ({ context, place, time }: Pick<History, 'context' | 'place' | 'time'>): History => {
+    let history = histories.get(context);
+    if (history === undefined)
+      histories.set(context, (history = { context, place, time, events: [], stop: undefined }));
+    return history;
+  };
+  for (const { starts, events, stops } of logs) {
+    starts.forEach(historyOf);
+    for (const event of events) historyOf(event).events.push(event);
+    for (const stop of stops) (histories.get(stop.context) as History).stop = stop;
+  }
+  for (const { events } of histories.values()) {
+    // Rotated files may be given in any order. The lines of one file may not.
+    checkOrder(events, (a, b) => a.file === b.file);
+    events.sort((a, b) => (ownCount(a) ?? 0) - (ownCount(b) ?? 0));
+    checkOrder(events, () => true);
+    checkClocks(events);
+  }
+  return [...histories.values()].sort((a, b) => a.time - b.time);
+}
+
+function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b: LogPlace) => boolean): void {
+  for (const [position, event] of events.entries()) {
+    const before = events[position - 1];
+    if (before === undefined || !areOrdered(before.place, event.place)) continue;
+    const [count, previous] = [ownCount(event), ownCount(before)];
+    if (count === undefined || previous === undefined || count > previous) continue;
+    const twin = events.slice(0, position).find((other) => ownCount(other) === count);
+    throw new LogProblem(
+      event.place,
+      twin === undefined
+        ? `The clock goes backwards: event ${count} of ${event.context.name} follows event ${previous}. Restore the order of the lines.`
+        : `Event ${count} of ${event.context.name} is also at ${placeText(twin.place)}. Remove the copy, or give the logs of one run only.`,
+    );
+  }
+}
+
+function checkClocks(events: readonly LoggedEvent[]): void {
+  const known = new Map<LoggedContext, number>();
+  for (const { clock, place } of events)
+    for (const { context, count } of clock) {
+      const before = known.get(context) ?? 0;
+      if (count < before)
+        throw new LogProblem(
+          place,
+          `The clock goes backwards: its entry for ${context.name} falls from ${before} to ${count}. The log is damaged; record the run again.`,
+        );
+      known.set(context, count);
+    }
+}

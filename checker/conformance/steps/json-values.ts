@@ -1,0 +1,46 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import {
+  ModelValue,
+  TlaSet,
+  TlaTuple,
+  defaultInitValue,
+  isFunctionLike,
+  sameValue,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
+import { isFields, valueIn } from '../formats/fields.ts';
+import type { LogPlace } from '../log.ts';
+
+/** Compares JSON with a value of the spec. The spec's value decides whether an array is a sequence or a set. Throws LogProblem. */
+export function matchesJson(value: Value, json: unknown, place: LogPlace): boolean {
+  if (json === null) return value === defaultInitValue;
+  if (Array.isArray(json)) {
+    if (value instanceof TlaSet) {
+      if (value.size > json.length) return false;
+      const elements = [...value];
+      return (
+        elements.every((element) => json.some((item) => matchesJson(element, item, place))) &&
+        json.every((item) => elements.some((element) => matchesJson(element, item, place)))
+      );
+    }
+    const tuple = isFunctionLike(value) ? value.evaluated() : undefined;
+    return (
+      tuple instanceof TlaTuple &&
+      tuple.size === json.length &&
+      json.every((item, index) => matchesJson(tuple.valueAt(index), item, place))
+    );
+  }
+  if (!isFields(json)) return value instanceof ModelValue ? toTlaString(value) === json : value === json;
+  if ('#tla' in json) return sameValue(value, valueIn(json['#tla'], '#tla', place));
+  if (!isFunctionLike(value) || value.size !== Object.keys(json).length) return false;
+  for (let index = 0; index < value.size; index += 1) {
+    const key = keyText(value.keyAt(index));
+    if (!Object.hasOwn(json, key) || !matchesJson(value.valueAt(index), json[key], place)) return false;
+  }
+  return true;
+}
+
+/** A value as the key of a JSON object: a string as it is, anything else in TLA+ notation. */
+export function keyText(value: Value): string {
+  return typeof value === 'string' ? value : toTlaString(value);
+}

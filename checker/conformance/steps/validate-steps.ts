@@ -1,0 +1,105 @@
+import type { PhaseResult } from '../../../compiler/index.ts';
+import { emptyConfig } from '../../config/index.ts';
+import { buildModel } from '../../model/index.ts';
+import type { Model } from '../../model/index.ts';
+import { Reasons } from '../../model/reasons.ts';
+import type { SpecToCompile } from '../compiled-spec.ts';
+import type { Log } from '../log.ts';
+import { LogProblem } from '../log.ts';
+import { fileNotes, limitNote, truncationNote } from '../notes.ts';
+import type { ValidationOptions } from '../options.ts';
+import { attemptLimit } from '../options.ts';
+import type { ConformanceReport, ExplainedEvent } from '../report.ts';
+import { counted, mergedDifferences, reportOf } from '../report.ts';
+import { bindSteps } from './bind-steps.ts';
+import { stuckLines } from './step-diagnosis.ts';
+import { StepSearch } from './step-search.ts';
+
+/** Decides whether one behaviour of any spec explains all step logs. Throws LogProblem. */
+export function validateSteps(
+  spec: SpecToCompile,
+  logs: readonly Log[],
+  options: ValidationOptions,
+): PhaseResult<ConformanceReport | undefined> {
+  if ((options.inputs ?? []).length > 0 || options.restarts !== undefined)
+    throw new LogProblem(
+      'assumptions',
+      'Inputs and restarts apply only to recorded logs. For step logs, model them in the spec.',
+    );
+  // A view or a symmetry would merge states that the logs distinguish.
+  const { source, values, replacements, specification, init, next } = spec.config;
+  const plain = {
+    ...spec,
+    config: { ...emptyConfig, source, values, replacements, specification, init, next },
+  };
+  const { value: model, diagnostics } = buildModel(plain);
+  return { value: model && validate(plain, model, logs, options), diagnostics };
+}
+
+function validate(
+  spec: SpecToCompile,
+  model: Model,
+  logs: readonly Log[],
+  options: ValidationOptions,
+): ConformanceReport {
+  const begin = performance.now();
+  const { maxUnlogged = 4, knownDifferences: listed = [] } = options;
+  const bound = bindSteps(logs, model, options);
+  const judged = bound.lanes.flat().length;
+  const limit = attemptLimit(options, judged);
+  const newSearch = (isLenient: boolean): StepSearch =>
+    new StepSearch(model, bound, maxUnlogged, limit, isLenient);
+  let search = newSearch(false);
+  let end = search.run();
+  if (end === undefined && listed.length > 0) {
+    search = newSearch(true);
+    end = search.run();
+  }
+  const impasses = end === undefined ? search.impasses.furthest : [];
+  const last = end ?? impasses[0];
+  if (last === undefined)
+    throw new LogProblem(model.name, 'The spec has no initial state. Check its constants.');
+  const explained: ExplainedEvent[] = [];
+  for (let point = last; point.previous !== undefined; point = point.previous)
+    explained.push(point.event as ExplainedEvent);
+  const isTruncated = logs.some(({ unread }) => unread !== undefined);
+  const limits =
+    end !== undefined
+      ? []
+      : search.attemptsLeft <= 0
+        ? [limitNote(limit)]
+        : isTruncated && logs.length > 1
+          ? [truncationNote]
+          : [];
+  const notes = [...fileNotes(logs), ...limits];
+  const labels = [...new Set(bound.unlogged.map((step) => model.steps[step]?.label))];
+  if (labels.length > 0 && judged > 0)
+    notes.push(
+      `Inferred ${counted(last.inferred, 'unlogged step')}, at most ${maxUnlogged} before each event, among: ${labels.join(', ')}.`,
+    );
+  if (end === undefined && search.wasBounded)
+    notes.push('Longer runs of unlogged steps were not tried. Raise --max-unlogged to allow them.');
+  const waits = end === undefined ? Reasons.of(spec) : undefined;
+  return reportOf({
+    spec: model.name,
+    result:
+      judged === 0
+        ? 'nothing-checked'
+        : end !== undefined
+          ? 'conforms'
+          : limits.length > 0
+            ? 'undecided'
+            : 'differs',
+    judged,
+    unjudged: 0,
+    isTruncated,
+    explained: explained.reverse(),
+    steps: model.steps,
+    listed,
+    differences: mergedDifferences(
+      impasses.flatMap((point) => stuckLines(model, waits, newSearch(true), point)),
+    ),
+    notes,
+    seconds: (performance.now() - begin) / 1000,
+  });
+}

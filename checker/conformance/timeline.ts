@@ -1,0 +1,133 @@
+import type { History } from './histories.ts';
+import { ownCount } from './histories.ts';
+import type { LoggedContext, LoggedEvent } from './log.ts';
+import { LogProblem, placeText } from './log.ts';
+
+/** An event in the causal order of a run. */
+export interface TimelineEvent {
+  readonly logged: LoggedEvent;
+  readonly process: number;
+  /** The place among the events of the process, from 0, across its lives. */
+  readonly position: number;
+  /** The events of other contexts that this one directly follows. */
+  readonly causes: TimelineEvent[];
+  /** The vector clock: by process, the number of its events that came before this one. */
+  readonly needs: Int32Array;
+  /** Set if this is a restart and not an attempt: the processes of the new life. */
+  readonly restarted: readonly number[] | undefined;
+}
+
+/**
+ * Sorts all events so that causes come first, and otherwise by time. Adds one event for each restart. Clock entries for missing events are ignored.
+ * Throws LogProblem if the clocks form a cycle.
+ */
+export function timelineOf(
+  histories: readonly History[],
+  processCount: number,
+  processOf: (history: History) => number,
+): readonly TimelineEvent[] {
+  const lanes = Array.from({ length: processCount }, (): TimelineEvent[] => []);
+  const add = (logged: LoggedEvent, process: number, restarted?: readonly number[]): TimelineEvent => {
+    const lane = lanes[process] as TimelineEvent[];
+    const event = {
+      logged,
+      process,
+      position: lane.length,
+      causes: [],
+      needs: new Int32Array(processCount),
+      restarted,
+    };
+    lane.push(event);
+    return event;
+  };
+  const numbered = new Map<LoggedContext, Map<number, TimelineEvent>>();
+  const started = new Set<number>();
+  for (const life of new Set(histories.map(({ context }) => context.life))) {
+    const members = histories.filter(({ context }) => context.life === life);
+    const processes = members.map(processOf);
+    const again = members.find((history) => started.has(processOf(history)));
+    const lastEvents = processes.flatMap((process) => lanes[process]?.at(-1) ?? []);
+    const restart = again && add(restartOf(again), processOf(again), processes);
+    restart?.causes.push(...lastEvents);
+    for (const history of members) {
+      const process = processOf(history);
+      const events = history.events.map((logged) => add(logged, process));
+      if (restart !== undefined) events[0]?.causes.push(restart);
+      started.add(process);
+      numbered.set(
+        history.context,
+        new Map(events.map((event, place) => [ownCount(event.logged) ?? place + 1, event])),
+      );
+    }
+  }
+  for (const lane of lanes) {
+    const known = new Map<LoggedContext, number>();
+    for (const { logged, causes } of lane)
+      for (const { context, count } of logged.clock) {
+        if (context === logged.context || known.get(context) === count) continue;
+        known.set(context, count);
+        const cause = numbered.get(context)?.get(count);
+        if (cause !== undefined) causes.push(cause);
+      }
+  }
+  return sorted(lanes);
+}
+
+function restartOf({ context, place, time }: History): LoggedEvent {
+  return {
+    context,
+    place,
+    time,
+    label: '(restart)',
+    next: undefined,
+    isAborted: false,
+    accesses: [],
+    clock: [],
+    choices: [],
+  };
+}
+
+function sorted(lanes: readonly (readonly TimelineEvent[])[]): readonly TimelineEvent[] {
+  const order: TimelineEvent[] = [];
+  const taken = new Int32Array(lanes.length);
+  const isPending = ({ process, position }: TimelineEvent): boolean => position >= (taken[process] as number);
+  const heads = new Set(lanes.flatMap((lane) => lane[0] ?? []));
+  while (heads.size > 0) {
+    let next: TimelineEvent | undefined;
+    for (const head of heads)
+      if ((next === undefined || head.logged.time < next.logged.time) && !head.causes.some(isPending))
+        next = head;
+    if (next === undefined) throw cycleAmong([...heads], isPending);
+    const lane = lanes[next.process] as readonly TimelineEvent[];
+    inherit(next, lane[next.position - 1]);
+    for (const cause of next.causes) inherit(next, cause);
+    order.push(next);
+    taken[next.process] = next.position + 1;
+    heads.delete(next);
+    const following = lane[next.position + 1];
+    if (following !== undefined) heads.add(following);
+  }
+  return order;
+}
+
+function inherit({ needs }: TimelineEvent, cause: TimelineEvent | undefined): void {
+  if (cause === undefined || (needs[cause.process] as number) > cause.position) return;
+  for (let process = 0; process < needs.length; process += 1)
+    needs[process] = Math.max(needs[process] as number, cause.needs[process] as number);
+  needs[cause.process] = cause.position + 1;
+}
+
+function cycleAmong(
+  heads: readonly TimelineEvent[],
+  isPending: (event: TimelineEvent) => boolean,
+): LogProblem {
+  const causeOf = (event: TimelineEvent): TimelineEvent => event.causes.find(isPending) as TimelineEvent;
+  // After as many hops as there are processes, the walk is inside the cycle.
+  const event = heads.reduce(
+    (current) => heads.find(({ process }) => process === causeOf(current).process) as TimelineEvent,
+  );
+  return new LogProblem(
+    event.logged.place,
+    `The clocks put this event both before and after ${placeText(causeOf(event).logged.place)}. Check that all logs are of the same run.`,
+  );
+}

@@ -1,0 +1,71 @@
+import type { Value } from '../../runtime/tla/index.ts';
+import { TlaSet, TlaTuple, isFunctionLike, sameValue, toTlaString } from '../../runtime/tla/index.ts';
+import { stepName } from '../trace/index.ts';
+import type { TraceState } from '../trace/index.ts';
+import type { Arrow } from './diagram.ts';
+
+/** Finds the messages of a behaviour: elements that one process adds to a sequence, set or bag, and that another removes. */
+export function inferredArrows(states: readonly TraceState[]): readonly Arrow[] {
+  const arrows: Arrow[] = [];
+  const senders = new Map<string, number[]>();
+  const processes = states.map(({ step }) => step && stepName(step));
+  states.forEach(({ values }, to) => {
+    const balance = new Map<string, number>();
+    for (const [name, before] of states[to - 1]?.values ?? [])
+      countChanges(name, before, values.get(name) as Value, (key, change) =>
+        balance.set(key, (balance.get(key) ?? 0) + change),
+      );
+    for (const [key, change] of balance) {
+      const queue = senders.get(key) ?? [];
+      senders.set(key, queue);
+      if (change > 0) queue.push(...new Array<number>(Math.min(change, states.length)).fill(to));
+      for (const from of new Set(queue.splice(0, -change)))
+        if (processes[from] !== processes[to]) arrows.push({ from, to, isMessage: true });
+    }
+  });
+  return arrows;
+}
+
+function countChanges(
+  path: string,
+  before: Value,
+  after: Value,
+  count: (key: string, change: number) => void,
+): void {
+  if (sameValue(before, after)) return;
+  if (
+    isFunctionLike(before) &&
+    isFunctionLike(after) &&
+    before.size === after.size &&
+    !isBagOfRecords(before)
+  ) {
+    const keys = Array.from({ length: before.size }, (_, place) => before.keyAt(place));
+    if (keys.every((key, place) => sameValue(key, after.keyAt(place)))) {
+      keys.forEach((key, place) =>
+        countChanges(`${path}[${toTlaString(key)}]`, before.valueAt(place), after.valueAt(place), count),
+      );
+      return;
+    }
+  }
+  for (const [element, copies] of contentsOf(before)) count(`${path} ${toTlaString(element)}`, -copies);
+  for (const [element, copies] of contentsOf(after)) count(`${path} ${toTlaString(element)}`, copies);
+}
+
+/** A function from ids to numbers is more likely a set of counters than a bag. */
+function isBagOfRecords(value: Value): boolean {
+  return (
+    isFunctionLike(value) &&
+    value.size > 0 &&
+    isFunctionLike(value.keyAt(0)) &&
+    typeof value.valueAt(0) === 'number'
+  );
+}
+
+function contentsOf(value: Value): readonly (readonly [element: Value, copies: number])[] {
+  if (value instanceof TlaTuple || value instanceof TlaSet) return [...value].map((element) => [element, 1]);
+  if (!isFunctionLike(value)) return [];
+  return Array.from({ length: value.size }, (_, place) => {
+    const copies = value.valueAt(place);
+    return [value.keyAt(place), typeof copies === 'number' ? copies : 0];
+  });
+}

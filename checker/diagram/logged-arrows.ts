@@ -1,0 +1,61 @@
+import { loggedText, splitName } from '../conformance/index.ts';
+import type { LoggedAccess, TimelineEvent } from '../conformance/index.ts';
+import type { Arrow } from './diagram.ts';
+
+/** A write that no other process has read yet. */
+interface Sent {
+  readonly event: TimelineEvent;
+  readonly name: string;
+}
+
+/** Pairs each received value with the write that sent it. The other dependencies come from the clocks. */
+export function loggedArrows(timeline: readonly TimelineEvent[]): readonly Arrow[] {
+  const numbers = new Map(timeline.map((event, number) => [event, number]));
+  const unread = new Map<string, Sent[]>();
+  const hasMailboxes = timeline.some(({ logged }) =>
+    logged.accesses.some(({ isMessage }) => isMessage === true),
+  );
+  const keyOf = ({ indices, value }: LoggedAccess): string => [...indices, value].map(loggedText).join(' ');
+  return timeline.flatMap((event, to) => {
+    const senders = new Set<TimelineEvent>();
+    for (const access of event.logged.isAborted ? [] : event.logged.accesses) {
+      // PGo logs an old value for variables, but not for mailboxes or channels.
+      if (access.old !== undefined || (access.kind === 'read' && hasMailboxes && access.isMessage !== true))
+        continue;
+      const key = keyOf(access);
+      const writes = unread.get(key) ?? [];
+      unread.set(key, writes);
+      if (access.kind === 'write') {
+        writes.push({ event, name: splitName(access.variable)[1] });
+        continue;
+      }
+      const place = senderOf(event, access, writes);
+      if (place >= 0) senders.add((writes.splice(place, 1)[0] as Sent).event);
+    }
+    const direct = event.causes.filter((cause) => !event.causes.some((other) => follows(other, cause)));
+    return [...new Set([...senders, ...direct])].map((cause) => ({
+      from: numbers.get(cause) as number,
+      to,
+      isMessage: senders.has(cause),
+    }));
+  });
+}
+
+function follows({ needs }: TimelineEvent, { process, position }: TimelineEvent): boolean {
+  return (needs[process] as number) > position;
+}
+
+/** The write that the reader's clock names, or else the oldest plausible one; -1 if there is none. */
+function senderOf(
+  reader: TimelineEvent,
+  { variable, isMessage }: LoggedAccess,
+  writes: readonly Sent[],
+): number {
+  const named = writes.findIndex(({ event }) => reader.causes.includes(event));
+  if (named >= 0) return named;
+  const [, own] = splitName(variable);
+  return writes.findIndex(
+    ({ event, name }) =>
+      name === own && (isMessage === true || (event.process !== reader.process && follows(reader, event))),
+  );
+}

@@ -1,0 +1,107 @@
+import {
+  accessName,
+  differenceLines,
+  fileNotes,
+  historiesOf,
+  isStepRun,
+  loggedText,
+  placeText,
+  splitName,
+  timelineOf,
+} from '../conformance/index.ts';
+import type { ConformanceReport, Log } from '../conformance/index.ts';
+import { plainPainter } from '../trace/index.ts';
+import type { Box, Diagram } from './diagram.ts';
+import { loggedArrows } from './logged-arrows.ts';
+
+type Drawing = Pick<Diagram, 'lanes' | 'boxes' | 'arrows'>;
+
+/** Longer runs make a page that browsers open too slowly. */
+const mostBoxes = 100_000;
+const mostReasons = 20;
+
+/** Draws logs. With the report of a failed validation, the page opens at the failure. Throws LogProblem. */
+export function diagramOfLogs(title: string, logs: readonly Log[], report?: ConformanceReport): Diagram {
+  const { lanes, boxes, arrows } = isStepRun(logs) ? drawSteps(logs) : drawEvents(logs);
+  const problems = new Map(
+    report?.differences.map((difference) => [
+      placeText(difference),
+      differenceLines(difference, mostReasons, plainPainter).join('\n'),
+    ]),
+  );
+  const [failure] = problems.keys();
+  const focus = boxes.findIndex(({ place }) => place === failure);
+  const end = Math.min(boxes.length, Math.max(mostBoxes, focus + 1000));
+  const start = Math.max(0, end - mostBoxes);
+  return {
+    title,
+    verdict: report?.message ?? '',
+    notes: [
+      ...(end - start < boxes.length
+        ? [`The page shows events ${start + 1} to ${end} of ${boxes.length}.`]
+        : []),
+      ...(report?.notes ?? fileNotes(logs)),
+      ...(report?.knownDifferences ?? []).map(
+        ({ variable, count, reason }) => `Known difference in ${variable} (${count}): ${reason}`,
+      ),
+    ],
+    lanes,
+    boxes: boxes.slice(start, end).map((box) => ({ ...box, problem: problems.get(box.place) })),
+    arrows: arrows
+      .filter(({ from, to }) => from >= start && to < end)
+      .map((arrow) => ({ ...arrow, from: arrow.from - start, to: arrow.to - start })),
+    focus: focus < 0 ? undefined : focus - start,
+  };
+}
+
+function sortedNames(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+}
+
+function drawEvents(logs: readonly Log[]): Drawing {
+  const histories = historiesOf(logs);
+  const lanes = sortedNames(histories.map(({ context }) => context.name));
+  const timeline = timelineOf(histories, lanes.length, ({ context }) => lanes.indexOf(context.name));
+  const origin = timeline[0]?.logged.time ?? 0;
+  const boxes = timeline.map(
+    ({ process, restarted, logged: { label, next, isAborted, place, accesses, choices, time } }): Box => ({
+      lane: process,
+      label: splitName(label)[1],
+      kind: restarted !== undefined ? 'marker' : isAborted ? 'aborted' : 'step',
+      place: placeText(place),
+      details: [
+        ...accesses.map(
+          ({ kind, variable, indices, value }) =>
+            [
+              `${kind} ${accessName({ variable: splitName(variable)[1], indices })}`,
+              loggedText(value),
+            ] as const,
+        ),
+        ...(choices.length === 0 ? [] : [['choices', choices.join(', ')] as const]),
+        ...(next === undefined ? [] : [['next label', splitName(next)[1]] as const]),
+        ['time', `${(time - origin).toFixed(3)} ms`],
+      ],
+    }),
+  );
+  return { lanes, boxes, arrows: loggedArrows(timeline) };
+}
+
+/** Step logs do not name their messages, so they have no arrows. */
+function drawSteps(logs: readonly Log[]): Drawing {
+  const lines = logs
+    .flatMap(({ steps }) => steps)
+    .sort((a, b) => (a.sequence ?? a.place.line) - (b.sequence ?? b.place.line))
+    .map((step) => {
+      const { process = step.place.file } = step;
+      return { ...step, name: typeof process === 'string' ? process : JSON.stringify(process) };
+    });
+  const lanes = sortedNames(lines.map(({ name }) => name));
+  const boxes = lines.map(({ name, label = 'step', place, variables }): Box => ({
+    lane: lanes.indexOf(name),
+    label,
+    kind: 'step',
+    place: placeText(place),
+    details: Object.entries(variables).map(([variable, value]) => [variable, JSON.stringify(value)]),
+  }));
+  return { lanes, boxes, arrows: [] };
+}

@@ -1,0 +1,40 @@
+import { TlaFunctionLike, TlaSet, hashOf } from '../tla/index.ts';
+import type { Value } from '../tla/index.ts';
+
+/** Larger collections are sampled. Hashing a whole database in every event would make recording quadratic. */
+const mostHashedElements = 64;
+
+/**
+ * A 32-bit checksum that stands for a long value in a log, such as `#1a2b3c4d`. Equal values have equal digests. A large collection contributes its
+ * size and its first, middle and last element.
+ */
+export function digestOf(value: Value): string {
+  const sum = checksum(value);
+  // Numbers above 2^31 convert to text slowly.
+  return `#${(sum >>> 16).toString(16)}${(sum & 0xffff).toString(16).padStart(4, '0')}`;
+}
+
+function checksum(value: Value): number {
+  if (value instanceof TlaSet)
+    return value.size <= mostHashedElements
+      ? hashOf(value)
+      : sampled(value.size, (place) => hashOf(value.elementAt(place)));
+  if (!(value instanceof TlaFunctionLike)) return hashOf(value);
+  const { size } = value;
+  if (size > mostHashedElements)
+    return sampled(size, (place) => combined(hashOf(value.keyAt(place)), hashOf(value.valueAt(place))));
+  if (size === 0 || typeof value.keyAt(0) !== 'string') return hashOf(value);
+  // The fields of a record may be large collections.
+  let sum = size;
+  for (let place = 0; place < size; place += 1)
+    sum = combined(combined(sum, hashOf(value.keyAt(place))), checksum(value.valueAt(place)));
+  return sum;
+}
+
+function sampled(size: number, hashAt: (place: number) => number): number {
+  return combined(combined(combined(size, hashAt(0)), hashAt(size >> 1)), hashAt(size - 1));
+}
+
+function combined(sum: number, hash: number): number {
+  return (Math.imul(sum ^ (sum >>> 15), 0x01000193) + hash) | 0;
+}
