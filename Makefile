@@ -10,7 +10,7 @@ DIST := dist/.built
 SOURCES := $(shell find compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants lint format typecheck pack clean
+.PHONY: help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -83,6 +83,9 @@ mutants: $(MODULES) ## Write specs/*/mutants/: the specs, each with a defect fro
 
 check-mutants: mutants ## See that every mutant of the specs is caught (SYSTEM=raftkvs for those of one)
 	npx tsx test/specs/check-models.ts mutants $(SYSTEM)
+
+conformance: $(DIST) ## Record and validate runs of all systems and their planted defects; writes docs/conformance-results.md (SYSTEM=name for one)
+	npx tsx test/conformance/run.ts $(SYSTEM)
 
 lint: $(MODULES) ## Check the architecture, the code and its format
 	npx eslint . --max-warnings 0

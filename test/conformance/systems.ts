@@ -1,0 +1,82 @@
+import type * as locksvc from '../../generated/locksvc/locksvc.ts';
+import * as raftkvs from '../../generated/raftkvs/raftkvs.ts';
+import { loadCompiled } from '../specs/compiled-spec.ts';
+import type { RaftkvsModule } from '../specs/raftkvs/cluster.ts';
+import { mutants } from '../specs/raftkvs/mutants.ts';
+import { FaultyMailboxes } from './faulty-mailboxes.ts';
+import { recordCluster } from './raftkvs-cluster.ts';
+import { recordSimulation } from './raftkvs-simulation.ts';
+import type { Recording } from './recording.ts';
+import { recordDqueue, recordLocksvc } from './tcp-systems.ts';
+import type { Bindings } from './tcp-systems.ts';
+
+/** The runs that `make conformance` makes of one system. */
+export interface System {
+  readonly name: string;
+  /** Correct runs, by description. */
+  readonly runs: Readonly<Record<string, () => Promise<Recording>>>;
+  /** Runs with a planted defect. `text` is the mutant's spec. */
+  defectiveRuns(mutant: string, text: string): AsyncIterable<Recording>;
+  /** True if the defects are planted in the bindings, and not compiled from the mutants. */
+  readonly hasDefectiveBindings?: boolean;
+  /** The mutants whose runs validation does not reject, each with the reason. */
+  readonly undetected: Readonly<Record<string, string>>;
+}
+
+const fairness = 'It only drops fairness, and a finite run cannot violate fairness.';
+
+/** dqueue's mutants change mapping macros, which programs do not run. These bindings have defects of the same kinds. */
+const dqueueDefects: Readonly<Record<string, Bindings>> = {
+  unbounded: { channelSize: 1000 },
+  lossy: { net: (inner) => new FaultyMailboxes(inner, 'lose') },
+  unordered: { net: (inner) => new FaultyMailboxes(inner, 'reorder') },
+  duplicating: { net: (inner) => new FaultyMailboxes(inner, 'duplicate') },
+  inventing: { firstItem: 2 },
+};
+
+const simulatedSteps = 6000;
+const mostSeeds = 30;
+
+export const systems: readonly System[] = [
+  {
+    name: 'locksvc',
+    runs: { '5 clients over TCP': () => recordLocksvc(1000) },
+    async *defectiveRuns(_mutant, text) {
+      yield await recordLocksvc(100, (await loadCompiled('locksvc', text)) as typeof locksvc);
+    },
+    undetected: { lazy_server: fairness },
+  },
+  {
+    name: 'dqueue',
+    hasDefectiveBindings: true,
+    runs: { '2 producers and 2 consumers over TCP': () => recordDqueue(1000) },
+    async *defectiveRuns(mutant) {
+      yield await recordDqueue(40, dqueueDefects[mutant]);
+    },
+    undetected: {
+      lazy_consumer: fairness,
+      last_only: 'No archetype reads the output back, so no log shows its contents.',
+    },
+  },
+  {
+    name: 'raftkvs',
+    runs: {
+      '1 server, killed and restarted twice': () => recordCluster({ servers: 1, requests: 60, crashes: 2 }),
+      '3 servers': () => recordCluster({ servers: 3, requests: 1500, crashes: 0 }),
+      '3 servers, slow disks, leader killed and restarted twice': () =>
+        recordCluster({ servers: 3, requests: 60, crashes: 2, hasSlowDisks: true }),
+      '5 servers, leader killed and restarted twice': () =>
+        recordCluster({ servers: 5, requests: 60, crashes: 2 }),
+      'simulated: partitions and crashes': () => recordSimulation(raftkvs, 'partitions', 1, simulatedSteps),
+      'simulated: membership changes and lost disks': () =>
+        recordSimulation(raftkvs, 'everything', 1, simulatedSteps),
+    },
+    async *defectiveRuns(mutant, text) {
+      const module = (await loadCompiled('raftkvs', text)) as RaftkvsModule;
+      const trial = mutants.find(({ name }) => name.replaceAll('-', '_') === mutant)?.under ?? 'partitions';
+      for (let seed = 1; seed <= mostSeeds; seed += 1)
+        yield await recordSimulation(module, trial, seed, simulatedSteps);
+    },
+    undetected: {},
+  },
+];
