@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
 import { fill, runLoad } from './raftkvs/load.ts';
@@ -25,7 +26,7 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
   --value-bytes 100    bytes per value
   --no-etcd            raftkvs only
   --idle               instead: CPU of idle servers over 10 s
-  --endurance 200000   instead: puts/s after 10,000 and after so many puts
+  --endurance 200000   instead: memory and disk over so many puts, then a restart
   --profile            also where the servers' CPU time goes
   --help               prints this
 
@@ -82,6 +83,7 @@ async function compare(options: Options, withEtcd: boolean): Promise<void> {
   try {
     const rows: Row[] = [];
     const profiles = join(directory, 'profiles');
+    mkdirSync(profiles);
     const nodeArguments = options.profile ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
     const starts = [() => startRaftkvs(Math.max(...options.clients), nodeArguments)];
     const etcd = withEtcd ? etcdVersion() : undefined;
@@ -129,42 +131,10 @@ async function idle(): Promise<void> {
   }
 }
 
-const enduranceClients = 100;
-const enduranceFirst = 10_000;
-const enduranceWindow = 10_000;
-
-/** Rates over windows of puts that end at 10,000 (after a warm-up of as many) and at `total`. */
-async function endurance(total: number, options: Options): Promise<void> {
-  if (total < enduranceFirst + 2 * enduranceWindow)
-    throw new RangeError('--endurance expects at least 30000');
-  const cluster = await startRaftkvs(enduranceClients);
-  try {
-    const putMany = async (count: number): Promise<number> => {
-      const begin = performance.now();
-      for (let done = 0; done < count; done += options.keyCount) {
-        await fill(
-          cluster.client,
-          enduranceClients,
-          Math.min(options.keyCount, count - done),
-          options.valueBytes,
-        );
-      }
-      return (1000 * count) / (performance.now() - begin);
-    };
-    await putMany(enduranceFirst);
-    const early = await putMany(enduranceWindow);
-    await putMany(total - enduranceFirst - 2 * enduranceWindow);
-    const late = await putMany(enduranceWindow);
-    const cells = [
-      [String(enduranceFirst), early.toFixed(0)],
-      [String(total), late.toFixed(0)],
-      ['late / early', (late / early).toFixed(2)],
-    ];
-    process.stdout.write(`${table(['puts so far', 'puts/s'], cells)}\n`);
-    save('raftkvs-endurance', { total, early, late });
-  } finally {
-    await cluster.stop();
-  }
+async function endure(total: number, { keyCount, valueBytes }: Options): Promise<void> {
+  const result = await endurance(total, keyCount, valueBytes);
+  process.stdout.write(enduranceText(result));
+  save('raftkvs-endurance', result);
 }
 
 function sleep(milliseconds: number): Promise<void> {
@@ -206,7 +176,7 @@ async function main(): Promise<void> {
   };
   if (values.help) process.stdout.write(`${usage}\n`);
   else if (values.idle) await idle();
-  else if (values.endurance !== undefined) await endurance(positive('endurance', values.endurance), options);
+  else if (values.endurance !== undefined) await endure(positive('endurance', values.endurance), options);
   else await compare(options, !values['no-etcd']);
 }
 

@@ -15,17 +15,21 @@ const usage = `raftkvs-client reads and writes a replicated key-value store.
 
   raftkvs-client -c FILE [-clientId ID] [-f WORKLOAD] [--give-up DURATION]
 
-  -clientId, --client-id ID  which client of the configuration this is, from 1; one process at a time may use an id.
-                             Any number of clients need none, once all servers are of this version
-  -c, --config FILE          the configuration, in YAML; the same file for every server and client
-  -f, --workload FILE        reads commands from a file instead of standard input
-  --give-up DURATION         gives up a request after so long without an answer (5s); without it, keeps trying
+  -c, --config FILE          the configuration, in YAML
+  -clientId, --client-id ID  which client of the configuration this is, from 1;
+                             needed only with servers of the first version
+  -f, --workload FILE        reads commands from a file, not standard input
+  --give-up DURATION         gives up a request after so long without an answer
+                             (5s); without it, keeps trying
   -h, --help                 prints this
 
-Commands, one per line: get KEY, put KEY VALUE, delete KEY, cas KEY [OLD] NEW, list [PREFIX] [LIMIT] [FROM], add-server,
-remove-server, help, quit. Words with spaces go in double quotes.
-Answers, one per line on standard output: KEY VALUE, or "key not found". Messages go to standard error.
-Exit codes: 0 every request was answered, 1 some were not, or the configuration cannot be used, 2 wrong usage, 70 internal error.
+Commands, one per line: get KEY, put KEY VALUE, delete KEY, cas KEY [OLD] NEW,
+list [PREFIX] [LIMIT] [FROM], add-server, remove-server, help, quit. Words with
+spaces go in double quotes. Answers go to standard output, one per line:
+KEY VALUE, or "key not found". Messages go to standard error.
+
+Exit codes: 0 every request was answered, 1 some were not, or the configuration
+cannot be used, 2 wrong usage, 70 internal error.
 
 Example: echo 'put color blue' | raftkvs-client -c configs/local-3.yaml`;
 

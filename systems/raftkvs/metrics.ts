@@ -45,12 +45,22 @@ export function newServerMetrics(server: MeteredServer): ServerMetrics {
     },
   });
   gauge('raftkvs_term', 'The current term.', () => server.status().term);
-  gauge('raftkvs_log_entries', 'Entries in the log.', () => server.status().logLength);
+  gauge(
+    'raftkvs_log_entries',
+    'Entries in the log, with those that a snapshot replaced.',
+    () => server.status().logLength,
+  );
   gauge(
     'raftkvs_commit_index',
     'Index of the last entry known to be committed.',
     () => server.status().commitIndex,
   );
+  gauge(
+    'raftkvs_snapshot_index',
+    'Index of the last entry in the snapshot.',
+    () => server.status().snapshotIndex,
+  );
+  gauge('raftkvs_learner', '1 while the server does not count.', () => Number(server.status().isLearner));
   gauge('raftkvs_keys', 'Keys in the state machine.', () => server.status().keys);
   gauge('process_cpu_seconds', 'CPU time, user and system.', () => {
     const { user, system } = process.cpuUsage();

@@ -9,7 +9,7 @@ const askIntervalMilliseconds = 100;
 /** A server of the first version is recognised by its silence, within this time. */
 const recognitionMilliseconds = 400;
 /** A server that was just upgraded is dialled again within this time. */
-const redialMilliseconds = 3_000;
+const redialMilliseconds = 2_000;
 
 /** `versions` of the specification: the founders that are known to be of the first version, and those known not to be. */
 export class PeerVersions extends Gauge {

@@ -7,10 +7,14 @@ debug: false # true: one log line per message
 persist: true
 dataDir: data/local-1
 
+# A snapshot replaces most of the log when that has so many entries.
+# snapshotEntries: 20000
+
 # A client that got no answer for so long asks again, perhaps another server.
 clientRequestTimeout: 1500ms
 
-# The failure detector asks each server's monitor. What it says only spares messages to the dead; 200ms is quicker, and costs idle servers more.
+# The failure detector asks each server's monitor, so that clients leave a dead leader soon. A silent monitor gets
+# the longer of timeout and leaderElection.timeout.
 fd:
   pullInterval: 400ms
   timeout: 100ms
@@ -39,6 +43,9 @@ servers:
     mailboxAddr: 127.0.0.1:8001
     monitorAddr: 127.0.0.1:9001
 
+# Servers that join later go under addedServers, in the same form. numServers never changes.
+
+# Clients need an entry only to use -clientId.
 # One process may run several clients at once: they share an address when written as a range.
 clients:
   1:

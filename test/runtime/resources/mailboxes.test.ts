@@ -15,8 +15,7 @@ import {
   sameValue,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness, until } from './harness.ts';
-import type { TestAttempt } from './harness.ts';
+import { codeOf, Harness, TestAttempt, until } from './harness.ts';
 import { resourceSuite } from './resource-suite.ts';
 
 const open: { close(): Promise<void> }[] = [];
@@ -476,6 +475,37 @@ describe('relaxed mailboxes with reply routes', () => {
     open.push(options.hub);
     for (const more of [{ replyRoutes: true }, { isUrgent: () => true }])
       expect(codeOf(() => newTcpMailboxes({ ...options, ...more }))).toBe('OPTION_INVALID');
+  });
+
+  it('let urgent messages overtake the disk while the host allows it', async () => {
+    let maySkip = false;
+    const world = await pair(newRelaxedMailboxes, {
+      isUrgent: (message) => message !== 'usual',
+      urgentSkipsDisk: () => maySkip,
+    });
+    const held: (() => void)[] = [];
+    const commit = (message: Value): void => {
+      const attempt = new TestAttempt(
+        { durable: () => undefined, release: (effect) => void held.push(effect) },
+        1,
+      );
+      world.near.writeAt(attempt, 2, message);
+      attempt.commitNow();
+    };
+    commit('held');
+    maySkip = true;
+    commit('usual');
+    commit('overtaking');
+    expect(await receive(world, world.far, 2)).toBe('overtaking');
+    expect(held).toHaveLength(2);
+  });
+
+  it('learn the features of a peer without sending it a message', async () => {
+    const world = await pair(newRelaxedMailboxes);
+    expect(world.near.featuresOf(2)).toBeUndefined();
+    world.near.connect(2);
+    await expect.poll(() => world.near.featuresOf(2), { timeout: 10_000 }).toEqual([]);
+    expect(world.hubs[0].counters.messagesOut).toBe(0);
   });
 
   it('send urgent messages by a connection of their own', async () => {

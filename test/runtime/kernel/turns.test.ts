@@ -1,0 +1,30 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { Turns } from '../../../runtime/kernel/turns.ts';
+
+/** For each input, whether the action that it defers runs before `respond` returns. */
+async function answeredAtOnce(sources: readonly object[]): Promise<boolean[]> {
+  const turns = new Turns();
+  const results: boolean[] = [];
+  for (const source of sources) {
+    let runs = 0;
+    turns.respond(source, () => turns.defer(() => void (runs += 1)));
+    results.push(runs === 1);
+    await setImmediate();
+    expect(runs).toBe(1);
+  }
+  return results;
+}
+
+it('a single peer is answered at once, until another one is heard', async () => {
+  const [a, b] = [{}, {}];
+  expect(await answeredAtOnce([a, a, a, a, a, b, a])).toEqual([
+    false,
+    false,
+    false,
+    true,
+    true,
+    false,
+    false,
+  ]);
+});
