@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { access, mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { Level } from 'level';
 import { DirectoryGuard } from './directory-guard.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
@@ -16,6 +16,8 @@ import { Damage } from './leveldb/damage.ts';
 import { inspectDatabase } from './leveldb/inspection.ts';
 import type { Inspection } from './leveldb/inspection.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
+
+const operationsPerTurn = 1_000;
 
 export interface LevelStorageOptions {
   /**
@@ -130,13 +132,19 @@ export class LevelStorage implements IdentifiedStorage {
     // A server with little to do writes one record at a time, and `put` costs half of what a batch of one does.
     if (batch.length === 1 && first?.kind === 'put')
       return this.database.put(dataPrefix + first.key, first.value, { sync: true });
-    const operations = batch.map((operation) => {
+    return this.writeMany(batch);
+  }
+
+  /** Serves the event loop while it hands a large batch to LevelDB. The batch is still one atomic write. */
+  private async writeMany(batch: readonly StorageOperation[]): Promise<void> {
+    const chained = this.database.batch();
+    for (const operation of batch) {
       const key = dataPrefix + operation.key;
-      return operation.kind === 'put'
-        ? { type: 'put' as const, key, value: operation.value }
-        : { type: 'del' as const, key };
-    });
-    return this.database.batch(operations, { sync: true });
+      if (operation.kind === 'put') chained.put(key, operation.value);
+      else chained.del(key);
+      if (chained.length % operationsPerTurn === 0) await setImmediate();
+    }
+    await chained.write({ sync: true });
   }
 }
 
