@@ -2265,7 +2265,7 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2379
+ * DivergedTerm, raftkvs.tla:2382
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2273,18 +2273,18 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2380 */
+/** DivergedLogs, raftkvs.tla:2383 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2382_40), 1, $2382_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2385_40), 1, $2385_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2384_33)
+      /* value: */ concat('old', toStringOf(number_), $2387_33)
     )
   );
   return (iface.memo[25] ??= makeFunction(
@@ -2292,17 +2292,17 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2386_45)
+      () => equals(i, 1, $2389_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2387_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2386_13
+        : equals(i, 2, $2390_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2389_13
     ),
-    $2385_8
+    $2388_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2391
+ * LogsAfterLoss, raftkvs.tla:2394
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
@@ -2318,13 +2318,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2394_67)),
-              $2394_34
+              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2397_67)),
+              $2397_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2395_46), 1, $2395_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2398_46), 1, $2398_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2335,12 +2335,12 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2397_26) ? 2 : equals(i, 2, $2397_47) ? 0 : 1,
-        $2394_13
+        equals(i, 1, $2400_26) ? 2 : equals(i, 2, $2400_47) ? 0 : 1,
+        $2397_13
       ),
-      $2393_9
+      $2396_9
     ),
-    $2392_5
+    $2395_5
   ));
 }
 
@@ -5473,37 +5473,46 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
           // raftkvs.tla:1697
+          const learners = iface.readAt(frame.joining, srvId);
+          if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
           if (reachable === undefined) return BLOCKED;
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          const joining = iface.readAt(frame.joining, srvId);
-          if (joining === undefined) return BLOCKED;
           const working = lazy(
-            () => difference(
-              unionWith(union(reachable, heard, $1698_44), srvId, $1698_44b),
-              domain(joining, $1698_95),
-              $1698_43
+            () => setFilter(
+              unionWith(union(reachable, heard, $1699_50), srvId, $1699_50b),
+              (j) => !inDomain(j, learners, $1700_54, $1700_48) ||
+                equals(
+                  fieldOf(applyFunction(learners, j, $1700_73), 'name', $1700_73b),
+                  fieldOf(
+                    applyFunction(fieldOf(config(), 'incarnations', $1700_92), j, $1700_92b),
+                    'name',
+                    $1700_92c
+                  ),
+                  $1700_73c
+                ),
+              $1699_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1699_59),
-              lazy(() => fieldOf(cmd(), 'value', $1699_71)),
+              fieldOf(cmd(), 'server', $1701_59),
+              lazy(() => fieldOf(cmd(), 'value', $1701_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1700_41) &&
+            () => equals(refusal_2(), noValue(iface), $1702_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1700_80),
-                fieldOf(sm, 'sessions', $1700_97)
+                fieldOf(request, 'msource', $1702_80),
+                fieldOf(sm, 'sessions', $1702_97)
               )
           );
           // raftkvs.tla:738
@@ -5515,8 +5524,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1702_80)),
-                  fieldOf(cmd(), 'value', $1702_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1704_80)),
+                  fieldOf(cmd(), 'value', $1704_92)
                 )
                 : config(),
               'index',
@@ -5537,9 +5546,9 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1703_47),
+                    /* client: */ fieldOf(request, 'msource', $1705_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1703_64),
+                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1705_64),
                       record$34(/* members: */ indexed),
                       $741_49
                     )
@@ -5572,26 +5581,26 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         case 1: {
-          // raftkvs.tla:1708
+          // raftkvs.tla:1710
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1708_37);
-          const j_count = elementCount(j_set, $1708_37);
+          const j_set = domain(joining, $1710_37);
+          const j_count = elementCount(j_set, $1710_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1708_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1710_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1708_67), 'name', $1708_67b));
-          // raftkvs.tla:1709
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1710_67), 'name', $1710_67b));
+          // raftkvs.tla:1711
           if (!(isMember(iface, config(), j) &&
             notEquals(
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1709_58), j, $1709_58b),
+                applyFunction(fieldOf(config(), 'incarnations', $1711_58), j, $1711_58b),
                 'name',
-                $1709_58c
+                $1711_58c
               ),
               name(),
-              $1709_58d
+              $1711_58d
             )))
             return BLOCKED;
           // raftkvs.tla:732
@@ -5608,18 +5617,18 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1711
+          // raftkvs.tla:1713
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1711_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1713_72))
           );
           // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1712_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1714_47),
               'index',
               () => add(lastIndex(iface, xlog), 1, $738_69),
               $738_44
@@ -5673,19 +5682,19 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         default: {
-          // raftkvs.tla:1717
+          // raftkvs.tla:1719
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1717_51), $1717_44),
-              fieldOf(config(), 'voters', $1717_68),
-              $1717_44b
+              domain(fieldOf(config(), 'servers', $1719_51), $1719_44),
+              fieldOf(config(), 'voters', $1719_68),
+              $1719_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1717_37
+            $1719_37
           );
-          const j_count = elementCount(j_set, $1717_37);
+          const j_count = elementCount(j_set, $1719_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1717_37);
+          const j = elementAt(j_set, iface.choose(2, j_count), $1719_37);
           // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -5700,43 +5709,47 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1719
+          // raftkvs.tla:1721
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          if (!(!inDomain(j, joining, $1719_41, $1719_35) ||
+          if (!(!inDomain(j, joining, $1721_41, $1721_35) ||
             equals(
-              fieldOf(applyFunction(joining_2, j, $1719_66), 'name', $1719_66b),
+              fieldOf(applyFunction(joining_2, j, $1721_66), 'name', $1721_66b),
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1719_91), j, $1719_91b),
+                applyFunction(fieldOf(config(), 'incarnations', $1721_91), j, $1721_91b),
                 'name',
-                $1719_91c
+                $1721_91c
               ),
-              $1719_66c
+              $1721_66c
             )))
             return BLOCKED;
-          // raftkvs.tla:1720
+          // raftkvs.tla:1722
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1720_35),
+            applyFunction(matchIndex, j, $1722_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1720_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1720_81)
+              fieldOf(config(), 'index', $1722_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1722_81)
             ),
-            $1720_35b
+            $1722_35b
           ))
             return BLOCKED;
+          // raftkvs.tla:1723
+          const heard = iface.readAt(frame.heard, srvId);
+          if (heard === undefined) return BLOCKED;
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1723_45))) return BLOCKED;
           // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1721_69), $1721_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1724_69), $1724_43),
               'index',
               () => add(lastIndex(iface, xlog), 1, $738_69),
               $738_44
@@ -5818,7 +5831,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1737
+  // raftkvs.tla:1740
   frame.greeted = emptySet;
 }
 
@@ -5832,58 +5845,58 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1742
+  // raftkvs.tla:1745
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1743
+    // raftkvs.tla:1746
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1745
+        // raftkvs.tla:1748
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1745_27) &&
-          notEquals(fieldOf(config, 'cluster', $1745_55), unknown_(iface), $1745_55b)))
+        if (!(equals(cluster, unknown_(iface), $1748_27) &&
+          notEquals(fieldOf(config, 'cluster', $1748_55), unknown_(iface), $1748_55b)))
           return BLOCKED;
-        // raftkvs.tla:1746
+        // raftkvs.tla:1749
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1746_49), $1746_27)) return BLOCKED;
-        // raftkvs.tla:1747
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1747_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1749_49), $1749_27)) return BLOCKED;
+        // raftkvs.tla:1750
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1750_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1750
+        // raftkvs.tla:1753
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1750_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1750_64), $1750_57, $1750_47)))
+        if (!(asBoolean(isLearner, $1753_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1753_64), $1753_57, $1753_47)))
           return BLOCKED;
-        // raftkvs.tla:1751
+        // raftkvs.tla:1754
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1751_27), srvId, $1751_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1754_27), srvId, $1754_27b),
             'name',
-            $1751_27c
+            $1754_27c
           ),
           incarnation,
-          $1751_27d
+          $1754_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1752
+        // raftkvs.tla:1755
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1752_49), srvId, $1752_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1755_49), srvId, $1755_49b),
             'index',
-            $1752_49c
+            $1755_49c
           ),
-          $1752_27
+          $1755_27
         ))
           return BLOCKED;
         // raftkvs.tla:683
@@ -5893,12 +5906,12 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:1756
+        // raftkvs.tla:1759
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1756_27) && asBoolean(isVouchedFor, $1756_47))) return BLOCKED;
+        if (!(asBoolean(isLearner, $1759_27) && asBoolean(isVouchedFor, $1759_47))) return BLOCKED;
         // raftkvs.tla:683
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
         // raftkvs.tla:684
@@ -5906,73 +5919,73 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:1761
+        // raftkvs.tla:1764
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1761_27) && memberOf(srvId, founders(iface), $1761_47))) return BLOCKED;
-        // raftkvs.tla:1762
+        if (!(asBoolean(isLearner, $1764_27) && memberOf(srvId, founders(iface), $1764_47))) return BLOCKED;
+        // raftkvs.tla:1765
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1762_27)) return BLOCKED;
-        // raftkvs.tla:1763
+        if (!equals(lastIndex(iface, log), 0, $1765_27)) return BLOCKED;
+        // raftkvs.tla:1766
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1763_35);
-        // raftkvs.tla:1764
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1766_35);
+        // raftkvs.tla:1767
         if (!forAll(
-          domain(known, $1764_40),
-          (j) => notEquals(applyFunction(known, j, $1764_55), 'data', $1764_55b),
-          $1764_31
+          domain(known, $1767_40),
+          (j) => notEquals(applyFunction(known, j, $1767_55), 'data', $1767_55b),
+          $1767_31
         ))
           return BLOCKED;
-        // raftkvs.tla:1765
-        if (subsetOf(contacts(iface), domain(known, $1765_48), $1765_29)) {
+        // raftkvs.tla:1768
+        if (subsetOf(contacts(iface), domain(known, $1768_48), $1768_29)) {
           // raftkvs.tla:683
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:684
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1767
+          // raftkvs.tla:1770
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1769
+          // raftkvs.tla:1772
           switch (iface.choose(1, 3)) {
             case 0: {
-              // raftkvs.tla:1770
+              // raftkvs.tla:1773
               if (!hasQuorum$lazy(
                 iface,
                 config,
                 lazy(
                   () => setFilter(
-                    domain(known, $1770_64),
-                    (j) => equals(applyFunction(known, j, $1770_79), 'new', $1770_79b),
-                    $1770_57
+                    domain(known, $1773_64),
+                    (j) => equals(applyFunction(known, j, $1773_79), 'new', $1773_79b),
+                    $1773_57
                   )
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1771
+              // raftkvs.tla:1774
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1771_39)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1774_39)) return BLOCKED;
               // raftkvs.tla:683
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:684
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1773
+              // raftkvs.tla:1776
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             case 1: {
-              // raftkvs.tla:1775
+              // raftkvs.tla:1778
               const j_set = difference(
                 contacts(iface),
-                union(domain(known, $1775_57), greeted, $1775_57b),
-                $1775_45
+                union(domain(known, $1778_57), greeted, $1778_57b),
+                $1778_45
               );
-              const j_count = elementCount(j_set, $1775_45);
+              const j_count = elementCount(j_set, $1778_45);
               if (j_count === 0) return BLOCKED;
-              const j = elementAt(j_set, iface.choose(2, j_count), $1775_45);
-              // raftkvs.tla:1776
+              const j = elementAt(j_set, iface.choose(2, j_count), $1778_45);
+              // raftkvs.tla:1779
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
               if (!isNew(iface, versions, j)) return BLOCKED;
@@ -6077,19 +6090,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   }
                 }
               }
-              // raftkvs.tla:1778
-              greeted = unionWith(greeted, j, $1778_48);
-              // raftkvs.tla:1779
+              // raftkvs.tla:1781
+              greeted = unionWith(greeted, j, $1781_48);
+              // raftkvs.tla:1782
               if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1782
+              // raftkvs.tla:1785
               const joinTimeout = iface.read(frame.joinTimeout);
               if (joinTimeout === undefined) return BLOCKED;
-              if (!(notEquals(greeted, emptySet, $1782_39) && asBoolean(joinTimeout, $1782_55)))
+              if (!(notEquals(greeted, emptySet, $1785_39) && asBoolean(joinTimeout, $1785_55)))
                 return BLOCKED;
-              // raftkvs.tla:1783
+              // raftkvs.tla:1786
               greeted = emptySet;
             }
           }
@@ -6131,15 +6144,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1802
+  // raftkvs.tla:1805
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1804
-    if (!greaterThan(fieldOf(config, 'index', $1804_23), 0, $1804_23b)) return BLOCKED;
-    // raftkvs.tla:1805
+    // raftkvs.tla:1807
+    if (!greaterThan(fieldOf(config, 'index', $1807_23), 0, $1807_23b)) return BLOCKED;
+    // raftkvs.tla:1808
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6147,7 +6160,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1808_34) ? applyFunction(matchIndex, srvId, $1808_61) : committed
+      () => equals(state, leader(iface), $1811_34) ? applyFunction(matchIndex, srvId, $1811_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6156,12 +6169,12 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1815
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1815_35), $1815_27) &&
-      greaterOrEqual(written(), committed, $1815_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1815_73), committed, $1815_73b)))
+    // raftkvs.tla:1818
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1818_35), $1818_27) &&
+      greaterOrEqual(written(), committed, $1818_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1818_73), committed, $1818_73b)))
       return BLOCKED;
-    // raftkvs.tla:1816
+    // raftkvs.tla:1819
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
@@ -6174,26 +6187,26 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1821
+    // raftkvs.tla:1824
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$37(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1821_70), $1821_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1824_70), $1824_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1822
+    // raftkvs.tla:1825
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1822_25) &&
+    if (equals(state_2, leader(iface), $1825_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1822_69), $1822_62), $1822_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1825_69), $1825_62), $1825_50),
         maxSessions(iface),
-        $1822_50b
+        $1825_50b
       )) {
-      // raftkvs.tla:1824
+      // raftkvs.tla:1827
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6206,16 +6219,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1825_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1828_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1826
+      // raftkvs.tla:1829
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1828
+      // raftkvs.tla:1831
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6232,14 +6245,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1838
+  // raftkvs.tla:1841
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1840
+  // raftkvs.tla:1843
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6263,25 +6276,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1845
+  // raftkvs.tla:1848
   frame.servers = contacts(iface);
-  // raftkvs.tla:1846
-  frame.leader = nil(iface);
   // raftkvs.tla:1849
+  frame.leader = nil(iface);
+  // raftkvs.tla:1852
   frame.reqIdx = 0;
-  // raftkvs.tla:1850
+  // raftkvs.tla:1853
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1854
+  // raftkvs.tla:1857
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1855
-  reqIdx = add(reqIdx, 1, $1855_23);
+  // raftkvs.tla:1858
+  reqIdx = add(reqIdx, 1, $1858_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6293,44 +6306,44 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const req = frame.req;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1858
-  if (equals(leader_2, nil(iface), $1858_17)) {
-    // raftkvs.tla:1859
+  // raftkvs.tla:1861
+  if (equals(leader_2, nil(iface), $1861_17)) {
+    // raftkvs.tla:1862
     const i_set = servers;
-    const i_count = elementCount(i_set, $1859_29);
+    const i_count = elementCount(i_set, $1862_29);
     if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1859_29);
-    // raftkvs.tla:1861
+    const i = elementAt(i_set, iface.choose(0, i_count), $1862_29);
+    // raftkvs.tla:1864
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs.tla:1861
+        // raftkvs.tla:1864
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1861_37)) return BLOCKED;
+        if (!!asBoolean(fd, $1864_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1861
+        // raftkvs.tla:1864
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1861_57)) return BLOCKED;
+        if (!asBoolean(timeout, $1864_57)) return BLOCKED;
       }
     }
-    // raftkvs.tla:1862
+    // raftkvs.tla:1865
     leader_2 = i;
   }
-  // raftkvs.tla:1865
-  if (equals(session, nil(iface), $1865_17)) {
-    // raftkvs.tla:1866
+  // raftkvs.tla:1868
+  if (equals(session, nil(iface), $1868_17)) {
+    // raftkvs.tla:1869
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
-    if (memberOf(leader_2, fieldOf(versions, 'old', $1866_32), $1866_21)) {
-      // raftkvs.tla:1866
-      session = fieldOf(req, 'session', $1866_59);
+    if (memberOf(leader_2, fieldOf(versions, 'old', $1869_32), $1869_21)) {
+      // raftkvs.tla:1869
+      session = fieldOf(req, 'session', $1869_59);
     }
   }
-  // raftkvs.tla:1868
-  if (notEquals(session, nil(iface), $1868_17) && isOfFirstVersion(iface, req)) {
+  // raftkvs.tla:1871
+  if (notEquals(session, nil(iface), $1871_17) && isOfFirstVersion(iface, req)) {
     // raftkvs.tla:656
     if (asBoolean(exploreFail(iface), $656_13)) {
       // raftkvs.tla:657
@@ -6361,13 +6374,13 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1870
+    // raftkvs.tla:1873
     if (!iface.write(frame.timeout, true)) return BLOCKED;
     frame.leader = leader_2;
     frame.session = session;
     return label$AClient_receiveResponse;
   } else {
-    // raftkvs.tla:1871
+    // raftkvs.tla:1874
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
     if (isNew(iface, versions, leader_2)) {
@@ -6380,12 +6393,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             if (!iface.writeAt(
               frame.net,
               leader_2,
-              equals(session, nil(iface), $1873_25)
+              equals(session, nil(iface), $1876_25)
                 ? clientRequest(
                   iface,
                   openSessionCommand(iface, req),
                   nil(iface),
-                  fieldOf(req, 'nonce', $1873_88),
+                  fieldOf(req, 'nonce', $1876_88),
                   iface.self,
                   leader_2
                 )
@@ -6406,12 +6419,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         if (!iface.writeAt(
           frame.net,
           leader_2,
-          equals(session, nil(iface), $1873_25)
+          equals(session, nil(iface), $1876_25)
             ? clientRequest(
               iface,
               openSessionCommand(iface, req),
               nil(iface),
-              fieldOf(req, 'nonce', $1873_88),
+              fieldOf(req, 'nonce', $1876_88),
               iface.self,
               leader_2
             )
@@ -6419,21 +6432,21 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1875
+      // raftkvs.tla:1878
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:1878
+      // raftkvs.tla:1881
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1878_23)) return BLOCKED;
-      // raftkvs.tla:1879
+      if (!asBoolean(timeout, $1881_23)) return BLOCKED;
+      // raftkvs.tla:1882
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:1880
+      // raftkvs.tla:1883
       leader_2 = nil(iface);
-      // raftkvs.tla:1881
+      // raftkvs.tla:1884
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6448,77 +6461,77 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1885
+  // raftkvs.tla:1888
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1886
+      // raftkvs.tla:1889
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1887
+      // raftkvs.tla:1890
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $1887_48);
-      // raftkvs.tla:1888
+      const result = fieldOf(message, 'mresponse', $1890_48);
+      // raftkvs.tla:1891
       resp = nil(iface);
-      // raftkvs.tla:1889
-      if (notEquals(fieldOf(result, 'session', $1889_25), session, $1889_25b) ||
+      // raftkvs.tla:1892
+      if (notEquals(fieldOf(result, 'session', $1892_25), session, $1892_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $1889_53),
-          equals(session, nil(iface), $1889_70) ? fieldOf(req, 'nonce', $1889_89) : reqIdx,
-          $1889_53b
+          fieldOf(result, 'idx', $1892_53),
+          equals(session, nil(iface), $1892_70) ? fieldOf(req, 'nonce', $1892_89) : reqIdx,
+          $1892_53b
         )) {
-        // raftkvs.tla:1891
+        // raftkvs.tla:1894
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs.tla:1893
-        leader_2 = fieldOf(message, 'mleaderHint', $1893_35);
-        // raftkvs.tla:1894
-        if (inDomain('mservers', message, $1894_44, $1894_29)) {
-          // raftkvs.tla:1895
+        // raftkvs.tla:1896
+        leader_2 = fieldOf(message, 'mleaderHint', $1896_35);
+        // raftkvs.tla:1897
+        if (inDomain('mservers', message, $1897_44, $1897_29)) {
+          // raftkvs.tla:1898
           servers = union(
             servers,
             setFilter(
-              domain(fieldOf(message, 'mservers', $1895_67), $1895_60),
+              domain(fieldOf(message, 'mservers', $1898_67), $1898_60),
               (j) => notEquals(
-                applyFunction(fieldOf(message, 'mservers', $1895_86), j, $1895_86b),
+                applyFunction(fieldOf(message, 'mservers', $1898_86), j, $1898_86b),
                 removed(iface),
-                $1895_86c
+                $1898_86c
               ),
-              $1895_53
+              $1898_53
             ),
-            $1895_40
+            $1898_40
           );
         }
-        // raftkvs.tla:1897
-        if (!asBoolean(fieldOf(message, 'msuccess', $1897_30), $1897_30) &&
-          notEquals(leader_2, nil(iface), $1897_50)) {
-          // raftkvs.tla:1898
+        // raftkvs.tla:1900
+        if (!asBoolean(fieldOf(message, 'msuccess', $1900_30), $1900_30) &&
+          notEquals(leader_2, nil(iface), $1900_50)) {
+          // raftkvs.tla:1901
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $1899_36)) {
-          // raftkvs.tla:1899
-          // raftkvs.tla:1900
-          session = equals(fieldOf(result, 'opened', $1900_43), nil(iface), $1900_43b)
-            ? fieldOf(req, 'session', $1900_68)
-            : fieldOf(result, 'opened', $1900_85);
-          // raftkvs.tla:1901
+        } else if (equals(session, nil(iface), $1902_36)) {
+          // raftkvs.tla:1902
+          // raftkvs.tla:1903
+          session = equals(fieldOf(result, 'opened', $1903_43), nil(iface), $1903_43b)
+            ? fieldOf(req, 'session', $1903_68)
+            : fieldOf(result, 'opened', $1903_85);
+          // raftkvs.tla:1904
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:1903
+          // raftkvs.tla:1906
           if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-          // raftkvs.tla:1904
-          if (!asBoolean(fieldOf(message, 'msuccess', $1904_34), $1904_34)) {
-            // raftkvs.tla:1904
+          // raftkvs.tla:1907
+          if (!asBoolean(fieldOf(message, 'msuccess', $1907_34), $1907_34)) {
+            // raftkvs.tla:1907
             session = nil(iface);
           }
-          // raftkvs.tla:1905
+          // raftkvs.tla:1908
           req = nil(iface);
           frame.servers = servers;
           frame.leader = leader_2;
@@ -6530,28 +6543,28 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     case 1: {
-      // raftkvs.tla:1910
+      // raftkvs.tla:1913
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1910_23)) return BLOCKED;
-      // raftkvs.tla:1911
+      if (!asBoolean(fd, $1913_23)) return BLOCKED;
+      // raftkvs.tla:1914
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1911_23)) return BLOCKED;
-      // raftkvs.tla:1912
+      if (!equals(netLen, 0, $1914_23)) return BLOCKED;
+      // raftkvs.tla:1915
       leader_2 = nil(iface);
-      // raftkvs.tla:1913
+      // raftkvs.tla:1916
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1915
+      // raftkvs.tla:1918
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1915_23)) return BLOCKED;
-      // raftkvs.tla:1916
+      if (!asBoolean(timeout, $1918_23)) return BLOCKED;
+      // raftkvs.tla:1919
       leader_2 = nil(iface);
-      // raftkvs.tla:1917
+      // raftkvs.tla:1920
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -8010,160 +8023,168 @@ const $1690_29b = site('raftkvs.tla', 1690, 29, 'known.new # Founders');
 const $1690_59 = site('raftkvs.tla', 1690, 59, 'LastIndex(log[srvId]) = 0');
 const $1692_35 = site('raftkvs.tla', 1692, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
 const $1695_65 = site('raftkvs.tla', 1695, 65, 'request.mcmd');
-const $1698_43 = site('raftkvs.tla', 1698, 43, '(reachable[srvId] \\cup heard[srvId] \\cup {srvId}) \\ DOMAIN joining[sr...');
-const $1698_44 = site('raftkvs.tla', 1698, 44, 'reachable[srvId] \\cup heard[srvId]');
-const $1698_44b = site('raftkvs.tla', 1698, 44, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1698_95 = site('raftkvs.tla', 1698, 95, 'DOMAIN joining[srvId]');
-const $1699_59 = site('raftkvs.tla', 1699, 59, 'cmd.server');
-const $1699_71 = site('raftkvs.tla', 1699, 71, 'cmd.value');
-const $1700_41 = site('raftkvs.tla', 1700, 41, 'refusal = NoValue');
-const $1700_80 = site('raftkvs.tla', 1700, 80, 'request.msource');
-const $1700_97 = site('raftkvs.tla', 1700, 97, 'sm[srvId].sessions');
-const $1702_80 = site('raftkvs.tla', 1702, 80, 'cmd.server');
-const $1702_92 = site('raftkvs.tla', 1702, 92, 'cmd.value');
-const $1703_47 = site('raftkvs.tla', 1703, 47, 'request.msource');
-const $1703_64 = site('raftkvs.tla', 1703, 64, 'cmd @@ [refusal |-> refusal]');
-const $1708_37 = site('raftkvs.tla', 1708, 37, 'DOMAIN joining[srvId]');
-const $1708_67 = site('raftkvs.tla', 1708, 67, 'joining[srvId][j]');
-const $1708_67b = site('raftkvs.tla', 1708, 67, 'joining[srvId][j].name');
-const $1709_58 = site('raftkvs.tla', 1709, 58, 'config.incarnations');
-const $1709_58b = site('raftkvs.tla', 1709, 58, 'config.incarnations[j]');
-const $1709_58c = site('raftkvs.tla', 1709, 58, 'config.incarnations[j].name');
-const $1709_58d = site('raftkvs.tla', 1709, 58, 'config.incarnations[j].name # name');
-const $1711_72 = site('raftkvs.tla', 1711, 72, 'LastIndex(log[srvId]) + 1');
-const $1712_47 = site('raftkvs.tla', 1712, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1717_37 = site('raftkvs.tla', 1717, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1717_44 = site('raftkvs.tla', 1717, 44, 'DOMAIN config.servers');
-const $1717_44b = site('raftkvs.tla', 1717, 44, 'DOMAIN config.servers \\ config.voters');
-const $1717_51 = site('raftkvs.tla', 1717, 51, 'config.servers');
-const $1717_68 = site('raftkvs.tla', 1717, 68, 'config.voters');
-const $1719_35 = site('raftkvs.tla', 1719, 35, 'j \\in DOMAIN joining[srvId]');
-const $1719_41 = site('raftkvs.tla', 1719, 41, 'DOMAIN joining[srvId]');
-const $1719_66 = site('raftkvs.tla', 1719, 66, 'joining[srvId][j]');
-const $1719_66b = site('raftkvs.tla', 1719, 66, 'joining[srvId][j].name');
-const $1719_66c = site('raftkvs.tla', 1719, 66, 'joining[srvId][j].name = config.incarnations[j].name');
-const $1719_91 = site('raftkvs.tla', 1719, 91, 'config.incarnations');
-const $1719_91b = site('raftkvs.tla', 1719, 91, 'config.incarnations[j]');
-const $1719_91c = site('raftkvs.tla', 1719, 91, 'config.incarnations[j].name');
-const $1720_35 = site('raftkvs.tla', 1720, 35, 'matchIndex[srvId][j]');
-const $1720_35b = site('raftkvs.tla', 1720, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1720_67 = site('raftkvs.tla', 1720, 67, 'config.index');
-const $1720_81 = site('raftkvs.tla', 1720, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1721_43 = site('raftkvs.tla', 1721, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1721_69 = site('raftkvs.tla', 1721, 69, '@ \\cup {j}');
-const $1745_27 = site('raftkvs.tla', 1745, 27, 'cluster[srvId] = Unknown');
-const $1745_55 = site('raftkvs.tla', 1745, 55, 'config.cluster');
-const $1745_55b = site('raftkvs.tla', 1745, 55, 'config.cluster # Unknown');
-const $1746_27 = site('raftkvs.tla', 1746, 27, 'commitIndex[srvId] >= config.index');
-const $1746_49 = site('raftkvs.tla', 1746, 49, 'config.index');
-const $1747_39 = site('raftkvs.tla', 1747, 39, 'config.cluster');
-const $1750_27 = site('raftkvs.tla', 1750, 27, 'isLearner[srvId]');
-const $1750_47 = site('raftkvs.tla', 1750, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1750_57 = site('raftkvs.tla', 1750, 57, 'DOMAIN config.incarnations');
-const $1750_64 = site('raftkvs.tla', 1750, 64, 'config.incarnations');
-const $1751_27 = site('raftkvs.tla', 1751, 27, 'config.incarnations');
-const $1751_27b = site('raftkvs.tla', 1751, 27, 'config.incarnations[srvId]');
-const $1751_27c = site('raftkvs.tla', 1751, 27, 'config.incarnations[srvId].name');
-const $1751_27d = site('raftkvs.tla', 1751, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1752_27 = site('raftkvs.tla', 1752, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1752_49 = site('raftkvs.tla', 1752, 49, 'config.incarnations');
-const $1752_49b = site('raftkvs.tla', 1752, 49, 'config.incarnations[srvId]');
-const $1752_49c = site('raftkvs.tla', 1752, 49, 'config.incarnations[srvId].index');
-const $1756_27 = site('raftkvs.tla', 1756, 27, 'isLearner[srvId]');
-const $1756_47 = site('raftkvs.tla', 1756, 47, 'isVouchedFor[srvId]');
-const $1761_27 = site('raftkvs.tla', 1761, 27, 'isLearner[srvId]');
-const $1761_47 = site('raftkvs.tla', 1761, 47, 'srvId \\in Founders');
-const $1762_27 = site('raftkvs.tla', 1762, 27, 'LastIndex(log[srvId]) = 0');
-const $1763_35 = site('raftkvs.tla', 1763, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1764_31 = site('raftkvs.tla', 1764, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1764_40 = site('raftkvs.tla', 1764, 40, 'DOMAIN known');
-const $1764_55 = site('raftkvs.tla', 1764, 55, 'known[j]');
-const $1764_55b = site('raftkvs.tla', 1764, 55, 'known[j] # "data"');
-const $1765_29 = site('raftkvs.tla', 1765, 29, 'Contacts \\subseteq DOMAIN known');
-const $1765_48 = site('raftkvs.tla', 1765, 48, 'DOMAIN known');
-const $1770_57 = site('raftkvs.tla', 1770, 57, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1770_64 = site('raftkvs.tla', 1770, 64, 'DOMAIN known');
-const $1770_79 = site('raftkvs.tla', 1770, 79, 'known[j]');
-const $1770_79b = site('raftkvs.tla', 1770, 79, 'known[j] = "new"');
-const $1771_39 = site('raftkvs.tla', 1771, 39, 'foundingTimeout');
-const $1775_45 = site('raftkvs.tla', 1775, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
-const $1775_57 = site('raftkvs.tla', 1775, 57, 'DOMAIN known');
-const $1775_57b = site('raftkvs.tla', 1775, 57, 'DOMAIN known \\cup greeted');
-const $1778_48 = site('raftkvs.tla', 1778, 48, 'greeted \\cup {j}');
-const $1782_39 = site('raftkvs.tla', 1782, 39, 'greeted # {}');
-const $1782_55 = site('raftkvs.tla', 1782, 55, 'joinTimeout');
-const $1804_23 = site('raftkvs.tla', 1804, 23, 'config.index');
-const $1804_23b = site('raftkvs.tla', 1804, 23, 'config.index > 0');
-const $1808_34 = site('raftkvs.tla', 1808, 34, 'state[srvId] = Leader');
-const $1808_61 = site('raftkvs.tla', 1808, 61, 'matchIndex[srvId][srvId]');
-const $1815_27 = site('raftkvs.tla', 1815, 27, 'start > xlog.index');
-const $1815_35 = site('raftkvs.tla', 1815, 35, 'xlog.index');
-const $1815_49 = site('raftkvs.tla', 1815, 49, 'written >= committed');
-const $1815_73 = site('raftkvs.tla', 1815, 73, 'config.index');
-const $1815_73b = site('raftkvs.tla', 1815, 73, 'config.index <= committed');
-const $1821_62 = site('raftkvs.tla', 1821, 62, 'start - xlog.index');
-const $1821_70 = site('raftkvs.tla', 1821, 70, 'xlog.index');
-const $1822_25 = site('raftkvs.tla', 1822, 25, 'state[srvId] = Leader');
-const $1822_50 = site('raftkvs.tla', 1822, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1822_50b = site('raftkvs.tla', 1822, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1822_62 = site('raftkvs.tla', 1822, 62, 'DOMAIN now.sessions');
-const $1822_69 = site('raftkvs.tla', 1822, 69, 'now.sessions');
-const $1825_94 = site('raftkvs.tla', 1825, 94, 'before.sm');
-const $1855_23 = site('raftkvs.tla', 1855, 23, 'reqIdx + 1');
-const $1858_17 = site('raftkvs.tla', 1858, 17, 'leader = Nil');
-const $1859_29 = site('raftkvs.tla', 1859, 29, 'servers');
-const $1861_37 = site('raftkvs.tla', 1861, 37, 'fd[i]');
-const $1861_57 = site('raftkvs.tla', 1861, 57, 'timeout');
-const $1865_17 = site('raftkvs.tla', 1865, 17, 'session = Nil');
-const $1866_21 = site('raftkvs.tla', 1866, 21, 'leader \\in versions.old');
-const $1866_32 = site('raftkvs.tla', 1866, 32, 'versions.old');
-const $1866_59 = site('raftkvs.tla', 1866, 59, 'req.session');
-const $1868_17 = site('raftkvs.tla', 1868, 17, 'session # Nil');
-const $1873_25 = site('raftkvs.tla', 1873, 25, 'session = Nil');
-const $1873_88 = site('raftkvs.tla', 1873, 88, 'req.nonce');
-const $1878_23 = site('raftkvs.tla', 1878, 23, 'timeout');
-const $1887_48 = site('raftkvs.tla', 1887, 48, 'message.mresponse');
-const $1889_25 = site('raftkvs.tla', 1889, 25, 'result.session');
-const $1889_25b = site('raftkvs.tla', 1889, 25, 'result.session # session');
-const $1889_53 = site('raftkvs.tla', 1889, 53, 'result.idx');
-const $1889_53b = site('raftkvs.tla', 1889, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $1889_70 = site('raftkvs.tla', 1889, 70, 'session = Nil');
-const $1889_89 = site('raftkvs.tla', 1889, 89, 'req.nonce');
-const $1893_35 = site('raftkvs.tla', 1893, 35, 'message.mleaderHint');
-const $1894_29 = site('raftkvs.tla', 1894, 29, '"mservers" \\in DOMAIN message');
-const $1894_44 = site('raftkvs.tla', 1894, 44, 'DOMAIN message');
-const $1895_40 = site('raftkvs.tla', 1895, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
-const $1895_53 = site('raftkvs.tla', 1895, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
-const $1895_60 = site('raftkvs.tla', 1895, 60, 'DOMAIN message.mservers');
-const $1895_67 = site('raftkvs.tla', 1895, 67, 'message.mservers');
-const $1895_86 = site('raftkvs.tla', 1895, 86, 'message.mservers');
-const $1895_86b = site('raftkvs.tla', 1895, 86, 'message.mservers[j]');
-const $1895_86c = site('raftkvs.tla', 1895, 86, 'message.mservers[j] # Removed');
-const $1897_30 = site('raftkvs.tla', 1897, 30, 'message.msuccess');
-const $1897_50 = site('raftkvs.tla', 1897, 50, 'leader # Nil');
-const $1899_36 = site('raftkvs.tla', 1899, 36, 'session = Nil');
-const $1900_43 = site('raftkvs.tla', 1900, 43, 'result.opened');
-const $1900_43b = site('raftkvs.tla', 1900, 43, 'result.opened = Nil');
-const $1900_68 = site('raftkvs.tla', 1900, 68, 'req.session');
-const $1900_85 = site('raftkvs.tla', 1900, 85, 'result.opened');
-const $1904_34 = site('raftkvs.tla', 1904, 34, 'message.msuccess');
-const $1910_23 = site('raftkvs.tla', 1910, 23, 'fd[leader]');
-const $1911_23 = site('raftkvs.tla', 1911, 23, 'netLen[self] = 0');
-const $1915_23 = site('raftkvs.tla', 1915, 23, 'timeout');
-const $2382_40 = site('raftkvs.tla', 2382, 40, '6 * NumServers');
-const $2382_40b = site('raftkvs.tla', 2382, 40, '6 * NumServers + 1');
-const $2384_33 = site('raftkvs.tla', 2384, 33, '"old" \\o ToString(number)');
-const $2385_8 = site('raftkvs.tla', 2385, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2386_13 = site('raftkvs.tla', 2386, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2386_45 = site('raftkvs.tla', 2386, 45, 'i = 1');
-const $2387_50 = site('raftkvs.tla', 2387, 50, 'i = 2');
-const $2392_5 = site('raftkvs.tla', 2392, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2393_9 = site('raftkvs.tla', 2393, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2394_13 = site('raftkvs.tla', 2394, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2394_34 = site('raftkvs.tla', 2394, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2394_67 = site('raftkvs.tla', 2394, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2395_46 = site('raftkvs.tla', 2395, 46, '6 * NumServers');
-const $2395_46b = site('raftkvs.tla', 2395, 46, '6 * NumServers + 1');
-const $2397_26 = site('raftkvs.tla', 2397, 26, 'i = 1');
-const $2397_47 = site('raftkvs.tla', 2397, 47, 'i = 2');
+const $1699_43 = site('raftkvs.tla', 1699, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
+const $1699_50 = site('raftkvs.tla', 1699, 50, 'reachable[srvId] \\cup heard[srvId]');
+const $1699_50b = site('raftkvs.tla', 1699, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1700_48 = site('raftkvs.tla', 1700, 48, 'j \\in DOMAIN learners');
+const $1700_54 = site('raftkvs.tla', 1700, 54, 'DOMAIN learners');
+const $1700_73 = site('raftkvs.tla', 1700, 73, 'learners[j]');
+const $1700_73b = site('raftkvs.tla', 1700, 73, 'learners[j].name');
+const $1700_73c = site('raftkvs.tla', 1700, 73, 'learners[j].name = config.incarnations[j].name');
+const $1700_92 = site('raftkvs.tla', 1700, 92, 'config.incarnations');
+const $1700_92b = site('raftkvs.tla', 1700, 92, 'config.incarnations[j]');
+const $1700_92c = site('raftkvs.tla', 1700, 92, 'config.incarnations[j].name');
+const $1701_59 = site('raftkvs.tla', 1701, 59, 'cmd.server');
+const $1701_71 = site('raftkvs.tla', 1701, 71, 'cmd.value');
+const $1702_41 = site('raftkvs.tla', 1702, 41, 'refusal = NoValue');
+const $1702_80 = site('raftkvs.tla', 1702, 80, 'request.msource');
+const $1702_97 = site('raftkvs.tla', 1702, 97, 'sm[srvId].sessions');
+const $1704_80 = site('raftkvs.tla', 1704, 80, 'cmd.server');
+const $1704_92 = site('raftkvs.tla', 1704, 92, 'cmd.value');
+const $1705_47 = site('raftkvs.tla', 1705, 47, 'request.msource');
+const $1705_64 = site('raftkvs.tla', 1705, 64, 'cmd @@ [refusal |-> refusal]');
+const $1710_37 = site('raftkvs.tla', 1710, 37, 'DOMAIN joining[srvId]');
+const $1710_67 = site('raftkvs.tla', 1710, 67, 'joining[srvId][j]');
+const $1710_67b = site('raftkvs.tla', 1710, 67, 'joining[srvId][j].name');
+const $1711_58 = site('raftkvs.tla', 1711, 58, 'config.incarnations');
+const $1711_58b = site('raftkvs.tla', 1711, 58, 'config.incarnations[j]');
+const $1711_58c = site('raftkvs.tla', 1711, 58, 'config.incarnations[j].name');
+const $1711_58d = site('raftkvs.tla', 1711, 58, 'config.incarnations[j].name # name');
+const $1713_72 = site('raftkvs.tla', 1713, 72, 'LastIndex(log[srvId]) + 1');
+const $1714_47 = site('raftkvs.tla', 1714, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1719_37 = site('raftkvs.tla', 1719, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1719_44 = site('raftkvs.tla', 1719, 44, 'DOMAIN config.servers');
+const $1719_44b = site('raftkvs.tla', 1719, 44, 'DOMAIN config.servers \\ config.voters');
+const $1719_51 = site('raftkvs.tla', 1719, 51, 'config.servers');
+const $1719_68 = site('raftkvs.tla', 1719, 68, 'config.voters');
+const $1721_35 = site('raftkvs.tla', 1721, 35, 'j \\in DOMAIN joining[srvId]');
+const $1721_41 = site('raftkvs.tla', 1721, 41, 'DOMAIN joining[srvId]');
+const $1721_66 = site('raftkvs.tla', 1721, 66, 'joining[srvId][j]');
+const $1721_66b = site('raftkvs.tla', 1721, 66, 'joining[srvId][j].name');
+const $1721_66c = site('raftkvs.tla', 1721, 66, 'joining[srvId][j].name = config.incarnations[j].name');
+const $1721_91 = site('raftkvs.tla', 1721, 91, 'config.incarnations');
+const $1721_91b = site('raftkvs.tla', 1721, 91, 'config.incarnations[j]');
+const $1721_91c = site('raftkvs.tla', 1721, 91, 'config.incarnations[j].name');
+const $1722_35 = site('raftkvs.tla', 1722, 35, 'matchIndex[srvId][j]');
+const $1722_35b = site('raftkvs.tla', 1722, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1722_67 = site('raftkvs.tla', 1722, 67, 'config.index');
+const $1722_81 = site('raftkvs.tla', 1722, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1723_45 = site('raftkvs.tla', 1723, 45, 'heard[srvId] \\cup {j}');
+const $1724_43 = site('raftkvs.tla', 1724, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1724_69 = site('raftkvs.tla', 1724, 69, '@ \\cup {j}');
+const $1748_27 = site('raftkvs.tla', 1748, 27, 'cluster[srvId] = Unknown');
+const $1748_55 = site('raftkvs.tla', 1748, 55, 'config.cluster');
+const $1748_55b = site('raftkvs.tla', 1748, 55, 'config.cluster # Unknown');
+const $1749_27 = site('raftkvs.tla', 1749, 27, 'commitIndex[srvId] >= config.index');
+const $1749_49 = site('raftkvs.tla', 1749, 49, 'config.index');
+const $1750_39 = site('raftkvs.tla', 1750, 39, 'config.cluster');
+const $1753_27 = site('raftkvs.tla', 1753, 27, 'isLearner[srvId]');
+const $1753_47 = site('raftkvs.tla', 1753, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1753_57 = site('raftkvs.tla', 1753, 57, 'DOMAIN config.incarnations');
+const $1753_64 = site('raftkvs.tla', 1753, 64, 'config.incarnations');
+const $1754_27 = site('raftkvs.tla', 1754, 27, 'config.incarnations');
+const $1754_27b = site('raftkvs.tla', 1754, 27, 'config.incarnations[srvId]');
+const $1754_27c = site('raftkvs.tla', 1754, 27, 'config.incarnations[srvId].name');
+const $1754_27d = site('raftkvs.tla', 1754, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1755_27 = site('raftkvs.tla', 1755, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1755_49 = site('raftkvs.tla', 1755, 49, 'config.incarnations');
+const $1755_49b = site('raftkvs.tla', 1755, 49, 'config.incarnations[srvId]');
+const $1755_49c = site('raftkvs.tla', 1755, 49, 'config.incarnations[srvId].index');
+const $1759_27 = site('raftkvs.tla', 1759, 27, 'isLearner[srvId]');
+const $1759_47 = site('raftkvs.tla', 1759, 47, 'isVouchedFor[srvId]');
+const $1764_27 = site('raftkvs.tla', 1764, 27, 'isLearner[srvId]');
+const $1764_47 = site('raftkvs.tla', 1764, 47, 'srvId \\in Founders');
+const $1765_27 = site('raftkvs.tla', 1765, 27, 'LastIndex(log[srvId]) = 0');
+const $1766_35 = site('raftkvs.tla', 1766, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1767_31 = site('raftkvs.tla', 1767, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1767_40 = site('raftkvs.tla', 1767, 40, 'DOMAIN known');
+const $1767_55 = site('raftkvs.tla', 1767, 55, 'known[j]');
+const $1767_55b = site('raftkvs.tla', 1767, 55, 'known[j] # "data"');
+const $1768_29 = site('raftkvs.tla', 1768, 29, 'Contacts \\subseteq DOMAIN known');
+const $1768_48 = site('raftkvs.tla', 1768, 48, 'DOMAIN known');
+const $1773_57 = site('raftkvs.tla', 1773, 57, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1773_64 = site('raftkvs.tla', 1773, 64, 'DOMAIN known');
+const $1773_79 = site('raftkvs.tla', 1773, 79, 'known[j]');
+const $1773_79b = site('raftkvs.tla', 1773, 79, 'known[j] = "new"');
+const $1774_39 = site('raftkvs.tla', 1774, 39, 'foundingTimeout');
+const $1778_45 = site('raftkvs.tla', 1778, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
+const $1778_57 = site('raftkvs.tla', 1778, 57, 'DOMAIN known');
+const $1778_57b = site('raftkvs.tla', 1778, 57, 'DOMAIN known \\cup greeted');
+const $1781_48 = site('raftkvs.tla', 1781, 48, 'greeted \\cup {j}');
+const $1785_39 = site('raftkvs.tla', 1785, 39, 'greeted # {}');
+const $1785_55 = site('raftkvs.tla', 1785, 55, 'joinTimeout');
+const $1807_23 = site('raftkvs.tla', 1807, 23, 'config.index');
+const $1807_23b = site('raftkvs.tla', 1807, 23, 'config.index > 0');
+const $1811_34 = site('raftkvs.tla', 1811, 34, 'state[srvId] = Leader');
+const $1811_61 = site('raftkvs.tla', 1811, 61, 'matchIndex[srvId][srvId]');
+const $1818_27 = site('raftkvs.tla', 1818, 27, 'start > xlog.index');
+const $1818_35 = site('raftkvs.tla', 1818, 35, 'xlog.index');
+const $1818_49 = site('raftkvs.tla', 1818, 49, 'written >= committed');
+const $1818_73 = site('raftkvs.tla', 1818, 73, 'config.index');
+const $1818_73b = site('raftkvs.tla', 1818, 73, 'config.index <= committed');
+const $1824_62 = site('raftkvs.tla', 1824, 62, 'start - xlog.index');
+const $1824_70 = site('raftkvs.tla', 1824, 70, 'xlog.index');
+const $1825_25 = site('raftkvs.tla', 1825, 25, 'state[srvId] = Leader');
+const $1825_50 = site('raftkvs.tla', 1825, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1825_50b = site('raftkvs.tla', 1825, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1825_62 = site('raftkvs.tla', 1825, 62, 'DOMAIN now.sessions');
+const $1825_69 = site('raftkvs.tla', 1825, 69, 'now.sessions');
+const $1828_94 = site('raftkvs.tla', 1828, 94, 'before.sm');
+const $1858_23 = site('raftkvs.tla', 1858, 23, 'reqIdx + 1');
+const $1861_17 = site('raftkvs.tla', 1861, 17, 'leader = Nil');
+const $1862_29 = site('raftkvs.tla', 1862, 29, 'servers');
+const $1864_37 = site('raftkvs.tla', 1864, 37, 'fd[i]');
+const $1864_57 = site('raftkvs.tla', 1864, 57, 'timeout');
+const $1868_17 = site('raftkvs.tla', 1868, 17, 'session = Nil');
+const $1869_21 = site('raftkvs.tla', 1869, 21, 'leader \\in versions.old');
+const $1869_32 = site('raftkvs.tla', 1869, 32, 'versions.old');
+const $1869_59 = site('raftkvs.tla', 1869, 59, 'req.session');
+const $1871_17 = site('raftkvs.tla', 1871, 17, 'session # Nil');
+const $1876_25 = site('raftkvs.tla', 1876, 25, 'session = Nil');
+const $1876_88 = site('raftkvs.tla', 1876, 88, 'req.nonce');
+const $1881_23 = site('raftkvs.tla', 1881, 23, 'timeout');
+const $1890_48 = site('raftkvs.tla', 1890, 48, 'message.mresponse');
+const $1892_25 = site('raftkvs.tla', 1892, 25, 'result.session');
+const $1892_25b = site('raftkvs.tla', 1892, 25, 'result.session # session');
+const $1892_53 = site('raftkvs.tla', 1892, 53, 'result.idx');
+const $1892_53b = site('raftkvs.tla', 1892, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $1892_70 = site('raftkvs.tla', 1892, 70, 'session = Nil');
+const $1892_89 = site('raftkvs.tla', 1892, 89, 'req.nonce');
+const $1896_35 = site('raftkvs.tla', 1896, 35, 'message.mleaderHint');
+const $1897_29 = site('raftkvs.tla', 1897, 29, '"mservers" \\in DOMAIN message');
+const $1897_44 = site('raftkvs.tla', 1897, 44, 'DOMAIN message');
+const $1898_40 = site('raftkvs.tla', 1898, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
+const $1898_53 = site('raftkvs.tla', 1898, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
+const $1898_60 = site('raftkvs.tla', 1898, 60, 'DOMAIN message.mservers');
+const $1898_67 = site('raftkvs.tla', 1898, 67, 'message.mservers');
+const $1898_86 = site('raftkvs.tla', 1898, 86, 'message.mservers');
+const $1898_86b = site('raftkvs.tla', 1898, 86, 'message.mservers[j]');
+const $1898_86c = site('raftkvs.tla', 1898, 86, 'message.mservers[j] # Removed');
+const $1900_30 = site('raftkvs.tla', 1900, 30, 'message.msuccess');
+const $1900_50 = site('raftkvs.tla', 1900, 50, 'leader # Nil');
+const $1902_36 = site('raftkvs.tla', 1902, 36, 'session = Nil');
+const $1903_43 = site('raftkvs.tla', 1903, 43, 'result.opened');
+const $1903_43b = site('raftkvs.tla', 1903, 43, 'result.opened = Nil');
+const $1903_68 = site('raftkvs.tla', 1903, 68, 'req.session');
+const $1903_85 = site('raftkvs.tla', 1903, 85, 'result.opened');
+const $1907_34 = site('raftkvs.tla', 1907, 34, 'message.msuccess');
+const $1913_23 = site('raftkvs.tla', 1913, 23, 'fd[leader]');
+const $1914_23 = site('raftkvs.tla', 1914, 23, 'netLen[self] = 0');
+const $1918_23 = site('raftkvs.tla', 1918, 23, 'timeout');
+const $2385_40 = site('raftkvs.tla', 2385, 40, '6 * NumServers');
+const $2385_40b = site('raftkvs.tla', 2385, 40, '6 * NumServers + 1');
+const $2387_33 = site('raftkvs.tla', 2387, 33, '"old" \\o ToString(number)');
+const $2388_8 = site('raftkvs.tla', 2388, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2389_13 = site('raftkvs.tla', 2389, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2389_45 = site('raftkvs.tla', 2389, 45, 'i = 1');
+const $2390_50 = site('raftkvs.tla', 2390, 50, 'i = 2');
+const $2395_5 = site('raftkvs.tla', 2395, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2396_9 = site('raftkvs.tla', 2396, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2397_13 = site('raftkvs.tla', 2397, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2397_34 = site('raftkvs.tla', 2397, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2397_67 = site('raftkvs.tla', 2397, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2398_46 = site('raftkvs.tla', 2398, 46, '6 * NumServers');
+const $2398_46b = site('raftkvs.tla', 2398, 46, '6 * NumServers + 1');
+const $2400_26 = site('raftkvs.tla', 2400, 26, 'i = 1');
+const $2400_47 = site('raftkvs.tla', 2400, 47, 'i = 2');
 //# sourceMappingURL=raftkvs.ts.map

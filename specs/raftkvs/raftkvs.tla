@@ -1695,7 +1695,9 @@ ModelRequest(type, key, n) ==
                         with (request = changesCh[srvId], cmd = request.mcmd) {
                             MayChange(config);
                             with (
-                                working = (reachable[srvId] \cup heard[srvId] \cup {srvId}) \ DOMAIN joining[srvId],
+                                learners = joining[srvId],
+                                working = {j \in reachable[srvId] \cup heard[srvId] \cup {srvId} :
+                                               j \in DOMAIN learners => learners[j].name = config.incarnations[j].name},
                                 refusal = Refusal(config, cmd.server, cmd.value, working),
                                 isDue = refusal = NoValue /\ IsNewRequest(cmd, request.msource, sm[srvId].sessions)
                             ) {
@@ -1718,6 +1720,7 @@ ModelRequest(type, key, n) ==
                             MayChange(config);
                             await j \in DOMAIN joining[srvId] => joining[srvId][j].name = config.incarnations[j].name;
                             await matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - MaxAppendEntries);
+                            heard[srvId] := heard[srvId] \cup {j};
                             AppendMembers([config EXCEPT !.voters = @ \cup {j}], Nil, Command(Members));
                         };
                     };

@@ -40,19 +40,25 @@ export class ServerLog {
         `left out an unfinished write, which was never acknowledged: ${interrupted}`,
       );
     }
+    if (this.storage.exchanges === undefined) {
+      logger.warn(
+        { event: 'noNote' },
+        `cannot write beside ${directory}, and may not notice if it is exchanged: make dataDir writable`,
+      );
+    }
     this.standing();
   }
 
   /** To be called every second. Reports that the server is a learner, that it remains one, and that it counts again. */
   standing(): void {
-    const { isLearner, incarnation, origin } = this.storage;
+    const { isLearner, incarnation, recovered } = this.storage;
     if (isLearner.value === false) {
       if (this.reportsAsLearner > 0)
         this.logger.info({ event: 'accepted' }, 'the cluster has accepted this data directory');
       this.reportsAsLearner = 0;
       return;
     }
-    const cause = origin === 'copy' ? 'is a copy and may be outdated' : 'is new';
+    const cause = lastIndexOf(recovered) > 0 ? 'may be an outdated copy' : 'is new';
     this.reportsAsLearner += 1;
     if (this.reportsAsLearner === 1) {
       this.logger.info(

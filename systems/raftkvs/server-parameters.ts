@@ -21,6 +21,7 @@ export interface ServerResources {
     Record<'currentTerm' | 'votedFor' | 'log' | 'snapshot' | 'cluster' | 'isLearner', Resource>
   > & {
     readonly incarnation: string;
+    readonly exchanges?: number | undefined;
   };
   /** An operator has said that the data directory is to count as it is. */
   readonly isVouchedFor: boolean;
@@ -82,7 +83,8 @@ export function serverParameters(
     quorumTimeout: timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),
     bulkTimeout: timer(bulkMilliseconds),
     joinTimeout: timer(heartbeat),
-    foundingTimeout: timer(foundingTimeouts * timeout),
+    // A server that had a directory before knows that there was a cluster.
+    foundingTimeout: timer((storage.exchanges ?? 0) > 0 ? Infinity : foundingTimeouts * timeout),
   };
   return new Map([
     ...Object.entries(own).map(([name, resource]) => [name, newHashMap([[server, resource]])] as const),

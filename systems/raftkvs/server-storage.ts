@@ -19,6 +19,7 @@ import type {
 } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from './config.ts';
 import { logConcat, logDrop, logPop, logReset } from './constants.ts';
+import { countExchanges } from './directory-note.ts';
 import { emptySnapshot } from './members.ts';
 import { nil } from './server-variables.ts';
 import { startFailure } from './start-failure.ts';
@@ -38,7 +39,8 @@ export interface ServerStorage {
   readonly isLearner: PersistentValue;
   /** Tells the data directory from others that the server had or will have. */
   readonly incarnation: string;
-  readonly origin: IdentifiedStorage['origin'];
+  /** How often the server's directory was exchanged on this machine; undefined if that cannot be noted. */
+  readonly exchanges: number | undefined;
   /** A write that a power failure cut short, and that was left out. */
   readonly interrupted: string | undefined;
   /** Where it is on disk; undefined if the configuration says that nothing is kept. */
@@ -58,7 +60,8 @@ export async function openServerStorage(
   try {
     const storage = await openStorage(directory, `raftkvs server ${server} of ${config.numServers}`);
     try {
-      return { directory, ...(await recover(storage, scheduler, config.numServers)) };
+      const exchanges = directory === undefined ? 0 : await countExchanges(directory, storage.incarnation);
+      return { directory, ...(await recover(storage, exchanges, scheduler, config.numServers)) };
     } catch (error) {
       await storage.close();
       throw error;
@@ -78,11 +81,14 @@ function openStorage(directory: string | undefined, identity: string): Promise<O
 
 async function recover(
   storage: OpenStorage,
+  exchanges: number | undefined,
   scheduler: Scheduler,
   numServers: number,
 ): Promise<Omit<ServerStorage, 'directory'>> {
   const store = new DurableStore(storage, scheduler);
-  const { incarnation, origin, interrupted } = storage;
+  const { origin, interrupted } = storage;
+  const isExchanged = (exchanges ?? 0) > 0;
+  const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;
   const [currentTerm, votedFor, log, snapshot, cluster, isLearner] = await Promise.all([
     newPersistentValue('currentTerm', store, 0),
     newPersistentValue('votedFor', store, nil),
@@ -90,7 +96,7 @@ async function recover(
     newPersistentStructure('snapshot', store, emptySnapshot(numServers)),
     newPersistentValue('cluster', store, ''),
     // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
-    newPersistentValue(`isLearner-${incarnation}`, store, origin !== 'upgrade'),
+    newPersistentValue(`isLearner-${incarnation}`, store, isExchanged || origin !== 'upgrade'),
   ]);
   const start = fieldOf(snapshot.value, 'start');
   const recovered = makeRecordFromObject({
@@ -108,7 +114,7 @@ async function recover(
     cluster,
     isLearner,
     incarnation,
-    origin,
+    exchanges,
     interrupted,
   };
 }

@@ -1,6 +1,7 @@
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
+import { openLevelStorage } from '../../../runtime/index.ts';
 import { silentLogger } from '../../../systems/raftkvs/log.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 
@@ -51,6 +52,47 @@ describe.concurrent('data directories', () => {
     await expect(cluster.startServer(2, { trustData: 'another' })).rejects.toThrow(incarnation);
     await cluster.startServer(2, { trustData: incarnation });
     expect(await (await cluster.connect()).get('order')).toBe('placed');
+  });
+
+  it('two emptied servers wait for the one that has the data', async (context) => {
+    const cluster = await started(context);
+    const store = await cluster.connect();
+    await store.put('key', 'kept');
+    await cluster.settled();
+    for (const id of [1, 2, 3]) await cluster.stopServer(id);
+    for (const id of [2, 3]) rmSync(cluster.directoryOf(id), { recursive: true });
+    for (const id of [2, 3]) await cluster.startServer(id);
+    const impatient = await cluster.connect({ clientIds: [], requestTimeoutMilliseconds: 3_000 });
+    await expect(impatient.get('key')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
+    await cluster.startServer(1);
+    expect(await store.get('key')).toBe('kept');
+  });
+
+  it('an earlier directory that is moved back does not count at once', async (context) => {
+    const cluster = await started(context);
+    await cluster.stopServer(2);
+    renameSync(cluster.directoryOf(2), cluster.directoryOf(99));
+    await cluster.startServer(2);
+    await cluster.settled();
+    await cluster.stopServer(2);
+    rmSync(cluster.directoryOf(2), { recursive: true });
+    renameSync(cluster.directoryOf(99), cluster.directoryOf(2));
+    expect((await cluster.startServer(2)).status().isLearner).toBe(true);
+    await cluster.settled();
+  });
+
+  it('a follower that lost entries without noticing catches up', async (context) => {
+    const cluster = await started(context);
+    await (await cluster.connect()).put('key', 'value');
+    await cluster.settled();
+    const follower = ((await cluster.leader()).id % 3) + 1;
+    await cluster.stopServer(follower);
+    const storage = await openLevelStorage(cluster.directoryOf(follower));
+    await storage.write((await storage.entries('log:')).map(([key]) => ({ kind: 'delete', key })));
+    await storage.close();
+    expect((await cluster.startServer(follower)).status()).toMatchObject({ isLearner: false, logLength: 0 });
+    await cluster.settled();
+    expect(cluster.statusOf(follower).keys).toBe(1);
   });
 
   it('a whole cluster is restored from the copy of one directory', async (context) => {
