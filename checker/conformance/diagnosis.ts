@@ -18,16 +18,31 @@ export function differencesAt(
   const detailed = spec.detailed();
   const runner = new StepRunner(spec, detailed.program);
   runner.acceptsKnownDifferences = true;
-  return mergedDifferences(impasses.flatMap((impasse) => stuckEvents(runner, detailed, events, impasse)));
+  const points = impasses.map((impasse) => diagnose(runner, detailed, events, impasse));
+  // A wrong guess may be the longest impasse, only because unrelated processes ran further in it.
+  const best = points.filter(
+    (point) => !points.some((other) => overcomes(other, point) && !overcomes(point, other)),
+  );
+  return mergedDifferences((best.length > 0 ? best : points).flatMap(({ differences }) => differences));
+}
+
+interface Diagnosis {
+  readonly explained: Int32Array;
+  readonly culprit: BoundEvent | undefined;
+  readonly differences: readonly Difference[];
+}
+
+function overcomes({ explained }: Diagnosis, { culprit }: Diagnosis): boolean {
+  return culprit === undefined || (explained[culprit.process] as number) > culprit.position;
 }
 
 /** Takes all steps that need no choice, then lists the stuck events. An event that no other process can repair comes first. */
-function stuckEvents(
+function diagnose(
   runner: StepRunner,
   detailed: DetailedProgram,
   events: readonly (readonly BoundEvent[])[],
   { explained, state, count }: Impasse,
-): readonly Difference[] {
+): Diagnosis {
   const order = new Order(events);
   order.explained.set(explained);
   runner.begin(state);
@@ -69,7 +84,7 @@ function stuckEvents(
     const reasons = found.map(({ reason }) => reason);
     return [{ event, reasons, rank: (isFinal ? 0 : 10) + lightest }];
   });
-  return stuck
+  const differences = stuck
     .sort((a, b) => a.rank - b.rank)
     .map(({ event: { logged, label }, reasons }) => ({
       ...logged.place,
@@ -78,6 +93,7 @@ function stuckEvents(
       explained: attempts,
       reasons,
     }));
+  return { explained: order.explained, culprit: stuck[0]?.event, differences };
 }
 
 /** Higher if another event is more likely to be the cause. */

@@ -81,6 +81,8 @@ export interface LoggedEvent {
   readonly next: string | undefined;
   /** The attempt was abandoned and changed nothing. */
   readonly isAborted: boolean;
+  /** A condition of the section aborted the attempt, so the spec must be blocked too. */
+  readonly isWaiting?: boolean;
   readonly accesses: readonly LoggedAccess[];
   /** May omit entries that follow from earlier events. */
   readonly clock: readonly ClockEntry[];

@@ -14,6 +14,8 @@ export type Mismatch =
   | { readonly kind: 'label'; readonly when: 'before' | 'after'; readonly found: string }
   /** An `await` of the section is false. */
   | { readonly kind: 'blocked' }
+  /** The section is enabled, but the program waited for one of its conditions. */
+  | { readonly kind: 'enabled' }
   /** The section ends without a logged access. */
   | { readonly kind: 'missing'; readonly access: SharedAccess }
   /** An assertion or an evaluation fails. */

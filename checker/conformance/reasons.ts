@@ -104,6 +104,8 @@ function messageOf(event: BoundEvent, mismatch: Mismatch): string {
         ? `the log has read ${text} from ${name}; the step does not read it`
         : `the log has set ${name} to ${text}; the step does not`;
     }
+    case 'enabled':
+      return 'the step is enabled in the spec; the program found one of its conditions false';
     case 'blocked':
       return 'the step is blocked';
     case 'failure':

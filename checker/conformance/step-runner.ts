@@ -116,7 +116,7 @@ export class StepRunner {
     }
     const outcomes: Change[] = [];
     const { process, own } = explorer.prepare(step as number);
-    const { isAborted } = event.logged;
+    const { isAborted, isWaiting = false } = event.logged;
     machine.state = state;
     machine.next = next;
     machine.choices.reset();
@@ -126,12 +126,13 @@ export class StepRunner {
       const isMatch = this.attempt(() => {
         if (!explorer.section(process, own)) return false;
         script.mismatch = this.mismatchAfter(event, process.pcSlot);
-        if (script.mismatch !== undefined || isAborted) return false;
+        if (script.mismatch !== undefined) return false;
         add(outcomes, this.changeOf(own.writes));
         return true;
       });
-      // An aborted attempt may stop anywhere after its last logged access.
-      if (isAborted && script.isComplete) add(outcomes, this.changeOf([]));
+      // A resource may abort an attempt anywhere after its last logged access.
+      if (isAborted && script.isComplete && (!isWaiting || script.mismatch === undefined))
+        add(outcomes, this.changeOf([]));
       else if (!isMatch) report?.(script.mismatch ?? { kind: 'blocked' });
       for (const slot of own.writes) next[slot] = state[slot] as Value;
     } while (machine.choices.advance() && !(isAborted && outcomes.length > 0));
@@ -172,9 +173,10 @@ export class StepRunner {
     }
   }
 
-  private mismatchAfter({ next, privates }: BoundEvent, pcSlot: number): Mismatch | undefined {
+  private mismatchAfter({ next, privates, logged }: BoundEvent, pcSlot: number): Mismatch | undefined {
     const { missing } = this.script;
     if (missing !== undefined) return { kind: 'missing', access: missing };
+    if (logged.isAborted) return { kind: 'enabled' };
     const label = this.next[pcSlot] as string;
     if (next !== undefined && next !== label) return { kind: 'label', when: 'after', found: label };
     return localMismatch(privates, this.state, this.next);

@@ -5,6 +5,8 @@ export interface Diagram {
   readonly notes: readonly string[];
   /** The names of the processes. */
   readonly lanes: readonly string[];
+  /** By lane, the first lane of the same node. Omitted if the run does not identify nodes. */
+  readonly nodes?: readonly number[];
   /** From top to bottom. */
   readonly boxes: readonly Box[];
   readonly arrows: readonly Arrow[];

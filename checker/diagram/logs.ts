@@ -14,7 +14,7 @@ import { plainPainter } from '../trace/index.ts';
 import type { Box, Diagram } from './diagram.ts';
 import { loggedArrows } from './logged-arrows.ts';
 
-type Drawing = Pick<Diagram, 'lanes' | 'boxes' | 'arrows'>;
+type Drawing = Pick<Diagram, 'lanes' | 'nodes' | 'boxes' | 'arrows'>;
 
 /** Longer runs make a page that browsers open too slowly. */
 const mostBoxes = 100_000;
@@ -22,7 +22,7 @@ const mostReasons = 20;
 
 /** Draws logs. With the report of a failed validation, the page opens at the failure. Throws LogProblem. */
 export function diagramOfLogs(title: string, logs: readonly Log[], report?: ConformanceReport): Diagram {
-  const { lanes, boxes, arrows } = isStepRun(logs) ? drawSteps(logs) : drawEvents(logs);
+  const { boxes, arrows, ...processes } = isStepRun(logs) ? drawSteps(logs) : drawEvents(logs);
   const problems = new Map(
     report?.differences.map((difference) => [
       placeText(difference),
@@ -45,7 +45,7 @@ export function diagramOfLogs(title: string, logs: readonly Log[], report?: Conf
         ({ variable, count, reason }) => `Known difference in ${variable} (${count}): ${reason}`,
       ),
     ],
-    lanes,
+    ...processes,
     boxes: boxes.slice(start, end).map((box) => ({ ...box, problem: problems.get(box.place) })),
     arrows: arrows
       .filter(({ from, to }) => from >= start && to < end)
@@ -83,7 +83,8 @@ function drawEvents(logs: readonly Log[]): Drawing {
       ],
     }),
   );
-  return { lanes, boxes, arrows: loggedArrows(timeline) };
+  const lives = lanes.map((name) => histories.find(({ context }) => context.name === name)?.context.life);
+  return { lanes, nodes: lives.map((life) => lives.indexOf(life)), boxes, arrows: loggedArrows(timeline) };
 }
 
 /** Step logs do not name their messages, so they have no arrows. */

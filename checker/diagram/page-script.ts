@@ -1,7 +1,7 @@
 /** The script of the page. It draws only the visible rows, so scrolling costs the same for a run of any length. */
 export const pageScript = `
 const byId = (id) => document.getElementById(id);
-const { title, verdict, notes, lanes, boxes, arrows, focus } = JSON.parse(byId('data').textContent);
+const { title, verdict, notes, lanes, nodes = [], boxes, arrows, focus } = JSON.parse(byId('data').textContent);
 const [rowHeight, boxHeight, laneGap, gutter, margin] = [34, 24, 30, 52, 12];
 const view = byId('view');
 const inMessage = new Set(arrows.filter((arrow) => arrow.isMessage).flatMap((arrow) => [arrow.from, arrow.to]));
@@ -26,7 +26,8 @@ const laneSwitches = lanes.map((name) => {
 });
 
 const nameOf = (number) => lanes[boxes[number].lane] + ' ' + boxes[number].label;
-const xOf = (number) => (columnOf.get(boxes[number].lane) + 0.5) * laneWidth;
+const laneOf = (number) => (byId('grouped').checked ? nodes[boxes[number].lane] : boxes[number].lane);
+const xOf = (number) => (columnOf.get(laneOf(number)) + 0.5) * laneWidth;
 const yOf = (number) => margin + rowOf.get(number) * rowHeight + boxHeight / 2;
 
 function filter() {
@@ -47,13 +48,18 @@ function filter() {
   layOut();
 }
 
+function heading(lane) {
+  const others = byId('grouped').checked ? nodes.filter((node) => node === lane).length - 1 : 0;
+  return lanes[lane] + (others > 0 ? ' and ' + others + ' more' : '');
+}
+
 function layOut() {
-  const used = [...new Set(rows.map((number) => boxes[number].lane))].sort((a, b) => a - b);
+  const used = [...new Set(rows.map(laneOf))].sort((a, b) => a - b);
   columnOf = new Map(used.map((lane, column) => [lane, column]));
-  laneWidth = Math.max(140, Math.min(210, Math.floor((view.clientWidth - gutter - 20) / used.length)));
+  laneWidth = Math.max(128, Math.min(210, Math.floor((view.clientWidth - gutter - 20) / used.length)));
   view.style.setProperty('--lane', laneWidth + 'px');
   view.style.setProperty('--gutter', gutter + 'px');
-  const names = used.length === 0 ? ['No event matches the filters.'] : used.map((lane) => lanes[lane]);
+  const names = used.length === 0 ? ['No event matches the filters.'] : used.map(heading);
   byId('lanes').replaceChildren(...names.map((name) => element('div', {}, name)));
   byId('sheet').style.width = used.length * laneWidth + 'px';
   byId('sheet').style.height = 2 * margin + rows.length * rowHeight + 'px';
@@ -152,6 +158,9 @@ byId('failure').hidden = focus === undefined;
 byId('notes').hidden = notes.length === 0;
 byId('notes').firstElementChild.textContent = 'Notes (' + notes.length + ')';
 byId('notes').lastElementChild.append(...notes.map((note) => element('li', {}, note)));
+const hasNodes = new Set(nodes).size > 1 && new Set(nodes).size < lanes.length;
+byId('grouped').parentElement.hidden = !hasNodes;
+byId('grouped').checked = hasNodes && lanes.length > 12;
 byId('aborted').parentElement.hidden = boxes.every(({ kind }) => kind !== 'aborted');
 byId('messages').parentElement.hidden = inMessage.size === 0;
 byId('dependencies').parentElement.hidden = arrows.every(({ isMessage }) => isMessage);

@@ -7,8 +7,9 @@ export const pageStyle = `
     --box: #1e3050; --accent: #82b1ff; --bad: #ff958c; --bad-box: #43201e; }
 }
 * { box-sizing: border-box; }
-body { margin: 0; height: 100vh; display: grid; grid-template: auto minmax(0, 1fr) / minmax(0, 1fr) min(38vw, 620px);
+body { margin: 0; height: 100vh; display: grid; grid-template: auto minmax(0, 1fr) / minmax(0, 1fr) var(--aside, 26vw);
   font: 14px/1.4 system-ui, sans-serif; color: var(--ink); background: var(--paper); }
+body:has(#verdict.failed) { --aside: min(40vw, 640px); }
 @media (max-width: 800px) { body { grid-template: auto minmax(0, 3fr) minmax(0, 2fr) / minmax(0, 1fr); } }
 header { grid-column: 1 / -1; padding: 10px 16px; border-bottom: 1px solid var(--rule); overflow-wrap: anywhere; }
 h1, h2 { margin: 0; font-size: 16px; }

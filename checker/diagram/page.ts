@@ -27,6 +27,7 @@ export function diagramPage(diagram: Diagram): string {
     <details id="processes"><summary>Processes</summary><div>
       <p><button id="all">All</button> <button id="none">None</button></p>
     </div></details>
+    <label><input id="grouped" type="checkbox"> One lane per node</label>
     <label><input id="aborted" type="checkbox"> Aborted attempts</label>
     <label><input id="messages" type="checkbox"> Only messages</label>
     <label><input id="dependencies" type="checkbox"> Other dependencies</label>

@@ -42,6 +42,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   clock: Clock | undefined = undefined;
   /** The label of the attempt whose body is running. */
   private running: string | undefined = undefined;
+  /** A resource has blocked the current attempt. */
+  private wasRefused = false;
   private wasDelayed = false;
 
   constructor(self: Value, archetype: MPCalArchetype, settings: ContextSettings, options: TracingOptions) {
@@ -82,10 +84,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   protected override attempt(section: MPCalCriticalSection): number | undefined {
     this.running = section.name;
+    this.wasRefused = false;
     this.recorder.beginAttempt(section.name);
     const next = super.attempt(section);
     this.running = undefined;
-    if (next === BLOCKED) this.recorder.abort();
+    if (next === BLOCKED) this.recorder.abort(!this.wasRefused);
     return next;
   }
 
@@ -138,24 +141,27 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override readNested(resource: Resource, indices: readonly Value[]): Value {
     const { resource: behind, name } = resource as NamedResource;
+    // A blocked nested read throws.
+    this.wasRefused = true;
     const value = super.readNested(behind, indices);
+    this.wasRefused = false;
     this.recorder.read(name, indices, value);
     return value;
   }
 
   override write(resource: Resource, value: Value): boolean {
     const { resource: behind, name } = resource as NamedResource;
-    return behind.write(this, value) && this.wrote(name, [], value);
+    return this.wrote(name, [], value, behind.write(this, value));
   }
 
   override writeAt(resource: Resource, index: Value, value: Value): boolean {
     const { resource: behind, name } = resource as NamedResource;
-    return behind.writeAt(this, index, value) && this.wrote(name, [index], value);
+    return this.wrote(name, [index], value, behind.writeAt(this, index, value));
   }
 
   override writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
     const { resource: behind, name } = resource as NamedResource;
-    return behind.writePath(this, indices, value) && this.wrote(name, indices, value);
+    return this.wrote(name, indices, value, behind.writePath(this, indices, value));
   }
 
   override choose(site: number, ceiling: number): number {
@@ -179,12 +185,14 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   private noted(name: VariableText, indices: readonly Value[], value: Value | undefined): Value | undefined {
-    if (value !== undefined) this.recorder.read(name, indices, value);
+    if (value === undefined) this.wasRefused = true;
+    else this.recorder.read(name, indices, value);
     return value;
   }
 
-  private wrote(name: VariableText, indices: readonly Value[], value: Value): true {
-    this.recorder.write(name, indices, value);
-    return true;
+  private wrote(name: VariableText, indices: readonly Value[], value: Value, isWritten: boolean): boolean {
+    if (isWritten) this.recorder.write(name, indices, value);
+    else this.wasRefused = true;
+    return isWritten;
   }
 }

@@ -125,10 +125,11 @@ export class Recorder {
     this.choices += this.choices === '' ? `${chosen}` : `,${chosen}`;
   }
 
-  abort(): void {
+  /** `isWaiting`: a condition of the section ended the attempt, and not a resource. */
+  abort(isWaiting = false): void {
     if (this.accesses === '' || this.accesses === this.lastAborted) return;
     this.lastAborted = this.accesses;
-    this.log('null');
+    this.log(isWaiting ? 'null,"waits":true' : 'null');
   }
 
   /** Logs the attempt as committed. Returns the clock that its messages carry. */

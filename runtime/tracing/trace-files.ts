@@ -15,6 +15,8 @@ let scratch: Buffer | undefined;
 
 /** By scheduler, the files with unwritten lines. */
 const unflushed = new WeakMap<TraceHost, TraceFiles[]>();
+/** Closes the file of a context that was dropped without being stopped, as in a simulated crash. */
+const abandoned = new FinalizationRegistry<number>(closeSync);
 let lastSerial = 0;
 
 /** The files of one context. Lines are written at the end of each slice, before its messages and disk writes leave the process. */
@@ -52,6 +54,7 @@ export class TraceFiles {
       this.closeFile();
       mkdirSync(this.directory, { recursive: true });
       this.descriptor = openSync(join(this.directory, `${this.name}${part}.log`), 'ax');
+      abandoned.register(this, this.descriptor, this);
     } catch (error) {
       this.fail(error);
     }
@@ -126,6 +129,7 @@ export class TraceFiles {
   private closeFile(): void {
     const { descriptor } = this;
     this.descriptor = undefined;
+    abandoned.unregister(this);
     if (descriptor !== undefined) closeSync(descriptor);
   }
 }

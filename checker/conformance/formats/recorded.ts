@@ -28,7 +28,7 @@ export class RecordedLines {
     };
   }
 
-  event({ label, choices, accesses, next, clock, end }: Fields, place: LogPlace): LoggedEvent {
+  event({ label, choices, accesses, next, waits, clock, end }: Fields, place: LogPlace): LoggedEvent {
     const { interner } = this;
     const { context } = this.start;
     if (!Array.isArray(choices) || !choices.every(isCount))
@@ -49,6 +49,7 @@ export class RecordedLines {
       label: interner.name(label, 'label', place),
       next: next === null ? undefined : interner.name(next, 'next', place),
       isAborted: next === null,
+      isWaiting: waits === true,
       accesses: listIn(accesses, 'accesses', place).map((access) => this.access(access, place)),
       clock: entries,
       choices,

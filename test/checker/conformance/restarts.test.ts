@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { validateRun } from '../../../checker/index.ts';
-import type { Log, RestartRules } from '../../../checker/index.ts';
+import type { ConformanceReport, Log, RestartRules } from '../../../checker/index.ts';
 import {
   Scheduler,
   ensureArchetypeRefParam,
@@ -65,6 +65,25 @@ function restartedWith(disk: number, cache = disk): Promise<readonly Log[]> {
     });
   });
 }
+
+it('a program that waits although its spec is enabled is rejected', async () => {
+  const logs = await recorded(async () => {
+    const context = newMPCalContext(
+      'l',
+      module.AListener,
+      ensureArchetypeRefParam('out', newLocalSharedVariable(0)),
+    );
+    const ended = context.run();
+    await new Promise((resolve) => setImmediate(resolve));
+    await Promise.all([context.stop(), ended]);
+  });
+  const validated = (spec: string): ConformanceReport =>
+    validateRun(specOf('counter', spec), logs, { inputs: ['wire'] });
+  expect(validated(text).result).toBe('conforms');
+  expect(validated(text.replace('out > 0', 'out >= 0')).differences[0]?.reasons[0]?.message).toContain(
+    'enabled in the spec',
+  );
+});
 
 describe('a restarted process', () => {
   const spec = specOf('counter', text);

@@ -131,6 +131,14 @@ EXTENDS Naturals
     expect(report.differences.map(({ process }) => process).sort()).toEqual([a, b]);
   });
 
+  it('does not blame an event that another guess explains', () => {
+    const report = validated(
+      [send(a, 1), send(a, 2), send(a, 3), take(2, 0, { [a]: 2 }), take(7, 2)],
+      'Lossy',
+    );
+    expect(report.differences.map(({ line }) => line)).toEqual([2]);
+  });
+
   it('gives no verdict when it runs out of attempts', () => {
     const report = validated([send(a, 1), send(a, 2), take(1, 0)], 'Fifo', { maxAttempts: 1 });
     expect(report.result).toBe('undecided');
