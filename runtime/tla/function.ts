@@ -78,6 +78,11 @@ export class TlaFunction extends TlaFunctionLike {
     return this.values()[position] as Value;
   }
 
+  /** One argument with its value. Unlike `keyAt` and `valueAt`, this does not list the whole tree. */
+  entryAt(position: number): { readonly key: Value; readonly value: Value } {
+    return nodeAt(this.#tree, position) ?? { key: this.keyAt(position), value: this.valueAt(position) };
+  }
+
   override get(key: Value): Value | undefined {
     if (this.#tree !== null) return findNode(this.#tree, key)?.value;
     const position = searchSorted(this.keys(), key);

@@ -1,4 +1,5 @@
-import { TlaFunctionLike, TlaSet, hashOf } from '../tla/index.ts';
+import { TlaFunction } from '../tla/function.ts';
+import { TlaFunctionLike, TlaRecord, TlaSet, hashOf } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
 /** Larger collections are sampled. Hashing a whole database in every event would make recording quadratic. */
@@ -14,7 +15,9 @@ export function digestOf(value: Value): string {
   return `#${(sum >>> 16).toString(16)}${(sum & 0xffff).toString(16).padStart(4, '0')}`;
 }
 
-function checksum(value: Value): number {
+function checksum(given: Value): number {
+  if (typeof given !== 'object') return hashOf(given);
+  const value = given instanceof TlaFunctionLike ? given.evaluated() : given;
   if (value instanceof TlaSet)
     return value.size <= mostHashedElements
       ? hashOf(value)
@@ -22,12 +25,16 @@ function checksum(value: Value): number {
   if (!(value instanceof TlaFunctionLike)) return hashOf(value);
   const { size } = value;
   if (size > mostHashedElements)
-    return sampled(size, (place) => combined(hashOf(value.keyAt(place)), hashOf(value.valueAt(place))));
-  if (size === 0 || typeof value.keyAt(0) !== 'string') return hashOf(value);
+    return sampled(size, (place) => {
+      if (!(value instanceof TlaFunction)) return hashOf(value.valueAt(place));
+      const entry = value.entryAt(place);
+      return combined(hashOf(entry.key), hashOf(entry.value));
+    });
+  if (!(value instanceof TlaRecord)) return hashOf(value);
   // The fields of a record may be large collections.
   let sum = size;
   for (let place = 0; place < size; place += 1)
-    sum = combined(combined(sum, hashOf(value.keyAt(place))), checksum(value.valueAt(place)));
+    sum = combined(combined(sum, value.shape.nameHash(place, 0)), checksum(value.valueAt(place)));
   return sum;
 }
 

@@ -1,5 +1,6 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { ByteText, bytesOf } from './byte-text.ts';
 import type { Clock } from './clock.ts';
 import { nowMicroseconds } from './clock.ts';
 import { lifeOf } from './lives.ts';
@@ -32,6 +33,16 @@ interface Use {
 
 const uses = new WeakMap<object, Use>();
 
+interface LoggedEntry {
+  readonly prefix: Uint8Array;
+  count: number;
+}
+
+const kinds = { read: bytesOf(',["read",'), receive: bytesOf(',["receive",'), write: bytesOf(',["write",') };
+const endings = { refused: bytesOf('],"next":null'), waiting: bytesOf('],"next":null,"waits":true') };
+const commitEndings = new Map<string, Uint8Array>();
+const mostRememberedAborts = 16;
+
 /** The context that a recorder describes. */
 export interface RecordedProcess {
   readonly archetype: string;
@@ -45,20 +56,22 @@ export class Recorder {
   private readonly life: string;
   private readonly context: string;
   private readonly linePrefix: string;
-  private readonly clockPrefix: string;
+  /** By label, the start of a line. */
+  private readonly heads = new Map<string, Uint8Array>();
+  private readonly clockPrefix: Uint8Array;
   private count = 0;
   /** By context, the last clock entry in the log. */
-  private readonly logged = new Map<string, { readonly prefix: string; count: number }>();
+  private readonly logged = new Map<string, LoggedEntry>();
   private label = '';
   private startMicroseconds = 0;
-  private accesses = '';
+  private readonly accesses = new ByteText();
   private choices = '';
   private causes: Clock[] = [];
   private used: Use[] = [];
   private lastUse: Use | undefined = undefined;
   private isReceiving = false;
-  /** An aborted attempt that repeats the previous one is not logged. */
-  private lastAborted = '';
+  /** The aborted attempts since the last commit. A repetition of one is not logged. */
+  private readonly aborted = new Set<string>();
 
   constructor({ archetype, self, constants }: RecordedProcess, options: TracingOptions, host: TraceHost) {
     const selfText = toTlaString(self);
@@ -66,7 +79,7 @@ export class Recorder {
     this.life = lifeOf(host, process);
     this.context = `${process}@${this.life}`;
     this.linePrefix = `{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`;
-    this.clockPrefix = `,"clock":{${JSON.stringify(this.context)}:`;
+    this.clockPrefix = bytesOf(`,"clock":{${JSON.stringify(this.context)}:`);
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
@@ -86,7 +99,7 @@ export class Recorder {
   beginAttempt(label: string): void {
     this.label = label;
     this.startMicroseconds = nowMicroseconds();
-    this.accesses = '';
+    this.accesses.length = 0;
     this.choices = '';
     this.causes = [];
     this.used = [];
@@ -111,14 +124,14 @@ export class Recorder {
   read(variable: VariableText, indices: readonly Value[], value: Value): void {
     const { isReceiving } = this;
     this.isReceiving = false;
-    const text = variable.of(indices, value, !isReceiving && this.lastUse?.isWritten !== true);
-    if (isReceiving) this.accesses += (this.accesses === '' ? '["receive",' : ',["receive",') + text;
-    else this.accesses += (this.accesses === '' ? '["read",' : ',["read",') + text;
+    this.accesses.add(isReceiving ? kinds.receive : kinds.read);
+    variable.write(this.accesses, indices, value, !isReceiving && this.lastUse?.isWritten !== true);
   }
 
   write(variable: VariableText, indices: readonly Value[], value: Value): void {
     if (this.lastUse !== undefined) this.lastUse.isWritten = true;
-    this.accesses += (this.accesses === '' ? '["write",' : ',["write",') + variable.of(indices, value, false);
+    this.accesses.add(kinds.write);
+    variable.write(this.accesses, indices, value, false);
   }
 
   choice(chosen: number): void {
@@ -127,22 +140,26 @@ export class Recorder {
 
   /** `isWaiting`: a condition of the section ended the attempt, and not a resource. */
   abort(isWaiting = false): void {
-    if (this.accesses === '' || this.accesses === this.lastAborted) return;
-    this.lastAborted = this.accesses;
-    this.log(isWaiting ? 'null,"waits":true' : 'null');
+    const seen = this.accesses.bytes.toString('latin1', 0, this.accesses.length);
+    if (seen === '' || this.aborted.has(seen)) return;
+    if (this.aborted.size >= mostRememberedAborts) this.aborted.clear();
+    this.aborted.add(seen);
+    this.log(isWaiting ? endings.waiting : endings.refused);
   }
 
   /** Logs the attempt as committed. Returns the clock that its messages carry. */
   commit(next: string): Clock {
-    this.lastAborted = '';
-    return this.log(`"${next}"`);
+    if (this.aborted.size > 0) this.aborted.clear();
+    let ending = commitEndings.get(next);
+    if (ending === undefined) commitEndings.set(next, (ending = bytesOf(`],"next":"${next}"`)));
+    return this.log(ending);
   }
 
   end(failure: string | undefined): void {
     this.files.close(failure === undefined ? { stopped: 'end' } : { stopped: 'failure', message: failure });
   }
 
-  private log(next: string): Clock {
+  private log(ending: Uint8Array): Clock {
     this.count += 1;
     const clock = { context: this.context, count: this.count };
     for (const use of this.used) {
@@ -156,26 +173,45 @@ export class Recorder {
       use.clock = clock;
       use.life = this.life;
     }
-    this.files.append(
-      `${this.linePrefix}${this.label}","choices":[${this.choices}],"accesses":[${this.accesses}],"next":${next}` +
-        `${this.clockPrefix}${this.count}${this.newClockEntries()}},"start":${this.startMicroseconds},"end":${nowMicroseconds()}}\n`,
-    );
+    const line = this.files.beginLine();
+    if (line !== undefined) this.writeLine(line, ending);
     return clock;
   }
 
-  private newClockEntries(): string {
-    const raised = [];
+  private writeLine(line: ByteText, ending: Uint8Array): void {
+    let head = this.heads.get(this.label);
+    if (head === undefined)
+      this.heads.set(this.label, (head = bytesOf(`${this.linePrefix}${this.label}","choices":[`)));
+    line.add(head);
+    line.ascii(this.choices);
+    line.ascii('],"accesses":[');
+    // Skips the comma before the first access.
+    line.add(this.accesses.view(1));
+    line.add(ending);
+    line.add(this.clockPrefix);
+    line.integer(this.count);
+    for (const { prefix, count } of this.raisedEntries()) {
+      line.add(prefix);
+      line.integer(count);
+    }
+    line.ascii('},"start":');
+    line.integer(this.startMicroseconds);
+    line.ascii(',"end":');
+    line.integer(nowMicroseconds());
+    line.ascii('}\n');
+  }
+
+  private raisedEntries(): readonly LoggedEntry[] {
+    const raised: LoggedEntry[] = [];
     for (const { context, count } of this.causes) {
       if (context === this.context) continue;
       let entry = this.logged.get(context);
       if (entry === undefined)
-        this.logged.set(context, (entry = { prefix: `,${JSON.stringify(context)}:`, count: 0 }));
+        this.logged.set(context, (entry = { prefix: bytesOf(`,${JSON.stringify(context)}:`), count: 0 }));
       if (count <= entry.count) continue;
       entry.count = count;
-      if (raised.indexOf(entry) < 0) raised.push(entry);
+      if (!raised.includes(entry)) raised.push(entry);
     }
-    let text = '';
-    for (const { prefix, count } of raised) text += `${prefix}${count}`;
-    return text;
+    return raised;
   }
 }

@@ -1,6 +1,6 @@
-import { Buffer } from 'node:buffer';
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { ByteText } from './byte-text.ts';
 import type { TracingOptions } from './options.ts';
 
 /** The part of a scheduler that recording uses. */
@@ -9,9 +9,7 @@ export interface TraceHost {
   onceAtSliceEnd(action: () => void): void;
 }
 
-const mostPendingCharacters = 1 << 16;
-/** Shared by all contexts, since each flush is synchronous. A character takes at most three bytes. */
-let scratch: Buffer | undefined;
+const mostPendingBytes = 1 << 18;
 
 /** By scheduler, the files with unwritten lines. */
 const unflushed = new WeakMap<TraceHost, TraceFiles[]>();
@@ -28,7 +26,7 @@ export class TraceFiles {
   private readonly header: string;
   private readonly host: TraceHost;
   private readonly queue: TraceFiles[];
-  private pending = '';
+  private readonly pending = new ByteText();
   private descriptor: number | undefined = undefined;
   private fileBytes = 0;
   private totalBytes = 0;
@@ -59,29 +57,30 @@ export class TraceFiles {
       this.fail(error);
     }
     this.fileBytes = 0;
-    this.pending = `${this.header}\n`;
+    this.pending.text(`${this.header}\n`);
     this.flush();
   }
 
-  append(line: string): void {
-    if (this.descriptor === undefined) return;
-    if (this.totalBytes + this.pending.length + line.length > this.maxBytes) {
+  /** The buffer for one more line; undefined once recording has stopped. */
+  beginLine(): ByteText | undefined {
+    if (this.descriptor === undefined) return undefined;
+    if (this.totalBytes + this.pending.length >= this.maxBytes) {
       this.close({ stopped: 'limit' });
       this.warn(`at the limit of ${this.maxBytes} bytes. Raise MPCAL_TRACE_MAX_BYTES to record more.`);
-      return;
+      return undefined;
     }
     if (this.fileBytes + this.pending.length >= this.maxFileBytes) {
       this.flush();
       if (this.descriptor !== undefined) this.open();
     }
-    if (this.pending === '') this.scheduleFlush();
-    this.pending += line;
-    if (this.pending.length >= mostPendingCharacters) this.flush();
+    if (this.pending.length === 0) this.scheduleFlush();
+    else if (this.pending.length >= mostPendingBytes) this.flush();
+    return this.pending;
   }
 
   /** Writes the pending lines and a last line that says why the log ends. */
   close(trailer: object): void {
-    this.pending += `${JSON.stringify(trailer)}\n`;
+    this.pending.text(`${JSON.stringify(trailer)}\n`);
     this.flush();
     this.closeFile();
   }
@@ -98,13 +97,10 @@ export class TraceFiles {
   }
 
   private flush(): void {
-    const { pending, descriptor } = this;
-    this.pending = '';
-    if (pending === '' || descriptor === undefined) return;
-    scratch ??= Buffer.allocUnsafe(6 * mostPendingCharacters);
-    const bytes =
-      3 * pending.length <= scratch.length ? scratch : Buffer.allocUnsafe(Buffer.byteLength(pending));
-    const length = bytes.write(pending);
+    const { descriptor } = this;
+    const { bytes, length } = this.pending;
+    this.pending.length = 0;
+    if (descriptor === undefined) return;
     try {
       for (let written = 0; written < length;)
         written += writeSync(descriptor, bytes, written, length - written);

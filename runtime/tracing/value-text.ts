@@ -1,42 +1,45 @@
 import { TlaFunctionLike, TlaRecord, TlaSet, TlaTuple, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { Kind } from '../tla/value.ts';
+import type { ByteText } from './byte-text.ts';
+import { bytesOf } from './byte-text.ts';
 
-const plainText = /^[ !#-[\]-~]*$/;
 const fieldName = /^[A-Za-z]\w*$/;
 
 /** By record shape, the text before each field's value; null if a key is not a field name. */
-const fieldPrefixes = new WeakMap<object, readonly string[] | null>();
+const fieldPrefixes = new WeakMap<object, readonly Uint8Array[] | null>();
 
-/** A value in TLA+ notation, escaped for use inside a JSON string. The common kinds are written in one pass. */
-export function escapedText(value: Value): string {
-  if (typeof value === 'number') return `${value}`;
-  if (typeof value === 'boolean') return value ? 'TRUE' : 'FALSE';
-  if (typeof value === 'string' && plainText.test(value)) return `\\"${value}\\"`;
-  if (value instanceof TlaTuple) {
-    let text = '<<';
-    for (let place = 0; place < value.size; place += 1)
-      text += (place === 0 ? '' : ', ') + escapedText(value.valueAt(place));
-    return `${text}>>`;
-  }
-  if (value instanceof TlaRecord) {
-    const prefixes = prefixesOf(value);
-    if (prefixes !== null) {
-      let text = '';
-      for (let place = 0; place < prefixes.length; place += 1)
-        text += (prefixes[place] as string) + escapedText(value.valueAt(place));
-      return `${text}]`;
+/** Writes a value in TLA+ notation, escaped for use inside a JSON string. The common kinds take one pass. */
+export function writeValue(out: ByteText, value: Value): void {
+  const prefixes = value instanceof TlaRecord ? prefixesOf(value) : null;
+  if (typeof value === 'number') {
+    out.integer(value);
+  } else if (typeof value === 'boolean') {
+    out.ascii(value ? 'TRUE' : 'FALSE');
+  } else if (prefixes !== null) {
+    for (let place = 0; place < prefixes.length; place += 1) {
+      out.add(prefixes[place] as Uint8Array);
+      writeValue(out, (value as TlaRecord).valueAt(place));
     }
+    out.ascii(']');
+  } else if (value instanceof TlaTuple) {
+    out.ascii('<<');
+    for (let place = 0; place < value.size; place += 1) {
+      if (place > 0) out.ascii(', ');
+      writeValue(out, value.valueAt(place));
+    }
+    out.ascii('>>');
+  } else if (typeof value !== 'string' || !out.quotedIfPlain(value)) {
+    out.text(JSON.stringify(toTlaString(value)).slice(1, -1));
   }
-  return JSON.stringify(toTlaString(value)).slice(1, -1);
 }
 
-function prefixesOf(record: TlaRecord): readonly string[] | null {
+function prefixesOf(record: TlaRecord): readonly Uint8Array[] | null {
   let prefixes = fieldPrefixes.get(record.shape);
   if (prefixes === undefined) {
     const names = Array.from({ length: record.size }, (_, place) => String(record.keyAt(place)));
     prefixes = names.every((name) => fieldName.test(name))
-      ? names.map((name, place) => `${place === 0 ? '[' : ', '}${name} |-> `)
+      ? names.map((name, place) => bytesOf(`${place === 0 ? '[' : ', '}${name} |-> `))
       : null;
     fieldPrefixes.set(record.shape, prefixes);
   }

@@ -14,7 +14,12 @@ import {
   withTracing,
 } from '../../../runtime/kernel/index.ts';
 import type { MPCalContextConfig } from '../../../runtime/kernel/index.ts';
-import { newLocalSharedVariable } from '../../../runtime/resources/local-shared-variable.ts';
+import {
+  newHashMap,
+  newInputChannel,
+  newLocalSharedVariable,
+  newOutputChannel,
+} from '../../../runtime/resources/index.ts';
 import { interval, makeFunction } from '../../../runtime/tla/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { edited, loadCompiled, specText } from '../../specs/compiled-spec.ts';
@@ -56,7 +61,7 @@ async function record(
   ];
   const hasLock = newLocalSharedVariable(makeFunction(interval(1, numClients), () => false));
   const start = (self: number, archetype: typeof locksvc.AServer, ...configs: MPCalContextConfig[]): void => {
-    // A mutant may fail: its log tells how far it came.
+    // A mutant may fail. Its log still counts.
     newMPCalContext(self, archetype, ...shared, ...configs)
       .run()
       .catch(() => undefined);
@@ -81,6 +86,46 @@ function validated(logs: string): Promise<ConformanceReport> {
     logs,
   });
 }
+
+describe('seeded disruption', () => {
+  /** The order in which the requests of the clients arrive, under a scheduler that is otherwise fixed. */
+  function arrivals(disruptionSeed: number): string {
+    const directory = temporaryFolder();
+    const clock = new VirtualClock();
+    const first = (): number => 0;
+    const scheduler = new RandomScheduler(
+      { clock, random: first, defer: () => undefined, print: () => undefined },
+      first,
+    );
+    const received: string[] = [];
+    const net = newHashMap([
+      [0, newOutputChannel({ consumer: (message) => void received.push(String(message)) })],
+      ...[1, 2, 3, 4].map((client) => [client, newInputChannel()] as const),
+    ]);
+    const contexts = [1, 2, 3, 4].map((self) =>
+      newMPCalContext(
+        self,
+        locksvc.AClient,
+        withTracing({ directory, disruptionSeed }),
+        withScheduler(scheduler),
+        ensureArchetypeRefParam('net', net),
+        ensureArchetypeRefParam('hasLock', newHashMap([])),
+        ensureArchetypeValueParam('server', 0),
+      ),
+    );
+    for (const context of contexts) void context.run();
+    for (let step = 0; step < 50; step += 1) if (!scheduler.runOne()) clock.advance(10);
+    for (const context of contexts) void context.stop();
+    expect(received).toHaveLength(4);
+    return received.join();
+  }
+
+  it('repeats with the same seed, and varies between seeds', () => {
+    const orders = [1, 2, 3, 4, 5].map(arrivals);
+    expect([1, 2, 3, 4, 5].map(arrivals)).toEqual(orders);
+    expect(new Set(orders).size).toBeGreaterThan(2);
+  });
+});
 
 describe('a recorded run', () => {
   it('is a behaviour of the spec', async () => {

@@ -1,16 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
+import { except, interval, makeFunction, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { parseTlaValue } from '../../../runtime/tla/parse.ts';
+import { ByteText } from '../../../runtime/tracing/byte-text.ts';
 import { VariableText, digestOf } from '../../../runtime/tracing/index.ts';
 
 function logged(variable: VariableText, value: Value, mayBeInput: boolean): unknown {
-  return (JSON.parse(`[${variable.of([], value, mayBeInput)}`) as unknown[])[2];
+  const out = new ByteText();
+  variable.write(out, [], value, mayBeInput);
+  return (JSON.parse(`[${out.bytes.toString('utf8', 0, out.length)}`) as unknown[])[2];
 }
 
 describe('a logged value', () => {
   it.each([
-    '-3',
+    '<<-3, 0, 10, 2147483647, 9007199254740991>>',
     String.raw`"a\"b\\c\nü"`,
     '<<>>',
     '[a |-> <<1, {TRUE}>>, b |-> m]',
@@ -18,7 +21,19 @@ describe('a logged value', () => {
     '(0 :> "x")',
   ])('reads back as %s', (text) => {
     const value = parseTlaValue(text);
-    expect(logged(new VariableText('A.x'), value, false)).toBe(toTlaString(value));
+    const variable = new VariableText('A.x');
+    for (let repetition = 0; repetition < 3; repetition += 1)
+      expect(logged(variable, value, false)).toBe(toTlaString(value));
+  });
+
+  it('has the same digest however a large function was built', () => {
+    const built = except(
+      makeFunction(interval(0, 200), () => 0),
+      100,
+      1,
+    );
+    expect(digestOf(built)).toBe(digestOf(makeFunction(interval(0, 200), (key) => (key === 100 ? 1 : 0))));
+    expect(digestOf(built)).not.toBe(digestOf(except(built, 100, 2)));
   });
 
   it('is a digest if it is long, except at the first read of an input', () => {
