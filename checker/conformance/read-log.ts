@@ -88,7 +88,7 @@ function isCutOff(text: string): boolean {
 function notJson(place: LogPlace): LogProblem {
   return new LogProblem(
     place,
-    'The line is not a JSON object. A log needs one complete object on each line.',
+    'The line is not a JSON object. A log needs one complete object on each line. For a JSON array, use jq -c ".[]".',
   );
 }
 

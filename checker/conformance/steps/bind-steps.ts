@@ -75,8 +75,10 @@ export function bindSteps(logs: readonly Log[], model: Model, options: Validatio
         '--unlogged',
         `${model.name} has no label or action ${label}. ${suggestion(label, labels)}`,
       );
-  const loggedSteps = [...meanings.values()].flatMap(({ steps }) =>
-    steps.flatMap((step) => model.steps[step] ?? []),
+  const labelled = lanes.flat().filter(({ logged }) => logged.label !== undefined);
+  const lines = labelled.length > 0 ? labelled : lanes.flat();
+  const loggedSteps = [...new Set(lines.flatMap(({ steps }) => steps))].flatMap(
+    (step) => model.steps[step] ?? [],
   );
   const unlogged = model.steps.flatMap(({ process, owner, label }, step) => {
     const isLogged =

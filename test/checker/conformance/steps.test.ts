@@ -47,6 +47,10 @@ describe('validation of step logs', () => {
     expect(validated([[send('a', 2)]], { unlogged: ['send'] }).result).toBe('conforms');
   });
 
+  it('still infers steps if one line omits its label', () => {
+    expect(validated([[take(1), { vars: { sum: 3 } }]]).result).toBe('conforms');
+  });
+
   it('counts known differences', () => {
     const report = validated([[take(1), take(-1)]], {
       knownDifferences: [{ variable: 'sum', reason: 'It overflows.' }],
