@@ -13,7 +13,7 @@ const largestGroup = 64;
 /** The value is copied when its records take more than this times the bytes of one copy, and `copyAfterBytes` more. */
 const copyFactor = 1.5;
 /** Bytes that are copied for each byte of changes. */
-const copiedPerChanged = 4;
+const copiedPerChanged = 2;
 /** Of keys and headers. */
 const bytesPerRecord = 128;
 
@@ -69,7 +69,7 @@ export class StructureRecords {
 
   /** Adds to `batch` what brings the disk from one value to another. Pauses after each full record. */
   *collect(before: Value | undefined, after: Value, batch: WriteBatch): Generator<void, void> {
-    const { header } = this;
+    const { header, next: firstAdded } = this;
     // What is stored first is as good as a copy.
     const isFirst = before === undefined;
     const changes = isFirst ? StructureChanges.copying(after, []) : StructureChanges.between(before, after);
@@ -88,7 +88,9 @@ export class StructureRecords {
     if (header.copyStart !== 0) yield* this.copy(after, copiedPerChanged * changedBytes, batch);
     if (isFirst) header.valueBytes = changedBytes;
     this.seal(batch);
-    const end = Math.min(header.start, this.oldest + this.sizes.deletedPerBatch);
+    // Deleting has to outrun adding, however large the batches are.
+    const deletable = Math.max(this.sizes.deletedPerBatch, 2 * (this.next - firstAdded));
+    const end = Math.min(header.start, this.oldest + deletable);
     for (; this.oldest < end; this.oldest += 1) batch.delete(keyOf(this.prefix, this.oldest));
   }
 

@@ -13,8 +13,9 @@ import {
   mergeFunctions,
   singletonFunction,
   toTlaString,
+  makeFunctionFromEntries,
 } from '../../../runtime/tla/index.ts';
-import type { Value } from '../../../runtime/tla/index.ts';
+import type { Value, makeFunctionFromEntries } from '../../../runtime/tla/index.ts';
 
 /** So small that a copy takes many batches. */
 const sizes = { fullRecordBytes: 200, copyAfterBytes: 500, deletedPerBatch: 3 };
@@ -99,3 +100,22 @@ function changedAt(value: Value, path: readonly Value[], element: Value | undefi
     holder,
   );
 }
+
+it('old records are deleted as fast as large batches add new ones', () => {
+  const keys = new Set<string>();
+  const batch = { put: (key: string) => void keys.add(key), delete: (key: string) => void keys.delete(key) };
+  const { records } = recoverStructure('s:', [], {
+    fullRecordBytes: 100,
+    copyAfterBytes: 0,
+    deletedPerBatch: 2,
+  });
+  let before: Value | undefined;
+  for (let round = 0; round < 30; round += 1) {
+    const after = makeFunctionFromEntries(
+      Array.from({ length: 50 }, (_, index) => [`key${index}`, String(round).repeat(100)]),
+    );
+    Array.from(records.collect(before, after, batch));
+    before = after;
+  }
+  expect(keys.size).toBeLessThan(5 * 50);
+});
