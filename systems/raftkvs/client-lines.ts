@@ -57,13 +57,13 @@ const verbs: readonly Verb[] = [
   },
   {
     usage: 'delete KEY',
-    help: 'removes the key, and prints "key deleted" or "key not found"',
+    help: 'removes the key',
     words: [1, 1],
     read: ([key = '']) => ({ kind: 'delete', key }),
   },
   {
     usage: 'cas KEY [OLD] NEW',
-    help: 'stores NEW if the value is OLD or, without OLD, if there is none; else prints "value not as expected"',
+    help: 'stores NEW if the value is OLD; no OLD: if absent',
     words: [2, 3],
     read: ([key = '', first = '', second]) =>
       second === undefined
@@ -72,7 +72,7 @@ const verbs: readonly Verb[] = [
   },
   {
     usage: 'list [PREFIX] [LIMIT] [FROM]',
-    help: 'prints the keys that begin with PREFIX, in order, with their values: at most LIMIT, from the key FROM on',
+    help: 'prints pairs in key order, from the key FROM on',
     words: [0, 3],
     read: ([prefix = '', limit, from]) =>
       limit === undefined || /^\d{1,15}$/u.test(limit)
@@ -81,7 +81,7 @@ const verbs: readonly Verb[] = [
   },
   {
     usage: 'add-server ID MAILBOX-ADDRESS MONITOR-ADDRESS',
-    help: 'adds a server to the cluster, or gives it other addresses',
+    help: 'adds a server to the cluster',
     words: [3, 3],
     read: ([id = '', mailboxAddr = '', monitorAddr = '']) => {
       const wrong = [mailboxAddr, monitorAddr].find((address) => parseAddress(address) === undefined);
@@ -111,7 +111,8 @@ export const commandHelp = [
   ...verbs.map(({ usage, help }) => helpLine(usage, help)),
   helpLine('help', 'prints this'),
   helpLine('quit', 'leaves (as does Ctrl-D)'),
-  'Keys and values with spaces, quotes or line breaks are written in double quotes, with \\" \\\\ \\n \\t \\u{1F600} inside.',
+  'Keys and values with spaces, quotes or line breaks are written in double quotes,',
+  'with \\" \\\\ \\n \\t \\u{1F600} inside.',
   'Lines that begin with # are ignored.',
 ].join('\n');
 

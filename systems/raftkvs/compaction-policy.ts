@@ -4,7 +4,7 @@ import { Gauge } from './gauge.ts';
 import { sizeOfEntry } from './portions.ts';
 
 /** A snapshot is due when the log has this many bytes, however few entries. */
-const longestLogBytes = 64 * 1024 * 1024;
+const longestLogBytes = 32 * 1024 * 1024;
 /** This share of the longest log stays for followers that are a little behind. */
 const keptShare = 0.25;
 /** The log may grow to this many bytes for a follower that is catching up. */

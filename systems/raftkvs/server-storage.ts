@@ -20,9 +20,11 @@ import type {
 import type { RaftkvsConfig } from './config.ts';
 import { logConcat, logDrop, logPop, logReset } from './constants.ts';
 import { countExchanges } from './directory-note.ts';
+import { RaftkvsError } from './errors.ts';
 import { emptySnapshot } from './members.ts';
 import { nil } from './server-variables.ts';
 import { startFailure } from './start-failure.ts';
+import { codeOf, messageOf } from './text.ts';
 
 /** What a server must not forget: with it, a killed server takes up where it was. */
 export interface ServerStorage {
@@ -67,6 +69,10 @@ export async function openServerStorage(
       throw error;
     }
   } catch (error) {
+    if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
+      const remedy = 'If you changed numServers, change it back, and list new servers under addedServers';
+      throw new RaftkvsError('RAFTKVS_CANNOT_START', `${messageOf(error)}. ${remedy}`, { cause: error });
+    }
     throw startFailure(error, `the data directory ${directory ?? ''}`);
   }
 }

@@ -28,7 +28,7 @@ it('a long log is cut to a quarter, again and again', () => {
 it('a log of few large entries is cut by its bytes', () => {
   const policy = new Policy(1_000, new VirtualClock());
   const value = 'x'.repeat(1024 * 1024);
-  expect([policy.upTo(0, 63, value), policy.upTo(0, 64, value)]).toEqual([undefined, 49]);
+  expect([policy.upTo(0, 31, value), policy.upTo(0, 32, value)]).toEqual([undefined, 25]);
 });
 
 it('the log is held for a follower only while it makes progress', () => {
