@@ -77,6 +77,6 @@ export const systems: readonly System[] = [
       for (let seed = 1; seed <= mostSeeds; seed += 1)
         yield await recordSimulation(module, trial, seed, simulatedSteps);
     },
-    undetected: {},
+    undetected: { members_not_undone: 'The defect did not show in 30 runs.' },
   },
 ];
