@@ -1,25 +1,24 @@
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { Source, errorAt, hasErrors, renderDiagnostics } from '../compiler/index.ts';
-import type { Diagnostic, FindModule, PhaseResult, Span } from '../compiler/index.ts';
-import { decodeText } from '../compiler/source/index.ts';
+import { errorAt, hasErrors, renderDiagnostics } from '../compiler/index.ts';
+import type { Diagnostic, FindModule, PhaseResult, Source, Span } from '../compiler/index.ts';
+import type { Surroundings } from '../runtime/tla/index.ts';
+import { clearRegisters, setSurroundings } from '../runtime/tla/index.ts';
 import type { Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
 import { drawsWhereAllCount, established, readsOfRegisters } from './established.ts';
 import { explain } from './explain.ts';
-import { explore } from './explore.ts';
+import { explore, figuresAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExpressionProblem, buildModel } from './model/index.ts';
-import type { Figures, Model, ModelOverrides } from './model/index.ts';
-import type { ParallelOptions, SpecRecipe } from './parallel/index.ts';
-import { Crew, ModuleRecorder, evaluateOnThisMachine, modulesNamed, specRecipe } from './parallel/index.ts';
+import type { Model, ModelOverrides } from './model/index.ts';
+import type { Crew, ParallelOptions, SpecRecipe } from './parallel/index.ts';
+import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
+import { hostSurroundings, identityOf } from './host.ts';
 import { withPossible, withPostconditions } from './postcondition.ts';
 import type { CheckReport, Finding } from './report.ts';
 import { coverageOfSteps, traceOfFinding } from './report.ts';
 import { NondeterministicModel } from './search/index.ts';
 import type { Checkpoint, SearchOptions, SearchOutcome, StateGraph, TimedProgress } from './search/index.ts';
-import { minimizeFinding } from './shorten.ts';
+import { minimizeFinding, minimizeNotes } from './shorten.ts';
 import type { TraceExpression } from './trace/index.ts';
 
 /** A spec with its configuration, as texts. */
@@ -34,6 +33,10 @@ export interface SpecTexts {
   readonly constants?: readonly string[];
   /** FALSE: as `CHECK_DEADLOCK FALSE` in the configuration. */
   readonly deadlock?: boolean;
+  /** Gives a specification without an algorithm integers of 53 bits, which algorithms always have, instead of TLC's 32. */
+  readonly bigIntegers?: boolean | undefined;
+  /** The files, environment and clock that the spec sees; by default those of the process. Other threads cannot share these, so one searches. */
+  readonly surroundings?: Surroundings | undefined;
 }
 
 /** A model, and what the configuration says of it that is not part of the model. */
@@ -44,18 +47,19 @@ export interface PreparedModel {
   readonly identity: string;
   /** How other threads make the same model. */
   readonly recipe: SpecRecipe;
+  readonly surroundings?: Surroundings | undefined;
 }
 
-/** Compiles a spec under its configuration. `value` is undefined if something is wrong with either. Pure. */
+/** Compiles a spec under its configuration. `value` is undefined if something is wrong with either. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
-  const { deadlock } = texts;
+  const { deadlock, surroundings } = texts;
   const parsed =
     texts.config === undefined ? { value: emptyConfig, diagnostics: [] } : parseConfig(texts.config);
   if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
   const config = deadlock === false ? { ...parsed.value, checkDeadlock: false } : parsed.value;
   const overrides = overridesOf(texts);
   const { source } = texts;
-  evaluateOnThisMachine();
+  setSurroundings(surroundings ?? hostSurroundings());
   const recorder = new ModuleRecorder(texts.findModule);
   const { value: model, diagnostics } = buildModel({
     source,
@@ -67,28 +71,24 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   if (model === undefined) return { value: undefined, diagnostics: all };
   const modules = recorder.found;
   const recipe = specRecipe({ source, modules, config: texts.config, deadlock, overrides });
-  const identity = createHash('sha256').update(JSON.stringify(recipe.spec)).digest('hex');
-  return { value: { model, config, identity, recipe }, diagnostics: all };
+  const identity = identityOf(JSON.stringify(recipe.spec));
+  return { value: { model, config, identity, recipe, surroundings }, diagnostics: all };
 }
 
-function overridesOf({ invariants, properties, constants }: SpecTexts): Required<ModelOverrides> {
-  return { invariants: invariants ?? [], properties: properties ?? [], constants: constants ?? [] };
+export function overridesOf({ invariants, properties, constants, bigIntegers }: SpecTexts): ModelOverrides {
+  return {
+    invariants: invariants ?? [],
+    properties: properties ?? [],
+    constants: constants ?? [],
+    ...(bigIntegers === true ? { bigIntegers } : {}),
+  };
 }
 
-/**
- * Starts the threads of a search by several workers while the spec is still to be prepared by this one. To be handed to `checkModel`, and to be ended
- * in any case. Undefined where one searches, or if modules cannot be read: that is told when the spec is prepared.
- */
-export function startCrew(texts: SpecTexts, workers: number): Crew | undefined {
-  if (workers < 2) return undefined;
-  const { source, config, deadlock } = texts;
-  let modules: ReadonlyMap<string, Source>;
-  try {
-    modules = modulesNamed(source, texts.findModule);
-  } catch {
-    return undefined;
-  }
-  return new Crew(specRecipe({ source, modules, config, deadlock, overrides: overridesOf(texts) }), workers);
+/** Sets up evaluation for a check or a simulation. Returns how many of the wanted threads can take part. */
+export function beginRun({ surroundings }: PreparedModel, workers = 1): number {
+  clearRegisters();
+  setSurroundings(surroundings ?? hostSurroundings());
+  return surroundings === undefined ? workers : 1;
 }
 
 export interface CheckOptions {
@@ -121,11 +121,10 @@ export interface Checked {
 }
 
 /** Explores a model and says what it found. */
-export async function checkModel(
-  { model, config, identity, recipe }: PreparedModel,
-  options: CheckOptions = {},
-): Promise<Checked> {
+export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
   const begin = performance.now();
+  const { model, config, identity, recipe } = prepared;
+  const threads = beginRun(prepared, options.workers);
   const draws = drawsWhereAllCount(model);
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
@@ -134,7 +133,7 @@ export async function checkModel(
     order,
     maximumDepth: options.maximumDepth,
     spill: options.spill,
-    workers: options.workers ?? 1,
+    workers: threads,
     recipe,
     workerSpill: options.workerSpill,
     crew: options.crew,
@@ -147,17 +146,16 @@ export async function checkModel(
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
   const shown =
     finding.result === 'ok' && judged === limited.finding
-      ? withPostconditions(model, judged, {
-          mode: order === 'depth-first' ? 'dfs' : 'bfs',
-          ...figuresOf(outcome),
-          seconds: (performance.now() - begin) / 1000,
-          workers,
-        })
+      ? withPostconditions(
+          model,
+          judged,
+          figuresAfter(outcome, order, workers, (performance.now() - begin) / 1000),
+        )
       : judged;
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
-    notes: [...notes, ...limited.notes],
+    notes: [...notes, ...limited.notes, ...(options.minimize === true ? minimizeNotes(model, shown) : [])],
     workers,
     seconds: (performance.now() - begin) / 1000,
   };
@@ -185,12 +183,6 @@ async function explored(model: Model, options: ExploreOptions): Promise<Explorat
       );
     throw error;
   }
-}
-
-function figuresOf({
-  statistics: { distinct, generated, depth },
-}: SearchOutcome): Pick<Figures, 'distinct' | 'generated' | 'diameter' | 'level' | 'queue' | 'traces'> {
-  return { distinct, generated, diameter: depth, level: depth, queue: 0, traces: 0 };
 }
 
 function reportOf(
@@ -247,49 +239,5 @@ export class SpecProblem extends Error {
     super(renderDiagnostics(diagnostics, { color: false }));
     this.name = 'SpecProblem';
     this.diagnostics = diagnostics;
-  }
-}
-
-export interface CheckFilesOptions extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config'> {
-  /** Path of the .tla file; modules it extends are looked for beside it. */
-  readonly spec: string;
-  /** Path of the TLC configuration file; without it the spec is checked for deadlock and what the options ask for. */
-  readonly config?: string;
-}
-
-/**
- * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`. Throws SpecProblem if the spec or its
- * configuration does not make sense, and what the file system throws; a file that is no text in UTF-8 or UTF-16 is an Error too.
- */
-export async function check(options: CheckFilesOptions): Promise<CheckReport> {
-  const folder = dirname(options.spec);
-  const texts: SpecTexts = {
-    ...options,
-    source: sourceIn(options.spec),
-    findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
-    config: options.config === undefined ? undefined : sourceIn(options.config),
-  };
-  const crew = options.order === 'depth-first' ? undefined : startCrew(texts, options.workers ?? 1);
-  try {
-    const { value, diagnostics } = prepareModel(texts);
-    if (value === undefined) throw new SpecProblem(diagnostics);
-    return (await checkModel(value, { ...options, crew })).report;
-  } finally {
-    await crew?.end();
-  }
-}
-
-function sourceIn(path: string): Source {
-  const decoded = decodeText(readFileSync(path));
-  if ('problem' in decoded) throw new Error(`cannot read ${path}: ${decoded.problem}`);
-  return new Source(basename(path), decoded.text);
-}
-
-function readIfThere(path: string): Source | undefined {
-  try {
-    return sourceIn(path);
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
   }
 }

@@ -30,7 +30,7 @@ export function established(
   finding: Finding,
   statistics: SearchStatistics,
 ): { readonly finding: Finding; readonly notes: readonly string[] } {
-  if (finding.result !== 'ok') return { finding, notes: [] };
+  if (finding.result !== 'ok' || model.variables.length === 0) return { finding, notes: [] };
   const notes = [...registerNotes(model), ...stepNotes(model, statistics), ...claimNotes(model)];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];
   if (draws.length === 0) return { finding, notes };

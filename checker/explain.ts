@@ -4,7 +4,8 @@ import type { PreparedModel } from './check.ts';
 import { parseConfig, withConstants } from './config/index.ts';
 import type { Explicable } from './model/compiled-reasons.ts';
 import type { DecisivePart, WaitingProcess } from './model/explanation.ts';
-import type { Model, ModelStep } from './model/index.ts';
+import type { Model, ModelStep, State } from './model/index.ts';
+import { retracing } from './model/index.ts';
 import { Reasons } from './model/reasons.ts';
 import type { CheckReport } from './report.ts';
 import type { Place } from './trace/index.ts';
@@ -67,6 +68,11 @@ export function explained(prepared: Explainable, report: Explained): Explanation
     return partOf(reasonsFor(prepared, { assumption: place })?.whyFalse('initial', []));
   const state = path?.states.at(-1);
   if (state === undefined) return undefined;
+  if (result === 'deadlock' && model.processes.length === 0)
+    return {
+      waiting: retracing(model, path?.states.length ?? 0, () => disabledActions(model, state)),
+      falsePart: undefined,
+    };
   if (result === 'deadlock') {
     const waiting = reasonsFor(prepared)?.waitingIn(model.valuesOf(state)) ?? [];
     return { waiting: waiting.map((process) => explainedProcess(model, process)), falsePart: undefined };
@@ -80,6 +86,17 @@ export function explained(prepared: Explainable, report: Explained): Explanation
     before === undefined ? undefined : reasons?.whyFalse('step', model.valuesOf(before), values);
   if (result === 'invariant') return partOf(reasons?.whyFalse('initial', values));
   return partOf(reasons?.whyFalse(before === undefined ? 'initial' : 'later', values) ?? inStep());
+}
+
+/** Every action, with the guard that disables it. */
+function disabledActions(model: Model, state: State): readonly ExplainedProcess[] {
+  return [...new Set(model.steps.map(({ label }) => label))].map((name) => {
+    const steps = model.steps.flatMap(({ label }, step) => (label === name ? [step] : []));
+    const span = model.falseGuard?.(state, steps);
+    const waits =
+      span === undefined ? [] : [{ kind: 'await', attempts: 1, span, value: false, values: [] } as const];
+    return explainedProcess(model, { step: steps[0] as number, waits });
+  });
 }
 
 function partOf(part: DecisivePart | undefined): Explanation | undefined {

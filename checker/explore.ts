@@ -1,10 +1,10 @@
-import { setStatisticsSource } from '../runtime/tla/index.ts';
+import { setStatisticsSource, withStatistics } from '../runtime/tla/index.ts';
 import { checkProperties } from './liveness/index.ts';
 import type { CheckedModel } from './liveness/index.ts';
 import type { Figures, Model, TemporalProperty } from './model/index.ts';
-import { asksFigures, figureOf, prints, usesRegisters } from './model/index.ts';
+import { asksFigures, figureOf, prints, setsRegisters, usesRegisters } from './model/index.ts';
 import type { Crew, ModelRecipe, ParallelOptions } from './parallel/index.ts';
-import { parallelSearch } from './parallel/index.ts';
+import { parallelSearch, pause } from './host.ts';
 import type { Finding } from './report.ts';
 import { findingOf, livenessFinding, livenessNotes } from './report.ts';
 import type {
@@ -76,15 +76,32 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     return { finding, outcome, graph, workers, notes: ownNotes };
   const checked = await tellingMemory(
     () => `properties of whole behaviours of ${graph.stateCount} states`,
-    () => checkTemporal(model, temporal, graph, finding),
+    () =>
+      withStatistics(
+        (name) => figureOf(model, figuresAfter(outcome, options.order, workers, undefined), name),
+        () => checkTemporal(model, temporal, graph, finding),
+      ),
   );
   return { outcome, graph, workers, finding: checked.finding, notes: [...ownNotes, ...checked.notes] };
+}
+
+/** The values of TLCGet once a search has ended. */
+export function figuresAfter(
+  { statistics }: SearchOutcome,
+  order: ExploreOptions['order'],
+  workers: number,
+  seconds: number | undefined,
+): Figures {
+  const { distinct, generated, depth } = statistics;
+  const mode = order === 'depth-first' ? 'dfs' : 'bfs';
+  return { mode, distinct, generated, diameter: depth, level: depth, queue: 0, traces: 0, workers, seconds };
 }
 
 /** Several threads search breadth-first, and do not keep the graph. */
 function whyOneThread(model: Model, options: ExploreOptions, recordGraph: boolean): string | undefined {
   if (asksFigures(model))
     return 'TLCGet is asked for registers or figures, of which several would have different ones';
+  if (setsRegisters(model)) return 'TLCSet writes registers, and each thread would have its own';
   if (prints(model)) return 'what is printed by several would be mixed up';
   if (options.order === 'depth-first') return 'several search breadth-first only';
   if (options.keepGraph) return 'several do not keep the graph';
@@ -99,8 +116,6 @@ function supervisionOf({ signal, onProgress }: ExploreOptions): Supervision {
     ...(onProgress === undefined ? {} : { onProgress }),
   };
 }
-
-const pause = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Runs a search that TLCGet may be asked about. It is not while the search pauses: another may run then. */
 async function tellingFigures(

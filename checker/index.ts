@@ -4,8 +4,11 @@
  */
 
 // All at once.
-export { check, checkModel, prepareModel, startCrew, SpecProblem, traceExpressions } from './check.ts';
-export type { CheckFilesOptions, CheckOptions, Checked, PreparedModel, SpecTexts } from './check.ts';
+export { check, startCrew } from './check-files.ts';
+export type { CheckFilesOptions } from './check-files.ts';
+export { checkModel, prepareModel, SpecProblem, traceExpressions } from './check.ts';
+export type { CheckOptions, Checked, PreparedModel, SpecTexts } from './check.ts';
+export { memorySurroundings } from './memory-surroundings.ts';
 export { simulateModel } from './walk.ts';
 export type { SimulateOptions } from './walk.ts';
 export { placeText, reportToJson } from './report.ts';

@@ -145,6 +145,7 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
     case 'ok':
       return { ...base, result: 'ok', message: 'Nothing wrong was found' };
     case 'incomplete':
+      if (verdict.reason === 'no-initial-state') return { ...base, ...withoutInitialState(model) };
       return { ...base, result: 'incomplete', message: incompleteness[verdict.reason] };
     case 'assumption': {
       const place = placeOf(verdict.span);
@@ -180,7 +181,10 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
       return {
         ...base,
         result: 'deadlock',
-        message: `Deadlock: nothing can happen any more, ${isAtEnd(model, verdict.path) ? 'and with -noDoneDisjunct the end is no exception' : 'and not every process is done'}`,
+        message:
+          model.processes.length === 0
+            ? 'Deadlock: no action is enabled'
+            : `Deadlock: nothing can happen any more, ${isAtEnd(model, verdict.path) ? 'and with -noDoneDisjunct the end is no exception' : 'and not every process is done'}`,
         path: pathOf(verdict.path),
       };
     case 'assert':
@@ -196,6 +200,20 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
       };
     }
   }
+}
+
+function withoutInitialState({
+  variables,
+  initialSpan,
+}: Model): Pick<Finding, 'result' | 'message' | 'place'> {
+  if (variables.length === 0)
+    return { result: 'ok', message: 'All assumptions hold; the module has no variables', place: undefined };
+  const message = incompleteness['no-initial-state'];
+  if (initialSpan === undefined) return { result: 'incomplete', message, place: undefined };
+  const place = placeOf(initialSpan);
+  const cause = `No state satisfies the initial predicate (${placeText(place)}).`;
+  const remedy = 'Look for an empty set or contradictory conjuncts, and check the constants.';
+  return { result: 'incomplete', message: `${message}\n  ${cause}\n  ${remedy}`, place };
 }
 
 function pathOf({ states, steps }: StatePath, end?: PathEnd): Path {
@@ -292,21 +310,26 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
   return [...given.map((warning) => warnings[warning]), ...vacuous];
 }
 
-/** `coverage` is by place in `Model.steps`. */
+/** `coverage` is by place in `Model.steps`. The steps of one action, such as Send(1) and Send(2), are added up. */
 export function coverageOfSteps(model: Model, coverage: readonly StepCoverage[]): readonly LabelCoverage[] {
-  return model.steps.flatMap(({ process, label, owner, span, isForFailures }, i) => {
+  const rows = new Map<string, LabelCoverage>();
+  model.steps.forEach(({ process, label, owner, span, isForFailures }, i) => {
     const { name, self } = model.processes[process] ?? { name: owner, self: undefined };
     const { taken, newStates } = coverage[i] ?? { taken: 0, newStates: 0 };
-    if (isForFailures === true && taken === 0) return [];
-    return {
+    if (isForFailures === true && taken === 0) return;
+    const place = placeOf(span);
+    const key = [process, owner, label, placeText(place)].join(' ');
+    const before = rows.get(key);
+    rows.set(key, {
       process: name,
       self: self === undefined ? undefined : toTlaString(self),
       label,
-      place: placeOf(span),
-      taken,
-      newStates,
-    };
+      place,
+      taken: taken + (before?.taken ?? 0),
+      newStates: newStates + (before?.newStates ?? 0),
+    });
   });
+  return [...rows.values()];
 }
 
 /** The trace of a finding, if it has one. */

@@ -1,4 +1,5 @@
 import type { Model } from './model/index.ts';
+import { asksFigures } from './model/index.ts';
 import type { Finding } from './report.ts';
 import { safetyChecksOf } from './search/index.ts';
 import { minimize } from './trace/index.ts';
@@ -6,10 +7,17 @@ import type { Target } from './trace/index.ts';
 
 /** A finding with the shortest behaviour that can be found for the same violation; infinite behaviours stay as they are. */
 export function minimizeFinding(model: Model, finding: Finding): Finding {
+  if (asksFigures(model)) return finding;
   const { path } = finding;
   const target = targetOf(model, finding);
   if (path === undefined || path.states.length === 0 || target === undefined) return finding;
   return { ...finding, path: minimize(model, path, target).path };
+}
+
+/** Says why a trace was left as it is. */
+export function minimizeNotes(model: Model, { path }: Finding): readonly string[] {
+  if (path === undefined || !asksFigures(model)) return [];
+  return ['The trace was not minimized: TLCGet may have other values on a shorter one'];
 }
 
 function targetOf(model: Model, { result, violated, path }: Finding): Target | undefined {

@@ -1,13 +1,13 @@
 import type { CheckOptions, PreparedModel } from './check.ts';
-import { traceExpressions } from './check.ts';
+import { beginRun, traceExpressions } from './check.ts';
 import { explain } from './explain.ts';
 import type { CheckReport } from './report.ts';
 import { coverageOfSteps, findingOf, traceOfFinding } from './report.ts';
 import { neverReached, withPostconditions } from './postcondition.ts';
-import { minimizeFinding } from './shorten.ts';
+import { minimizeFinding, minimizeNotes } from './shorten.ts';
 import type { Model } from './model/index.ts';
 import { prints } from './model/index.ts';
-import { parallelSimulation } from './parallel/index.ts';
+import { parallelSimulation, pause } from './host.ts';
 import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
 
@@ -34,7 +34,7 @@ export async function simulateModel(prepared: PreparedModel, options: SimulateOp
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const { walks, depth, seed } = options;
   // What is printed by several would be mixed up.
-  const workers = prints(model) ? 1 : (options.workers ?? 1);
+  const workers = beginRun(prepared, prints(model) ? 1 : options.workers);
   const walk = { walks, depth, seed };
   const { verdict, violatingWalk, statistics } =
     workers > 1
@@ -44,7 +44,8 @@ export async function simulateModel(prepared: PreparedModel, options: SimulateOp
   const judged =
     found.result === 'ok'
       ? withPostconditions(model, found, {
-          mode: 'simulation',
+          mode: 'simulate',
+          settings: walk,
           distinct: 0,
           generated: statistics.states,
           queue: 0,
@@ -74,6 +75,7 @@ export async function simulateModel(prepared: PreparedModel, options: SimulateOp
     walks: { count: statistics.walks, violating: violatingWalk },
     coverage: coverageOfSteps(model, statistics.coverage),
     notes: [
+      ...(options.minimize === true ? minimizeNotes(model, judged) : []),
       ...(liveness ? ['Walks check invariants and what steps may do, not what must happen some time'] : []),
       ...neverReached(model, statistics.reached).map(
         ({ name }) => `No walk reached a state that satisfies ${name}`,
@@ -104,7 +106,7 @@ async function walkAlone(
       onProgress?.(simulation.statistics.states);
       reportedAt = now;
     }
-    await new Promise((resolve) => setImmediate(resolve));
+    await pause();
     pausedAt = performance.now();
     if (signal?.aborted === true) simulation.stop();
   }

@@ -10,6 +10,7 @@ import type {
   Span,
 } from '../compiler/index.ts';
 import type { Site, TlaEvaluationError, Value } from '../runtime/tla/index.ts';
+import { processSurroundings } from '../checker/parallel/process-surroundings.ts';
 import { readText } from './files.ts';
 import { findModules, pathOf, shownPath } from './inputs.ts';
 import type { Terminal } from './terminal.ts';
@@ -172,6 +173,7 @@ export class ExpressionSession {
 
   private attempt(compiled: ScopedExpression<Value>): Outcome {
     const { runtime } = this;
+    runtime.setSurroundings(processSurroundings());
     runtime.setOutputHook((line) => {
       this.terminal.out(`${line}\n`);
     });

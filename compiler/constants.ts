@@ -2,6 +2,7 @@ import { closest, errorAt, hasErrors, nameHint, warningAt } from './diagnostics/
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { mapCore, mapSpec, stateDependencies } from './lower/index.ts';
 import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol } from './lower/index.ts';
+import { copiesInInstances } from './instance-copies.ts';
 import { ModulesOfText } from './modules-of-text.ts';
 import type { ConstantSymbol } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
@@ -57,6 +58,8 @@ export interface BoundSpec<V> {
 interface Substitution {
   readonly module: string | undefined;
   readonly by: ConstantSymbol | LoweredOperator['symbol'];
+  /** Restricts it to the uses at these spans. */
+  readonly only?: ReadonlySet<Span>;
 }
 
 /** Gives the constants of a spec their values. `added` are definitions from outside that see the same constants. */
@@ -178,6 +181,11 @@ class ConstantBinder<V> {
       target.kind === 'constant' && target.span !== undefined && this.modules.at(target.span) === module;
     const substitution = { module: isDeclaredThere ? undefined : module, by };
     this.substitutions.set(target, [substitution, ...(this.substitutions.get(target) ?? [])]);
+    for (const { symbol, uses } of copiesInInstances(target, this.spec.operators))
+      this.substitutions.set(symbol, [
+        ...(this.substitutions.get(symbol) ?? []),
+        { ...substitution, only: uses },
+      ]);
   }
 
   private hasValue(constant: ConstantSymbol): boolean {
@@ -333,8 +341,10 @@ class ConstantBinder<V> {
     const found = this.substitutions.get(symbol);
     if (found === undefined) return undefined;
     const module = this.modules.at(core.span);
-    return found.find((substitution) => substitution.module === undefined || substitution.module === module)
-      ?.by;
+    return found.find(
+      (substitution) =>
+        (substitution.module ?? module) === module && substitution.only?.has(core.span) !== false,
+    )?.by;
   }
 }
 

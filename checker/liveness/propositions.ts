@@ -1,6 +1,6 @@
 import type { State } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
-import { TlaEvaluationError } from '../../runtime/tla/index.ts';
+import { TlaEvaluationError, withStatistics } from '../../runtime/tla/index.ts';
 import type { Leaf, Term } from './terms.ts';
 
 /** In place of an edge: the step from a state to itself that no process takes. */
@@ -97,7 +97,7 @@ export class Propositions {
     const state = this.stateAt(id);
     let value: boolean;
     try {
-      value = leaf.kind === 'state' ? leaf.holds(state) : leaf.holds(state, state);
+      value = this.evaluate(leaf, id, state, state);
     } catch (error) {
       throw failure(leaf, id, leaf.kind === 'state' ? undefined : STUTTER, error);
     }
@@ -113,12 +113,21 @@ export class Propositions {
     const after = this.graph.stateAt(this.graph.edgeTargets[edge] ?? 0);
     let value: boolean;
     try {
-      value = leaf.holds(before, after);
+      value = this.evaluate(leaf, id, before, after);
     } catch (error) {
       throw failure(leaf, id, edge, error);
     }
     verdicts.set(edge, value);
     return value;
+  }
+
+  private evaluate(leaf: Leaf, id: number, before: State, after: State): boolean {
+    const { figures } = this.graph;
+    if (figures === undefined) return leaf.holds(before, after);
+    return withStatistics(
+      (name) => figures.get(name)?.[id],
+      () => leaf.holds(before, after),
+    );
   }
 
   /** Successive questions are mostly about one state. */

@@ -2,7 +2,6 @@ import type {
   Diagnostic,
   FindModule,
   LoweredOperator,
-  ModelImpurities,
   ModelLayout,
   PhaseResult,
 } from '../../compiler/index.ts';
@@ -31,8 +30,10 @@ import { planOf } from './plan.ts';
 import type { NamedRole, Role } from './plan.ts';
 import { populationOf } from './processes.ts';
 import { loadProgram } from './program.ts';
+import { purityOf } from './purity.ts';
 import { Reads } from './reads.ts';
 import { SymmetryProblem } from './symmetry.ts';
+import { tlcIntegers } from './tlc-integers.ts';
 import { Unfolding } from './unfold.ts';
 
 /** What the command line adds to a configuration, as texts. */
@@ -42,6 +43,8 @@ export interface ModelOverrides {
   readonly properties?: readonly string[];
   /** `N = 3` or `N <- M`; instead of what the configuration says of N. */
   readonly constants?: readonly string[];
+  /** See `SpecTexts.bigIntegers`. */
+  readonly bigIntegers?: boolean;
 }
 
 export interface BuildModelOptions {
@@ -55,11 +58,6 @@ export interface BuildModelOptions {
 /** Makes a spec and a configuration into a model. All problems are reported together; warnings may come with a model. Pure. */
 export function buildModel(options: BuildModelOptions): PhaseResult<Model | undefined> {
   return new ModelBuilder(options).build();
-}
-
-/** Whether all that is evaluated again and again depends on nothing but states. */
-function isRepeatable({ initialValues, steps, formulas }: ModelImpurities): boolean {
-  return initialValues.length + steps.length + formulas.length === 0;
 }
 
 class ModelBuilder {
@@ -90,14 +88,14 @@ class ModelBuilder {
     const bound = this.taken(front.bound(roles.map(({ expression }) => expression.unit)));
     if (bound === undefined) return undefined;
     const { algorithm, variables } = bound.spec;
-    if (algorithm === undefined && variables.length === 0) {
+    if (algorithm === undefined && variables.length + bound.spec.assumptions.length === 0) {
       const { source } = this.options;
       const span = { source, start: 0, end: Math.min(1, source.text.length) };
       this.diagnostics.push(
         errorAt(
           'MP801',
           span,
-          `Module ${bound.spec.moduleName} has nothing to explore: no VARIABLES and no algorithm.`,
+          `Module ${bound.spec.moduleName} has nothing to check: no VARIABLES, no algorithm and no ASSUME.`,
           {
             hint: 'Check the module that declares the variables, or one that extends it.',
           },
@@ -129,13 +127,15 @@ class ModelBuilder {
       constants: bound.constants,
       operators: unfolding.operators(bound.spec.operators),
       expressions: expressions.all,
-      actions: expressions.actions,
       transitions: expressions.transitions,
       withBodies: true,
     };
     const program = this.taken(emitModelProgram(request));
     if (plan === undefined || program === undefined) return undefined;
-    const loaded = loadProgram(program);
+    const arithmetic =
+      layout.pc === undefined && this.options.overrides?.bigIntegers !== true ? tlcIntegers : {};
+    const loaded = loadProgram(program, arithmetic);
+    const purity = purityOf(expressions, unfolding, program.impurities, layout.pc !== undefined);
     const reads = new Reads(layout, [...request.operators, ...bound.added]);
     const values = program.constants.map((constant) => bound.values.get(constant) ?? false);
     const population = this.taken(populationOf(layout, loaded, values));
@@ -153,21 +153,21 @@ class ModelBuilder {
           checksDeadlock: this.options.config.checkDeadlock ?? true,
           reads: (kind, place) => {
             const core = expressions.all[place]?.core;
-            if (core === undefined || !isRepeatable(program.impurities)) return undefined;
+            if (core === undefined || !purity.ofExpression(place)) return undefined;
             return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
           },
           impurities: program.impurities,
-          again: () => (isRepeatable(program.impurities) ? loadProgram(program) : undefined),
+          again: loadProgram(program, arithmetic),
+          purity,
+          transitions: expressions.transitions,
           recording: () => {
             const { value } = emitModelProgram({
               ...request,
               expressions: [],
-              actions: [],
-              transitions: [],
               notesChoices: true,
             });
             if (value === undefined) throw new Error('model: code that tells of its choices');
-            return { program: loadProgram(value), choices: value.choices };
+            return { program: loadProgram(value), choices: value.choices, guards: value.guards };
           },
           expression: (text) => compileExpression(text, front, population, () => model?.oracle()),
         }),

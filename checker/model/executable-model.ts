@@ -1,4 +1,11 @@
-import type { ModelImpurities, ModelLayout, ModelSection, NotedChoice } from '../../compiler/index.ts';
+import type {
+  ModelImpurities,
+  ModelLayout,
+  ModelSection,
+  NotedChoice,
+  Span,
+  Transition,
+} from '../../compiler/index.ts';
 import { variablesBeside } from '../../compiler/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import {
@@ -7,7 +14,7 @@ import {
   setRandomSource,
   asEvaluationError,
 } from '../../runtime/tla/index.ts';
-import type { SlotValuesSink } from './explorer.ts';
+import type { SlotValuesSink, Stepping } from './explorer.ts';
 import { Explorer, sizeOf } from './explorer.ts';
 import { algorithmFairness } from './fairness.ts';
 import { FormulaBinder } from './formula-binder.ts';
@@ -37,9 +44,13 @@ import type {
   TemporalProperty,
   ViolatedAssumption,
 } from './model.ts';
-import { ownInitialStates } from './own-initial-states.ts';
+import type { Recorder } from './choice-recorder.ts';
+import { lastGuard, recordChoices } from './choice-recorder.ts';
 import { OwnSteps } from './own-steps.ts';
-import { TransitionExplorer, instancesOf } from './transition-explorer.ts';
+import { TransitionExplorer, visitInitialStates } from './transition-explorer.ts';
+import type { TransitionInstance } from './transition-instances.ts';
+import { instancesOf } from './transition-instances.ts';
+import type { Purity } from './purity.ts';
 import type { Plan, PlannedPredicate } from './plan.ts';
 import type { Population } from './processes.ts';
 import type { Program } from './program.ts';
@@ -48,7 +59,7 @@ import type { ReadVariables } from './reads.ts';
 import type { RowExplorer, RowLayout } from './rows/index.ts';
 import { RowReceiver, RowSender, RowSymmetry, rowsOf } from './rows/index.ts';
 import { siteOf } from './sites.ts';
-import { StepOracle, sameStates } from './step-oracle.ts';
+import { StepOracle } from './step-oracle.ts';
 import { Symmetry } from './symmetry.ts';
 
 /** What a model is made of. */
@@ -65,10 +76,16 @@ export interface ModelParts {
   /** What the expression at a place reads: of a predicate of steps `[A]_v`, what v does. */
   reads(kind: 'state' | 'action', place: number): ReadVariables;
   readonly impurities: ModelImpurities;
-  /** The same program once more, with functions of its own; undefined if what it does must not be remembered. */
-  again(): Program | undefined;
+  readonly purity: Purity;
+  readonly transitions: readonly Transition[];
+  /** A second copy of the program, with functions of its own. */
+  readonly again: Program;
   /** Compiles the algorithm again, as code that tells of its choices. */
-  recording(): { readonly program: Program; readonly choices: readonly NotedChoice[] };
+  recording(): {
+    readonly program: Program;
+    readonly choices: readonly NotedChoice[];
+    readonly guards: readonly Span[];
+  };
   /** Compiles an expression; throws if something is wrong with it. */
   expression(text: string): (before: SlotValues, after: SlotValues) => Value;
 }
@@ -103,7 +120,9 @@ export class ExecutableModel implements Model {
   private readonly symmetry: { readonly ofGroup: Symmetry; readonly ofRows: RowSymmetry } | undefined;
   /** Takes the steps where the specification has others than the algorithm. */
   private readonly ownSteps: OwnSteps | undefined;
-  private recorder: ChoiceRecorder | undefined;
+  /** The steps of a specification without an algorithm. */
+  private readonly instances: readonly TransitionInstance[] | undefined;
+  private recorder: Recorder | undefined;
   /** Which steps the specification allows, by number; undefined for all. */
   private readonly allowed: readonly boolean[] | undefined;
 
@@ -122,17 +141,15 @@ export class ExecutableModel implements Model {
     this.oracle = newOracle(parts);
     this.machine = newMachine(parts, this.oracle);
     const evaluator = new Evaluator(this.machine, program);
-    const { transitions, initial } = plan.specification;
+    const { transitions } = plan.specification;
     const slotCount = sizeOf(layout, population.places);
     const instances = layout.pc === undefined ? instancesOf(transitions, evaluator) : undefined;
-    const explorer =
-      instances === undefined
-        ? newExplorer(parts, this.machine)
-        : new TransitionExplorer(this.machine, program, instances, initial, slotCount);
+    this.instances = instances;
+    const explorer = newStepping(parts, this.machine, instances);
     const { actions } = plan.specification;
     const ofAlgorithm = explorer.steps;
     if (actions.length > 0)
-      this.ownSteps = new OwnSteps(actions, program.actions, this.machine, ofAlgorithm.length);
+      this.ownSteps = new OwnSteps(actions, program.transitions, this.machine, ofAlgorithm.length);
     this.steps = this.ownSteps === undefined ? ofAlgorithm : [...ofAlgorithm, ...this.ownSteps.steps];
     const made = rowsOf({
       ...parts,
@@ -140,7 +157,7 @@ export class ExecutableModel implements Model {
       explorer,
       evaluator,
       instances,
-      again: parts.again(),
+      memo: this.machine.memo,
       oracle: this.oracle,
     });
     this.rows = made.layout;
@@ -196,7 +213,7 @@ export class ExecutableModel implements Model {
   }
 
   isAboutState(): boolean {
-    return this.aboutState;
+    return this.aboutState || this.machine.primes + (this.recorder?.machine.primes ?? 0) > 0;
   }
 
   /** An evaluator that says what its formulas are about, for those who ask TLCGet for the level. */
@@ -258,9 +275,10 @@ export class ExecutableModel implements Model {
 
   private visitInitialStates(visit: (state: State) => void): void {
     const { initial, initialFilters: filters } = this.parts.plan.specification;
-    if (initial !== undefined && this.parts.layout.pc !== undefined) {
-      const states = ownInitialStates(initial, this.parts.program, this.machine, this.slots.length);
-      for (const state of states) visit(this.stateOf(state));
+    if (initial !== undefined) {
+      visitInitialStates(initial, this.parts.program, this.machine, this.slots.length, (values) => {
+        visit(this.stateOf(values));
+      });
       return;
     }
     this.explorer.initialStates((state) => {
@@ -331,9 +349,25 @@ export class ExecutableModel implements Model {
   }
 
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[] {
-    if (this.ownSteps?.isOwn(step) === true || this.parts.layout.pc === undefined) return [];
-    this.recorder ??= new ChoiceRecorder(this.parts);
-    return this.recorder.choicesOf(this.valuesOf(before), step, this.valuesOf(after));
+    if (this.ownSteps?.isOwn(step) === true) return [];
+    return recordChoices(this.recording(), this.valuesOf(before), step, this.valuesOf(after));
+  }
+
+  falseGuard(state: State, steps: readonly number[]): Span | undefined {
+    return this.instances && lastGuard(this.recording(), this.valuesOf(state), steps);
+  }
+
+  get initialSpan(): Span | undefined {
+    return this.parts.plan.specification.initial?.span;
+  }
+
+  private recording(): Recorder {
+    if (this.recorder !== undefined) return this.recorder;
+    const { parts } = this;
+    const { program, choices, guards } = parts.recording();
+    const machine = newMachine(parts, newOracle(parts));
+    const explorer = newStepping({ ...parts, program }, machine, this.instances);
+    return (this.recorder = { machine, explorer, choices, guards, layout: parts.layout });
   }
 
   valuesOf(state: State): SlotValues {
@@ -366,34 +400,6 @@ export class ExecutableModel implements Model {
   }
 }
 
-/** Finds the choices of steps: runs them again by code that tells of them. */
-class ChoiceRecorder {
-  private readonly machine: Machine;
-  private readonly explorer: Explorer;
-  private readonly choices: readonly NotedChoice[];
-  private readonly layout: ModelLayout;
-
-  constructor(parts: ModelParts) {
-    const { program, choices } = parts.recording();
-    this.choices = choices;
-    this.layout = parts.layout;
-    this.machine = newMachine(parts, newOracle(parts));
-    this.explorer = newExplorer({ ...parts, program }, this.machine);
-  }
-
-  choicesOf(before: SlotValues, step: number, after: SlotValues): readonly ChoiceTaken[] {
-    let found: readonly ChoiceTaken[] | undefined;
-    this.explorer.successorsOf(before, step, (next) => {
-      if (found !== undefined || !sameStates(next, after, this.layout)) return;
-      found = this.machine.noted.flatMap(({ number, value }): readonly ChoiceTaken[] => {
-        const choice = this.choices[number];
-        return choice === undefined ? [] : [{ ...choice, value }];
-      });
-    });
-    return found ?? [];
-  }
-}
-
 function newMachine(parts: ModelParts, oracle: () => StepOracle): Machine {
   const { layout, constants, population } = parts;
   const machine = new Machine(layout, constants, oracle);
@@ -403,6 +409,17 @@ function newMachine(parts: ModelParts, oracle: () => StepOracle): Machine {
 
 function newExplorer({ program, layout, sections, population }: ModelParts, machine: Machine): Explorer {
   return new Explorer(machine, program, layout, sections, population.places);
+}
+
+/** The two front ends meet here: the sections of an algorithm, or the actions of a plain specification. */
+function newStepping(
+  parts: ModelParts,
+  machine: Machine,
+  instances: readonly TransitionInstance[] | undefined,
+): Stepping {
+  if (instances === undefined) return newExplorer(parts, machine);
+  const { program, plan, layout } = parts;
+  return new TransitionExplorer(machine, program, instances, plan.specification.initial, layout.sharedSize);
 }
 
 /** Makes, when first asked, what answers for the names that pcal.trans defines. */

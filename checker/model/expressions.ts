@@ -9,10 +9,7 @@ export const nothingBound: readonly Value[] = [];
 /** Collects what a model has to evaluate, so that all of it is compiled at once. */
 export class Expressions {
   readonly all: ModelExpression[] = [];
-  /** Actions whose successors are wanted. */
-  readonly actions: Core[] = [];
-
-  /** Actions as steps of the model. */
+  /** Actions and initial predicates whose states are enumerated. */
   readonly transitions: Transition[] = [];
 
   /** Answers the place of the expression among the program's. */
@@ -33,12 +30,6 @@ export class Expressions {
   /** Answers the place of the action among the program's transitions. */
   addTransition(transition: Transition): number {
     return this.transitions.push(transition) - 1;
-  }
-
-  /** Answers the place of the action among the program's. */
-  addAction(core: Core): number {
-    this.actions.push(core);
-    return this.actions.length - 1;
   }
 }
 

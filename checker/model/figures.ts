@@ -1,11 +1,13 @@
 import type { ImpureUse } from '../../compiler/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { makeRecordFromObject } from '../../runtime/tla/index.ts';
+import { makeRecordFromObject, withStatistics, withoutOutput } from '../../runtime/tla/index.ts';
 import type { Model } from './model.ts';
 
 /** What TLCGet tells of an exploration. */
 export interface Figures {
-  readonly mode: 'bfs' | 'dfs' | 'simulation';
+  readonly mode: 'bfs' | 'dfs' | 'simulate';
+  /** The options of a simulation. */
+  readonly settings?: { readonly walks: number; readonly depth: number; readonly seed: number };
   readonly distinct: number;
   readonly generated: number;
   /** States that wait; 0 after a search that came to its end. */
@@ -36,18 +38,43 @@ export function figureOf(model: Model, figures: Figures, name: string): Value | 
     case 'duration':
       return duration;
     case 'level':
-      // A formula about a state is asked of states that are being reached.
-      return model.isAboutState?.() === true ? level + 1 : level;
+      return levelIn(model, level);
     case 'stats':
       return makeRecordFromObject({
         ...{ distinct, generated, queue, diameter, traces },
         ...(duration === undefined ? {} : { duration }),
       });
     case 'config':
-      return makeRecordFromObject({ mode, worker: workers, deadlock: model.checksDeadlock });
+      return makeRecordFromObject({
+        mode,
+        worker: workers,
+        deadlock: model.checksDeadlock,
+        ...settingsOf(figures),
+      });
     default:
       return undefined;
   }
+}
+
+function settingsOf({ settings }: Figures): Readonly<Record<string, Value>> {
+  if (settings === undefined) return {};
+  const { depth, walks, seed } = settings;
+  return { depth, traces: walks === Infinity ? -1 : walks, seed: String(seed) };
+}
+
+/** Takes a step of a known path again, from the state at `level`. TLCGet("level") is as it was the first time, and nothing is printed twice. */
+export function retracing<T>(model: Model, level: number, evaluate: () => T): T {
+  const source = (name: string): Value | undefined => (name === 'level' ? levelIn(model, level) : undefined);
+  return withoutOutput(() => withStatistics(source, evaluate));
+}
+
+/** State predicates and primed expressions are about the successor of the state at `level`. */
+function levelIn(model: Model, level: number): number {
+  return model.isAboutState?.() === true ? level + 1 : level;
+}
+
+export function setsRegisters(model: Model): boolean {
+  return usesWhileExploring(model).some(({ operator }) => operator === 'TLCSet');
 }
 
 /** Whether a model asks TLCGet for anything while it is explored: a register, or one of these figures. */

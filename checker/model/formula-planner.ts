@@ -16,6 +16,7 @@ import {
 } from '../../compiler/index.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, Range, StepsPlan } from './formula-plan.ts';
+import { guardsFirst } from './guards-first.ts';
 import type { Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
@@ -262,7 +263,11 @@ export class FormulaPlanner {
       this.lets.length > 0 &&
       anyCore(core, (node) => node.kind === 'apply' || node.kind === 'operatorReference');
     const whole: Core = used ? { kind: 'let', definitions: this.lets, body: core, span: core.span } : core;
-    return this.expressions.add(this.unfolding.actions(whole), this.bound);
+    const unfolded = this.unfolding.actions(whole);
+    return this.expressions.add(
+      this.unfolding.hasEffects(unfolded) ? unfolded : guardsFirst(unfolded, this.levels),
+      this.bound,
+    );
   }
 
   private problem(core: Core, message: string): FormulaPlan {

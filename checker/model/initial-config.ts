@@ -6,8 +6,11 @@ import type {
   PhaseResult,
   Source,
 } from '../../compiler/index.ts';
-import { checkWithUnits } from '../../compiler/index.ts';
+import { checkWithUnits, modelLayout, reachableOperators } from '../../compiler/index.ts';
+import type { BehaviourCandidates } from './behaviours.ts';
+import { behaviourCandidates } from './behaviours.ts';
 import { Levels, levelOf } from './levels.ts';
+import { Unfolding } from './unfold.ts';
 
 /** What a configuration has to say of a spec, and what it could. */
 export interface Requirements {
@@ -20,6 +23,8 @@ export interface Requirements {
   readonly specifications: readonly string[];
   /** Whether the spec has an algorithm that can be explored. */
   readonly hasAlgorithm: boolean;
+  /** Present if it has none. */
+  readonly plain?: BehaviourCandidates & { readonly variables: readonly string[] };
 }
 
 /** What a spec needs to be checked. The value is undefined if the spec has errors. */
@@ -29,7 +34,32 @@ export function requirementsOf(
 ): PhaseResult<Requirements | undefined> {
   const { value, diagnostics } = checkWithUnits(source, { findModule }, []);
   if (value === undefined) return { value: undefined, diagnostics };
-  return { value: requirements(value.spec), diagnostics };
+  const { spec } = value;
+  return { value: spec.algorithm === undefined ? plainRequirements(spec) : requirements(spec), diagnostics };
+}
+
+function plainRequirements(spec: LoweredSpec): Requirements {
+  const levels = new Levels(spec.operators);
+  const layout = modelLayout(undefined, spec.variables);
+  const found = behaviourCandidates(spec, layout, levels, new Unfolding(spec.operators, levels));
+  const { specifications, initials, nexts } = found;
+  // Initial predicates, guards and fairness are parts of the behaviours, not claims about them.
+  const names = new Set([...specifications, ...initials.slice(0, 1), ...nexts.slice(0, 1)]);
+  const roots = spec.operators.filter(({ symbol }) => names.has(symbol.name));
+  for (const { symbol } of reachableOperators(
+    roots.map(({ definition }) => definition.body),
+    spec.operators,
+  ))
+    names.add(symbol.name);
+  const isClaim = (name: string): boolean => !names.has(name) && !name.includes('!');
+  const all = requirements(spec);
+  return {
+    ...all,
+    invariants: all.invariants.filter(isClaim),
+    properties: all.properties.filter(isClaim),
+    specifications,
+    plain: { ...found, variables: layout.variables.map(({ name }) => name) },
+  };
 }
 
 function requirements(spec: LoweredSpec): Requirements {
@@ -79,10 +109,22 @@ function isSpecification({ definition }: LoweredOperator): boolean {
   );
 }
 
+function behaviourLines({ specifications: [specification], plain }: Requirements): string[] {
+  if (plain === undefined) return [`SPECIFICATION ${specification ?? 'Spec'}`];
+  if (plain.variables.length === 0) return ['\\* The module has no variables. Its assumptions are checked.'];
+  const variables = `\\* Variables: ${plain.variables.join(', ')}`;
+  if (specification !== undefined) return [variables, `SPECIFICATION ${specification}`];
+  return [
+    variables,
+    `INIT ${plain.initials[0] ?? 'Init    \\* define it: no predicate gives every variable a value'}`,
+    `NEXT ${plain.nexts[0] ?? 'Next    \\* define it: the module has no action without parameters'}`,
+  ];
+}
+
 /** The text of a configuration to begin with: constants to fill in, and what the spec seems to claim. */
 export function initialConfigText(required: Requirements): string {
-  const { constants, invariants, properties, specifications } = required;
-  const sections: string[][] = [[`SPECIFICATION ${specifications[0] ?? 'Spec'}`]];
+  const { constants, invariants, properties } = required;
+  const sections: string[][] = [behaviourLines(required)];
   if (constants.length > 0)
     sections.push([
       'CONSTANTS',

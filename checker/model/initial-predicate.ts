@@ -1,11 +1,11 @@
-import type { Core, CoreDefinition, ModelLayout, ModelVariable } from '../../compiler/index.ts';
+import type { Core, CoreLet, ModelLayout, ModelVariable } from '../../compiler/index.ts';
 import type { Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 
 /**
- * Makes of a predicate that describes initial states an action that leads to them from anywhere: TLC finds both in the same way, conjuncts from
- * left to right, where `x = e` and `x \in S` say what x is.
+ * Turns an initial predicate into an action: `x = e` and `x \in S` become `x' = e` and `x' \in S` where they may determine x. Nothing else needs a
+ * prime, since the action runs with the state under construction as both of its states.
  */
 export class InitialPredicate {
   /** The variables that are somewhere given values. */
@@ -26,82 +26,80 @@ export class InitialPredicate {
   }
 
   action(core: Core): Core {
+    if (this.levels.of(core) === levelOf.constant) return core;
+    const value = (part: Core): Core => this.unfolding.actions(part);
     switch (core.kind) {
       case 'primitive':
         return this.primitive(core);
       case 'name':
-        // The algorithm's Init says all of what is the algorithm's, wherever it stands.
-        if (core.symbol.kind === 'translation' && core.symbol.name === 'Init')
-          for (const variable of this.layout.variables) if (!variable.isBeside) this.given.add(variable);
-        return this.primed(core);
+        if (core.symbol.kind !== 'translation' || core.symbol.name !== 'Init') return core;
+        for (const variable of this.layout.variables) if (!variable.isBeside) this.given.add(variable);
+        return primed(core);
       case 'quantifier':
         return {
           ...core,
-          bounds: core.bounds.map((bound) => ({ ...bound, set: this.primed(bound.set) })),
+          bounds: core.bounds.map((bound) => ({ ...bound, set: value(bound.set) })),
           body: this.action(core.body),
         };
       case 'if':
         return {
           ...core,
-          condition: this.primed(core.condition),
+          condition: value(core.condition),
           then: this.action(core.then),
           else: this.action(core.else),
         };
       case 'case':
         return {
           ...core,
-          arms: core.arms.map(({ condition, value }) => ({
-            condition: this.primed(condition),
-            value: this.action(value),
-          })),
+          arms: core.arms.map((arm) => ({ condition: value(arm.condition), value: this.action(arm.value) })),
           other: core.other && this.action(core.other),
         };
-      case 'let': {
-        const inlined = this.unfolding.withoutLet(core);
-        if (inlined.kind !== 'let') return this.action(inlined);
-        return {
-          ...inlined,
-          definitions: inlined.definitions.map((definition) => this.definition(definition)),
-          body: this.action(inlined.body),
-        };
+      case 'let':
+        return this.let(core);
+      default: {
+        const unfolded = this.unfolding.once(core, () => false);
+        if (unfolded !== undefined) return this.action(unfolded);
+        return this.unfolding.recursion(core, (copy) => this.action(copy)) ?? value(core);
       }
-      case 'apply': {
-        const isRecursive = core.operator.kind === 'operator' && core.operator.recursive;
-        const unfolded = isRecursive ? undefined : this.unfolding.once(core);
-        return unfolded === undefined ? this.primed(core) : this.action(unfolded);
-      }
-      default:
-        return this.primed(core);
     }
   }
 
-  /** A function or a recursive operator of a LET, in the state that is looked for. */
-  private definition(definition: CoreDefinition): CoreDefinition {
-    const body = this.primed(definition.body);
-    if (definition.kind === 'operator') return { ...definition, body };
-    const bounds = definition.bounds.map((bound) => ({ ...bound, set: this.primed(bound.set) }));
-    return { ...definition, bounds, body };
+  /** Definitions that read variables are inlined: their values change as the predicate backtracks. */
+  private let(core: CoreLet): Core {
+    const inlined = this.unfolding.withoutLet(
+      core,
+      (definition) =>
+        this.levels.ofDefinition(definition.symbol) > levelOf.constant ||
+        (definition.kind === 'operator' && definition.params.length > 0),
+    );
+    if (inlined !== core) return this.action(inlined);
+    const definitions = core.definitions.map((definition) => ({
+      ...definition,
+      body: this.action(definition.body),
+    }));
+    return { ...core, definitions, body: this.action(core.body) };
   }
 
   private primitive(core: Extract<Core, { kind: 'primitive' }>): Core {
-    const [left, right] = core.args;
+    const [left, right] = core.args as readonly [Core, Core];
     switch (core.operator) {
       case '/\\':
       case '\\/':
         return { ...core, args: core.args.map((part) => this.action(part)) };
       case '=>':
-        if (left === undefined || right === undefined) break;
-        return { ...core, args: [this.primed(left), this.action(right)] };
+        return { ...core, args: [this.unfolding.actions(left), this.action(right)] };
       case '=':
-      case '\\in': {
-        const variable = this.variableOf(left);
-        if (variable === undefined || left === undefined || right === undefined) break;
+      case '\\in':
+      case '\\subseteq': {
+        const name = this.unfolding.variableNamed(left) ?? left;
+        const variable = this.variableOf(name);
+        if (variable === undefined) break;
         this.given.add(variable);
-        return { ...core, args: [this.primed(left), this.primed(right)] };
+        return { ...core, args: [primed(name), this.unfolding.actions(right)] };
       }
       default:
     }
-    return this.primed(core);
+    return this.unfolding.actions(core);
   }
 
   private variableOf(core: Core | undefined): ModelVariable | undefined {
@@ -111,9 +109,8 @@ export class InitialPredicate {
     const { pc, stack } = this.layout;
     return [pc, stack].find((variable) => variable?.name === symbol.name);
   }
+}
 
-  private primed(core: Core): Core {
-    if (this.levels.of(core) === levelOf.constant) return core;
-    return { kind: 'primitive', operator: "'", args: [core], span: core.span };
-  }
+function primed(core: Core): Core {
+  return { kind: 'primitive', operator: "'", args: [core], span: core.span };
 }

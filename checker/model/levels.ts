@@ -22,6 +22,10 @@ export class Levels {
   /** Those of the modules, and those of every LET that was looked at. */
   private readonly definitions: Map<DefinitionSymbol, CoreDefinition>;
   private readonly known = new Map<DefinitionSymbol, FormulaLevel>();
+  private readonly underWay = new Set<DefinitionSymbol>();
+  /** Definitions under way that a recursive call took for constant. */
+  private readonly assumed = new Set<DefinitionSymbol>();
+  private readonly provisional: DefinitionSymbol[] = [];
 
   constructor(operators: readonly LoweredOperator[]) {
     this.definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
@@ -40,10 +44,18 @@ export class Levels {
     if (known !== undefined) return known;
     const definition = this.definitions.get(symbol);
     if (definition === undefined) return levelOf.constant;
-    // What recursion finds is found by the other branches.
-    this.known.set(symbol, levelOf.constant);
+    if (this.underWay.has(symbol)) {
+      this.assumed.add(symbol);
+      return levelOf.constant;
+    }
+    this.underWay.add(symbol);
     const level = this.highest(definitionChildren(definition), levelOf.constant);
+    this.underWay.delete(symbol);
+    this.assumed.delete(symbol);
     this.known.set(symbol, level);
+    // Within a mutual recursion the level may be too low, so it is inferred again later.
+    if (this.assumed.size > 0) this.provisional.push(symbol);
+    else for (const other of this.provisional.splice(0)) this.known.delete(other);
     return level;
   }
 

@@ -18,8 +18,10 @@ import {
   sameValue,
   toTlaString,
 } from '../../runtime/tla/index.ts';
+import type { PartialState } from './actions.ts';
 import { Actions } from './actions.ts';
 import { Calls } from './calls.ts';
+import { Prefixes } from './prefixes.ts';
 import { Odometer } from './odometer.ts';
 import type { NamedValue } from './explanation.ts';
 import type { Initialisation } from './program.ts';
@@ -53,26 +55,28 @@ export const MOVED = -3;
 export class Machine {
   state: readonly Value[] = [];
   next: Value[] = [];
+  /** The number of primes around what is being evaluated. */
+  primes = 0;
   base = 0;
   self: Value = false;
   /** What the process's reference parameters stand for: by position, and by what procedures are given for them. */
   references: readonly (Reference | undefined)[] = [];
   referencesByName: ReadonlyMap<Value, Reference> = new Map();
+  readonly prefixes = new Prefixes();
   readonly choices = new Odometer();
   /** Finds the states that actions lead to. */
   readonly actions: Actions;
   readonly constants: readonly Value[];
   /** Values of names that a formula's quantifiers bind. */
   bound: readonly Value[] = [];
-  /** What a transition is to try of its ranges: elements, or undefined for all. */
-  ranges: readonly (readonly Value[] | undefined)[] = [];
   /** What the present run of a section has told of its choices. */
   noted: { readonly number: number; readonly value: Value }[] = [];
   /** Told where the present run of a section has to wait, and the values of what is read there. */
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
   /** Called after `onWait` if it was a mapping macro that waits, with the variable or the element it stands for. */
   onBlocked: ((variable: NamedValue) => void) | undefined;
-  readonly memo: (Value | undefined)[] = [];
+  /** Values of constant definitions. Machines that run the same program may share it. */
+  memo: (Value | undefined)[] = [];
   /** The identities of all processes. */
   procSet: Value = false;
   private readonly layout: ModelLayout;
@@ -144,22 +148,27 @@ export class Machine {
     return makeTupleFrom(ofAlgorithm.map((variable) => this.variableIn(this.state, variable)));
   }
 
+  /** The value of a slot, also in a state that an action is still building. */
+  slotIn(state: PartialState, slot: number, site?: Site): Value {
+    return state[slot] ?? this.actions.resolve(state, slot, site);
+  }
+
   variableIn(state: readonly Value[], variable: ModelVariable): Value {
     return variable.place.kind === 'shared'
-      ? (state[variable.place.slot] as Value)
+      ? this.slotIn(state, variable.place.slot)
       : this.functionIn(state, variable.index);
   }
 
   private functionIn(state: readonly Value[], variable: number): Value {
     const { keys, slots } = this.owners(variable);
-    const values = slots.map((slot) => state[slot] as Value);
+    const values = slots.map((slot) => this.slotIn(state, slot));
     if (keys.every((key, position) => key === position + 1)) return makeTupleFrom(values);
     return makeFunctionFromEntries(keys.map((key, position) => [key, values[position] as Value] as const));
   }
 
   private elementIn(state: readonly Value[], variable: number, key: Value, site: Site | undefined): Value {
     const slot = this.owners(variable).slotOfKey.get(keyFor(key));
-    if (slot !== undefined) return state[slot] as Value;
+    if (slot !== undefined) return state[slot] ?? this.actions.resolve(state, slot, site);
     return applyFunction(this.functionIn(state, variable), key, site);
   }
 
@@ -180,12 +189,14 @@ export class Machine {
   primed(evaluate: () => Value): Value {
     const before = this.state;
     this.state = this.next;
+    this.primes += 1;
     try {
       const value = evaluate();
       // What is computed on demand would be computed in the first state.
       force(value);
       return value;
     } finally {
+      this.primes -= 1;
       this.state = before;
     }
   }
@@ -196,21 +207,21 @@ export class Machine {
     return sameValue(before, this.primed(evaluate));
   }
 
-  /** The variable stays, whatever an action has written before. */
-  keep(slot: number): void {
-    this.next[slot] = this.state[slot] as Value;
-  }
-
   /** The value with nothing left to be computed on demand. */
   computed(value: Value): Value {
     force(value);
     return value;
   }
 
-  isUnchanged(variable: number): boolean {
+  /** Computes the lazy parts of a next value now. Later they would read other states. */
+  finish(value: Value): void {
+    force(value);
+  }
+
+  isUnchanged(variable: number, site?: Site): boolean {
     const { place } = this.layout.variables[variable] as ModelVariable;
-    if (place.kind === 'shared') return this.isSlotUnchanged(place.slot);
-    return this.owners(variable).slots.every((slot) => this.isSlotUnchanged(slot));
+    if (place.kind === 'shared') return this.isSlotUnchanged(place.slot, site);
+    return this.owners(variable).slots.every((slot) => this.isSlotUnchanged(slot, site));
   }
 
   /** Of what the algorithm has. */
@@ -221,15 +232,20 @@ export class Machine {
     return true;
   }
 
-  private isSlotUnchanged(slot: number): boolean {
-    const before = this.state[slot] as Value;
-    const after = this.next[slot] as Value;
+  private isSlotUnchanged(slot: number, site?: Site): boolean {
+    const before = this.slotIn(this.state, slot, site);
+    const after = this.slotIn(this.next, slot, site);
     return before === after || (typeof before === 'object' && sameValue(before, after));
   }
 
   /** Whether the formula that pcal.trans calls `name` holds of the step. */
   isStep(name: string, self?: Value): boolean {
-    return this.oracle().holds(name, self, this.state, this.next);
+    return this.oracle().holds(
+      name,
+      self,
+      this.actions.filled(this.state),
+      name === 'Init' ? [] : this.actions.filled(this.next),
+    );
   }
 
   // --- parts of variables ---

@@ -28,7 +28,7 @@ export interface ModelProcess {
   readonly self: Value | undefined;
 }
 
-/** Whose step an action is that the specification adds to those of the algorithm. */
+/** The process of a step that is a TLA+ action. */
 export const NOBODY = -1;
 
 /** One label of one process: the unit of atomicity. Or an action of the specification's own. */
@@ -176,6 +176,10 @@ export interface Model {
   fingerprint(state: State, into: Fingerprint): void;
   /** The choices that lead from `before` to `after` by `step`. */
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[];
+  /** The guard that disables these steps of an action in a state, if one can be named. */
+  falseGuard?(state: State, steps: readonly number[]): Span | undefined;
+  /** The initial predicate, unless it is that of an algorithm. */
+  readonly initialSpan?: Span | undefined;
   /** What another model of the same text can make the state of again. */
   valuesOf(state: State): SlotValues;
   /** The state with these values. */

@@ -1,11 +1,10 @@
 import { TlaEvaluationError, sameValue } from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
+import type { Site, Value } from '../../runtime/tla/index.ts';
 import type { SlotValuesSink } from './explorer.ts';
-import type { ActionSink } from './actions.ts';
+import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
 import type { ModelStep, SlotValues } from './model.ts';
 import { NOBODY, StepFailure } from './model.ts';
-import type { Program } from './program.ts';
 import type { PlannedAction } from './specification.ts';
 import { siteOf } from './sites.ts';
 import { TERMINATED } from './step-oracle.ts';
@@ -15,14 +14,16 @@ export class OwnSteps {
   /** One for each action, for successors that no step of the algorithm makes. */
   readonly steps: readonly ModelStep[];
   private readonly actions: readonly PlannedAction[];
-  private readonly code: Program['actions'];
+  private readonly code: readonly Action[];
+  private readonly sites: readonly Site[];
   private readonly machine: Machine;
   private readonly first: number;
 
   /** `first` is the number of the first of these steps: there are as many of the algorithm. */
-  constructor(actions: readonly PlannedAction[], code: Program['actions'], machine: Machine, first: number) {
+  constructor(actions: readonly PlannedAction[], code: readonly Action[], machine: Machine, first: number) {
     this.actions = actions;
     this.code = code;
+    this.sites = actions.map(({ span }) => siteOf(span));
     this.machine = machine;
     this.first = first;
     this.steps = actions.map(({ name, span, isOfAlgorithm }) => ({
@@ -70,21 +71,31 @@ export class OwnSteps {
   ): readonly { readonly next: Value[]; readonly step: number }[] {
     const found: { readonly next: Value[]; readonly step: number }[] = [];
     this.find(state, action, own, (next, step) => {
-      if (step !== TERMINATED) found.push({ next: next.slice(), step: step ?? own });
+      if (step !== TERMINATED) found.push({ next, step: step ?? own });
       // What stands beside a terminated algorithm may change.
-      else if (!isSame(state, next)) found.push({ next: next.slice(), step: own });
+      else if (!isSame(state, next)) found.push({ next, step: own });
     });
     return found;
   }
 
-  private find(state: SlotValues, { place, span }: PlannedAction, own: number, sink: ActionSink): void {
+  private find(
+    state: SlotValues,
+    { place }: PlannedAction,
+    own: number,
+    sink: (next: Value[], step: number | undefined) => void,
+  ): void {
     const { machine } = this;
     const code = this.code[place];
     if (code === undefined) throw new Error('model: an action that was not compiled');
     try {
       machine.evaluate(
         () => {
-          machine.actions.successors(code(machine), siteOf(span), sink);
+          machine.actions.successors(code, [], this.sites[own - this.first] as Site, ({ values, step }) => {
+            sink(
+              state.map((value, slot) => values[slot] ?? value),
+              step,
+            );
+          });
         },
         state,
         state,

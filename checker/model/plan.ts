@@ -247,17 +247,28 @@ class Planner {
       return planner.ofPredicates(bodyOf(init.definition), bodyOf(next.definition));
     const { algorithm } = this.spec;
     const span = algorithm?.processes[0]?.span ?? algorithm?.instances[0]?.span;
-    if (span === undefined)
-      return {
-        initial: undefined,
-        initialFilters: [],
-        steps: [],
-        stepFilters: [],
-        actions: [],
-        transitions: [],
-        assumptions: [],
-      };
-    return planner.ofFormula(translation('Spec', span), 'Spec', span);
+    if (span !== undefined) return planner.ofFormula(translation('Spec', span), 'Spec', span);
+    return (init ?? next) === undefined ? this.byUsualNames(planner) : planner.result();
+  }
+
+  /** A plain specification whose configuration names no behaviours: Spec, or else Init and Next. */
+  private byUsualNames(planner: SpecificationPlanner): SpecificationPlan {
+    const [whole, init, next] = ['Spec', 'Init', 'Next'].map((name): Core | undefined => {
+      const found = this.spec.operators.find(
+        ({ symbol, params }) => symbol.name === name && params.length === 0,
+      );
+      return found && { kind: 'apply', operator: found.symbol, args: [], span: found.definition.body.span };
+    });
+    const span = this.spec.variables[0]?.span;
+    if (span === undefined) return planner.result();
+    if (whole !== undefined) return planner.ofFormula(whole, 'Spec', whole.span);
+    if (init !== undefined && next !== undefined) return planner.ofPredicates(init, next);
+    this.diagnostics.push(
+      errorAt('MP110', span, 'The module has variables, but defines neither Spec nor Init and Next.', {
+        hint: 'Name SPECIFICATION, or INIT and NEXT, in a configuration. check --init-cfg writes one.',
+      }),
+    );
+    return planner.result();
   }
 }
 

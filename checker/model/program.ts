@@ -1,13 +1,13 @@
 import type { ModelProgram } from '../../compiler/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import * as kernel from '../../runtime/kernel/index.ts';
+import { BLOCKED, DONE } from '../../runtime/kernel/index.ts';
 import * as tla from '../../runtime/tla/index.ts';
 import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
 import type { Target } from './reference.ts';
 
 /** What the code of a model uses: not the resources and their libraries, which take long to load. */
-const runtime = { ...tla, ...kernel };
+const runtime = { ...tla, BLOCKED, DONE };
 
 /** Code of a model that gives a value. */
 export type Evaluation = (machine: Machine) => Value;
@@ -15,13 +15,6 @@ export type Evaluation = (machine: Machine) => Value;
 export type SectionBody = (machine: Machine) => number;
 /** Code that puts initial values into `machine.next`. */
 export type Initialisation = (machine: Machine) => void;
-
-/** Code of an action: `run` leaves each successor in `machine.next`, which begins as the present state, and calls `found`. */
-export interface TransitionCode {
-  /** The slots that it may change, in ascending order. */
-  readonly writes: readonly number[];
-  run(machine: Machine, found: () => void): void;
-}
 
 /** The read and the write body of a mapping macro. */
 export type MappingBodies = readonly [
@@ -33,8 +26,7 @@ export type MappingBodies = readonly [
 export interface Program {
   readonly memoSize: number;
   readonly expressions: readonly Evaluation[];
-  readonly actions: readonly ((machine: Machine) => Action)[];
-  readonly transitions: readonly TransitionCode[];
+  readonly transitions: readonly Action[];
   readonly ids: readonly (Evaluation | undefined)[];
   readonly initShared: Initialisation;
   readonly initProcedures: Initialisation;
@@ -45,9 +37,9 @@ export interface Program {
 }
 
 /** Loads generated code. The text comes from the compiler, which writes spec texts into it as quoted strings only. */
-export function loadProgram(program: ModelProgram): Program {
+export function loadProgram(program: ModelProgram, overrides: Partial<typeof runtime> = {}): Program {
   const load = new Function('runtime', `'use strict';\n${program.source}`) as (
     names: typeof runtime,
   ) => Program;
-  return load(runtime);
+  return load({ ...runtime, ...overrides });
 }

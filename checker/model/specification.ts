@@ -7,7 +7,7 @@ import { InitialPredicate } from './initial-predicate.ts';
 import type { Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
 import { translation } from './translation.ts';
-import type { PlannedTransition } from './transitions.ts';
+import type { TransitionTree } from './transitions.ts';
 import { TransitionPlanner } from './transitions.ts';
 import type { Unfolding } from './unfold.ts';
 
@@ -24,12 +24,12 @@ export interface SpecificationPlan {
   /** Where there is more to the steps than the algorithm's: what they are, as alternatives. */
   readonly actions: readonly PlannedAction[];
   /** The steps of a specification without an algorithm. */
-  readonly transitions: readonly PlannedTransition[];
+  readonly transitions: readonly TransitionTree[];
   /** Fairness and other formulas about whole behaviours. */
   readonly assumptions: readonly FormulaPlan[];
 }
 
-/** What leads to the initial states, by its place among the program's actions; among its transitions where there is no algorithm. */
+/** The initial predicate, by its place among the program's transitions. */
 export interface PlannedInitial {
   readonly span: Span;
   readonly place: number;
@@ -67,7 +67,7 @@ export class SpecificationPlanner {
   private readonly initParts: Core[] = [];
   private readonly nextParts: StepFormula[] = [];
   private readonly actions: PlannedAction[] = [];
-  private readonly transitions: PlannedTransition[] = [];
+  private readonly transitions: TransitionTree[] = [];
 
   constructor(
     planner: FormulaPlanner,
@@ -86,7 +86,9 @@ export class SpecificationPlanner {
   /** A temporal formula: SPECIFICATION. */
   ofFormula(core: Core, name: string, at: Span): SpecificationPlan {
     this.formula(core);
-    const hint = 'Write Init /\\ [][Next]_vars /\\ ... with the names that pcal.trans defines.';
+    const hint = this.isPlain
+      ? 'Write Init /\\ [][Next]_vars, or name INIT and NEXT in the configuration.'
+      : 'Write Init /\\ [][Next]_vars /\\ ... with the names that pcal.trans defines.';
     if (this.initParts.length === 0) this.problem(at, `${name} does not say how behaviours begin.`, hint);
     else this.init(this.initParts);
     if (this.nextParts.length === 0)
@@ -97,12 +99,16 @@ export class SpecificationPlanner {
 
   /** INIT and NEXT. */
   ofPredicates(init: Core, next: Core): SpecificationPlan {
-    this.init([init]);
+    if (this.levels.of(init) > levelOf.state) {
+      const hint = 'Leave out primes and temporal operators: x = 0.';
+      this.problem(init.span, `${nameOf(init) ?? 'INIT'} is not a state predicate.`, hint);
+    } else this.init([init]);
     this.next([{ action: next, boxed: next }]);
     return this.result();
   }
 
-  private result(): SpecificationPlan {
+  /** The plan so far; at first, one without behaviours. */
+  result(): SpecificationPlan {
     const { initial, initialFilters, steps, stepFilters, actions, transitions, assumptions } = this;
     return { initial, initialFilters, steps, stepFilters, actions, transitions, assumptions };
   }
@@ -130,8 +136,9 @@ export class SpecificationPlanner {
         return;
       }
     }
-    const unfolded = this.unfolding.once(core);
-    if (unfolded !== undefined) this.formula(unfolded);
+    const unfolded =
+      core.kind === 'let' ? this.unfolding.withoutLet(core, () => true) : this.unfolding.once(core);
+    if (unfolded !== undefined && unfolded !== core) this.formula(unfolded);
     else this.assumptions.push(this.planner.plan(core));
   }
 
@@ -153,15 +160,14 @@ export class SpecificationPlanner {
     const predicate = new InitialPredicate(this.layout, this.levels, this.unfolding);
     const args = parts.map((part) => predicate.action(part));
     const { missing } = predicate;
-    const { span } = first;
-    if (missing.length > 0) {
+    const { span } = this.isPlain ? (this.unfolding.once(first) ?? first) : first;
+    // In a plain specification this is an evaluation error, as in TLC.
+    if (missing.length > 0 && !this.isPlain) {
       this.missing(span, missing);
       return;
     }
     const whole: Core = { kind: 'primitive', operator: '/\\', args, span };
-    const place = this.isPlain
-      ? this.expressions.addTransition({ core: whole, ranges: [] })
-      : this.expressions.addAction(whole);
+    const place = this.expressions.addTransition({ core: whole, ranges: [], isInitial: true });
     this.initial = { span, place };
   }
 
@@ -183,13 +189,27 @@ export class SpecificationPlanner {
       );
   }
 
-  /** Whether there is no algorithm. */
+  /** True if there is no algorithm. */
   private get isPlain(): boolean {
     return this.layout.pc === undefined;
   }
 
+  /** Reports a next-state relation that cannot describe a step. FALSE is the usual way to say that there are none. */
+  private isAction(next: Core): boolean {
+    const level = this.levels.of(next);
+    const body = this.unfolding.once(next) ?? next;
+    if (level === levelOf.action || (body.kind === 'boolean' && !body.value)) return true;
+    const [cause, hint] =
+      level === levelOf.temporal
+        ? ['it is a temporal formula', 'Name it under SPECIFICATION, or name the A of [][A]_vars under NEXT.']
+        : ['it has no primed variable', "Give each variable a next value: x' = x + 1, or UNCHANGED x."];
+    this.problem(body.span, `${nameOf(next) ?? 'The next-state relation'} is not an action: ${cause}.`, hint);
+    return false;
+  }
+
   private next(parts: readonly StepFormula[]): void {
-    if (this.hasMore || (this.isPlain && parts.length > 1)) {
+    if (this.isPlain && parts.length === 1 && !parts.every(({ action }) => this.isAction(action))) return;
+    if (this.hasMore || this.isPlain) {
       this.nextTogether(parts);
       return;
     }
@@ -242,7 +262,7 @@ export class SpecificationPlanner {
     }
     const named = nameOf(core) ?? name;
     const action = this.unfolding.actions(core);
-    const place = this.expressions.addAction(action);
+    const place = this.expressions.addTransition({ core: action, ranges: [] });
     this.actions.push({ name: named, span: core.span, place, isOfAlgorithm: isOfAlgorithm(action) });
   }
 

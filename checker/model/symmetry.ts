@@ -3,7 +3,6 @@ import type { Value } from '../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
   applyFunction,
-  compare,
   domain,
   elements,
   isModelValue,
@@ -103,38 +102,30 @@ function mappingOf(value: Value, span: Span): Mapping {
 
 /** All combinations of the generators but the identity. */
 function groupOf(generators: readonly Mapping[], span: Span | undefined): readonly Mapping[] {
-  const found = new Map<string, Mapping>();
-  const pending: Mapping[] = [...generators];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    const key = keyOf(next);
-    if (key === '' || found.has(key)) continue;
-    found.set(key, next);
-    if (found.size > largestGroup && span !== undefined)
-      throw new SymmetryProblem(
-        span,
-        `The symmetry has more than ${largestGroup} permutations, too many to try on every state.`,
-      );
-    for (const generator of generators) pending.push(composed(next, generator));
+  const values = [...new Set(generators.flatMap((mapping) => [...mapping.keys()]))];
+  const identity = [...values.keys()];
+  const found = new Map([[identity.join(), identity]]);
+  // Permutations(S) lists a whole group, and a few of its elements generate the others.
+  const needed: (readonly number[])[] = [];
+  for (const mapping of generators) {
+    const generator = values.map((value) => values.indexOf(mapping.get(value) ?? value));
+    if (found.has(generator.join())) continue;
+    needed.push(generator);
+    for (const first of found.values()) {
+      for (const second of needed) {
+        const both = first.map((position) => second[position] as number);
+        found.set(both.join(), both);
+      }
+      if (found.size > largestGroup && span !== undefined)
+        throw new SymmetryProblem(
+          span,
+          `The symmetry has more than ${largestGroup} permutations, too many to try on every state.`,
+        );
+    }
   }
-  return [...found.values()];
-}
-
-function keyOf(mapping: Mapping): string {
-  return [...mapping]
-    .sort(([a], [b]) => compare(a, b))
-    .map(([key, image]) => `${toTlaString(key)} ${toTlaString(image)}`)
-    .join(' ');
-}
-
-/** First `a`, then `b`. */
-function composed(a: Mapping, b: Mapping): Mapping {
-  const result = new Map<Value, Value>();
-  for (const key of new Set([...a.keys(), ...b.keys()])) {
-    const between = a.get(key) ?? key;
-    const image = b.get(between) ?? between;
-    if (image !== key) result.set(key, image);
-  }
-  return result;
+  return [...found.values()]
+    .slice(1)
+    .map((images) => new Map(images.map((to, from) => [values[from] as Value, values[to] as Value])));
 }
 
 /** Where the values of an image come from: what belonged to a process belongs to the process it becomes. */

@@ -1,4 +1,4 @@
-import type { BoundNameSymbol, Core, CoreArgument, Span, TransitionRange } from '../../compiler/index.ts';
+import type { Core, Span, TransitionRange } from '../../compiler/index.ts';
 import { isPatternTuple, patternSymbols } from '../../compiler/index.ts';
 import type { Expressions } from './expressions.ts';
 import type { Range } from './formula-plan.ts';
@@ -6,33 +6,28 @@ import type { Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 
-/** A definition that a step comes from, applied to arguments: their places among the expressions, undefined for operators. */
-export interface Application {
-  readonly operator: object;
-  readonly args: readonly (number | undefined)[];
-}
-
-/**
- * An alternative of the next-state relation, by its place among the program's transitions. It is one step, or one for each way to choose elements of its
- * ranges; `applications` are evaluated with these, outermost first.
- */
+/** A disjunct of the next-state relation. `place` is its index among the program's transitions. */
 export interface PlannedTransition {
   readonly name: string;
   readonly span: Span;
   readonly place: number;
-  readonly ranges: readonly Range[];
-  readonly applications: readonly Application[];
 }
 
-/** What stands around an alternative. */
+/** A disjunct, or several under `\E` over a constant range. */
+export type TransitionTree =
+  PlannedTransition | { readonly range: Range; readonly within: readonly TransitionTree[] };
+
+/** The context of a disjunct. */
 interface Around {
   readonly name: string;
+  /** True once a disjunction was entered: from there on, `name` is more specific than Next. */
+  readonly isDisjunct: boolean;
   readonly ranges: readonly TransitionRange[];
-  readonly planned: readonly Range[];
-  readonly applications: readonly Application[];
+  /** State predicates that are conjoined on the left. */
+  readonly guards: readonly Core[];
 }
 
-/** Takes a next-state relation apart: alternatives, with constant sets that elements are chosen from, and the definitions that name them. */
+/** Splits a next-state relation into the named actions that traces and coverage show. The order of successors does not change. */
 export class TransitionPlanner {
   private readonly expressions: Expressions;
   private readonly levels: Levels;
@@ -44,64 +39,68 @@ export class TransitionPlanner {
     this.unfolding = unfolding;
   }
 
-  alternatives(core: Core, name: string): readonly PlannedTransition[] {
-    return this.within(core, { name, ranges: [], planned: [], applications: [] });
+  alternatives(core: Core, name: string): readonly TransitionTree[] {
+    return this.within(core, { name, isDisjunct: false, ranges: [], guards: [] });
   }
 
-  private within(core: Core, around: Around): readonly PlannedTransition[] {
+  private within(core: Core, around: Around): readonly TransitionTree[] {
     if (core.kind === 'primitive' && core.operator === '\\/')
-      return core.args.flatMap((part) => this.within(part, around));
-    if (core.kind === 'quantifier' && core.quantifier === '\\E') {
-      const inner = this.ranged(core, around);
-      if (inner !== undefined) return this.within(core.body, inner);
+      return core.args.flatMap((part) => this.within(part, { ...around, isDisjunct: true }));
+    if (core.kind === 'primitive' && core.operator === '/\\') {
+      const guards = core.args.slice(0, -1);
+      const last = core.args.at(-1) as Core;
+      const isGuardedNext = !around.isDisjunct && guards.every((guard) => this.isPure(guard, levelOf.state));
+      if (guards.length === 0 || (isGuardedNext && this.isDisjunction(last)))
+        return this.within(last, { ...around, guards: [...around.guards, ...guards] });
     }
-    if (core.kind === 'apply') {
-      const unfolded = this.unfolding.once(core);
-      if (unfolded !== undefined) {
-        const application = {
-          operator: core.operator,
-          args: core.args.map((argument) => this.argument(argument, around)),
-        };
-        return this.within(unfolded, {
-          ...around,
-          name: core.operator.name,
-          applications: [...around.applications, application],
-        });
-      }
+    // A guard would be evaluated again for every element.
+    if (core.kind === 'quantifier' && core.quantifier === '\\E' && around.guards.length === 0) {
+      const ranges = core.bounds.flatMap(({ patterns, set }) =>
+        patterns.map((pattern) => ({ pattern, set })),
+      );
+      if (ranges.every(({ set }) => this.isPure(set, levelOf.constant)))
+        return this.ranged(ranges, core.body, around);
     }
-    const { name, ranges, planned, applications } = around;
-    const place = this.expressions.addTransition({ core: this.unfolding.actions(core), ranges });
-    return [{ name, span: core.span, place, ranges: planned, applications }];
+    const unfolded = this.unfolding.once(core, (argument) => this.levels.of(argument) > levelOf.constant);
+    if (core.kind === 'apply' && unfolded !== undefined)
+      return this.within(unfolded, { ...around, name: core.operator.name });
+    const { span } = core;
+    const guarded: Core = { kind: 'primitive', operator: '/\\', args: [...around.guards, core], span };
+    const place = this.expressions.addTransition({
+      core: this.unfolding.actions(guarded),
+      ranges: around.ranges,
+    });
+    const isNamed = around.isDisjunct && this.unfolding.isBodyOfDefinition(span);
+    return [{ name: (isNamed ? undefined : appliedIn(core)) ?? around.name, span, place }];
   }
 
-  /** With the ranges of a quantifier; undefined if one of its sets is not constant. */
-  private ranged(core: Extract<Core, { kind: 'quantifier' }>, around: Around): Around | undefined {
-    if (core.bounds.some(({ set }) => this.levels.of(set) > levelOf.constant)) return undefined;
-    let inner = around;
-    for (const { patterns, set } of core.bounds)
-      for (const pattern of patterns) {
-        const planned: Range = {
-          set: this.expressions.add(set, symbolsOf(inner)),
-          symbols: patternSymbols(pattern),
-          isTuple: isPatternTuple(pattern),
-        };
-        inner = {
-          ...inner,
-          ranges: [...inner.ranges, { pattern, set }],
-          planned: [...inner.planned, planned],
-        };
-      }
-    return inner;
+  private ranged(
+    [first, ...others]: readonly TransitionRange[],
+    body: Core,
+    around: Around,
+  ): readonly TransitionTree[] {
+    if (first === undefined) return this.within(body, around);
+    const bound = around.ranges.flatMap(({ pattern }) => patternSymbols(pattern));
+    const range: Range = {
+      set: this.expressions.add(first.set, bound),
+      symbols: patternSymbols(first.pattern),
+      isTuple: isPatternTuple(first.pattern),
+    };
+    return [{ range, within: this.ranged(others, body, { ...around, ranges: [...around.ranges, first] }) }];
   }
 
-  private argument(argument: CoreArgument, around: Around): number | undefined {
-    if (argument.kind === 'lambda' || argument.kind === 'operatorReference') return undefined;
-    return this.levels.of(argument) > levelOf.constant
-      ? undefined
-      : this.expressions.add(argument, symbolsOf(around));
+  private isPure(core: Core, level: number): boolean {
+    return this.levels.of(core) <= level && !this.unfolding.hasEffects(core);
+  }
+
+  private isDisjunction(core: Core | undefined): boolean {
+    if (core?.kind === 'apply') return this.isDisjunction(this.unfolding.once(core));
+    return core?.kind === 'primitive' && core.operator === '\\/';
   }
 }
 
-function symbolsOf({ planned }: Around): readonly BoundNameSymbol[] {
-  return planned.flatMap(({ symbols }) => symbols);
+/** The A of `\E m \in messages : A(m)`. */
+function appliedIn(core: Core): string | undefined {
+  if (core.kind === 'quantifier' || core.kind === 'let') return appliedIn(core.body);
+  return core.kind === 'apply' && core.operator.kind === 'operator' ? core.operator.name : undefined;
 }

@@ -6,21 +6,36 @@ import type {
   DefinitionSymbol,
   LoweredOperator,
   Replace,
+  Span,
 } from '../../compiler/index.ts';
 import {
   anyCore,
   coreChildren,
   definitionChildren,
+  hasEffects,
+  impureDefinitions,
   mapArgument,
+  mapChildren,
   mapCore,
   mapDefinition,
 } from '../../compiler/index.ts';
 import { EnabledVariables } from './enabled-variables.ts';
 import type { FormulaLevel, Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
+import { freshCopy, specialised, substituted } from './substitution.ts';
 
-/** Operators of formulas that may say what a next value is. */
-const formulas: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '=', '\\in', '\\subseteq', 'UNCHANGED']);
+/** Operators that may take part in determining a next value. */
+const formulas: ReadonlySet<string> = new Set([
+  '/\\',
+  '\\/',
+  '=>',
+  '=',
+  '\\in',
+  '\\subseteq',
+  'UNCHANGED',
+  "'",
+  '\\cdot',
+]);
 
 /** Replaces names of definitions by what they stand for, arguments included: TLA+'s meaning of a definition. */
 export class Unfolding {
@@ -28,13 +43,22 @@ export class Unfolding {
   private readonly levels: Levels;
   /** Definitions that say ENABLED, by themselves or through others. */
   private readonly enabling = new Map<DefinitionSymbol, boolean>();
-  /** Definitions being unfolded: recursion is left alone. */
+  private readonly impure: ReadonlySet<CoreDefinition>;
+  /** Recursive definitions that are being unfolded. */
   private readonly underWay = new Set<DefinitionSymbol>();
   private readonly enabledVariables: EnabledVariables;
 
   constructor(operators: readonly LoweredOperator[], levels: Levels) {
     for (const { symbol, definition } of operators) this.definitions.set(symbol, definition);
     this.levels = levels;
+    // A constant definition that prints is evaluated once, so using it has no effect.
+    const repeated = operators.filter(
+      ({ params, dependsOn }) => params.length > 0 || dependsOn !== undefined,
+    );
+    this.impure = new Set([
+      ...impureDefinitions(this.definitions, 'prints'),
+      ...impureDefinitions(new Map(repeated.map(({ symbol, definition }) => [symbol, definition]))),
+    ]);
     this.enabledVariables = new EnabledVariables(
       {
         once: (core) => this.once(core),
@@ -45,36 +69,55 @@ export class Unfolding {
     );
   }
 
-  /** What an application of a definition stands for, unfolded once; undefined for everything else, and for recursive operators: there is no end to them. */
-  once(core: Core): Core | undefined {
-    const isRecursive = core.kind === 'apply' && core.operator.kind === 'operator' && core.operator.recursive;
-    return isRecursive ? undefined : this.unfolded(core);
+  /** True if evaluating the expression may print, draw at random or use a register. */
+  hasEffects(core: CoreArgument): boolean {
+    return hasEffects(core, this.definitions, this.impure);
   }
 
-  /** `shares`: whether arguments that are used more than once are evaluated once, by a LET. */
-  private unfolded(core: Core, shares = false): Core | undefined {
+  isBodyOfDefinition(span: Span): boolean {
+    return [...this.definitions.values()].some(({ body }) => body.span === span);
+  }
+
+  /**
+   * An application of a definition, unfolded once. Undefined for other expressions and for recursive operators. Arguments that `shares` selects are
+   * bound by a LET, so that they are evaluated once. So are those with effects, and those with an `@`, which an EXCEPT in the body would capture.
+   */
+  once(core: Core, shares?: (argument: Core) => boolean): Core | undefined {
     if (core.kind !== 'apply') return undefined;
     const { operator } = core;
-    if (operator.kind !== 'operator') return undefined;
+    if (operator.kind !== 'operator' || operator.recursive) return undefined;
     const definition = this.definitions.get(operator);
-    if (definition?.kind !== 'operator') return undefined;
-    const { params, body } = definition;
+    return definition?.kind === 'operator' ? this.applied(definition, core.args, shares) : undefined;
+  }
+
+  /** An application of a recursive operator as a LET, transformed by `inside`. Undefined for other expressions, and within a mutual recursion. */
+  recursion(core: Core, inside: (copy: Core) => Core): Core | undefined {
+    if (core.kind !== 'apply' || core.operator.kind !== 'operator' || !core.operator.recursive)
+      return undefined;
+    const definition = this.definitions.get(core.operator);
+    if (definition?.kind !== 'operator' || this.underWay.has(core.operator)) return undefined;
+    this.underWay.add(core.operator);
+    const result = inside(specialised(definition, core));
+    this.underWay.delete(core.operator);
+    return result;
+  }
+
+  private applied(
+    { symbol: operator, params, body }: Extract<CoreDefinition, { kind: 'operator' }>,
+    args: readonly CoreArgument[],
+    shares: ((argument: Core) => boolean) | undefined,
+  ): Core {
     const definitions: CoreDefinition[] = [];
-    const pairs = params.map((parameter, position) => {
-      const argument = core.args[position] as CoreArgument;
-      if (!shares || !this.isWorthSharing(argument) || usesOf(parameter, body) < 2)
-        return [parameter, argument] as const;
-      const symbol = {
-        ...operator,
-        name: parameter.name,
-        params: [],
-        level: 'let',
-        recursive: false,
-      } as const;
+    const given = params.map(({ name }, position): CoreArgument => {
+      const argument = args[position] as CoreArgument;
+      if (shares === undefined || !this.isWorthSharing(argument)) return argument;
+      const mustShare = this.hasEffects(argument) || anyCore(argument, ({ kind }) => kind === 'atSign');
+      if (!mustShare && !shares(argument)) return argument;
+      const symbol = { ...operator, name, params: [], level: 'let', isVariableOfInstance: false } as const;
       definitions.push({ kind: 'operator', symbol, params: [], body: argument });
-      return [parameter, { kind: 'apply', operator: symbol, args: [], span: argument.span }] as const;
+      return { kind: 'apply', operator: symbol, args: [], span: argument.span };
     });
-    const unfolded = substituted(body, pairs);
+    const unfolded = substituted(body, params, given);
     return definitions.length === 0
       ? unfolded
       : { kind: 'let', definitions, body: unfolded, span: unfolded.span };
@@ -94,7 +137,7 @@ export class Unfolding {
     }
   }
 
-  /** Whether an argument is an action, or an operator that makes actions, and no value of a step. */
+  /** True if an argument may be an action, an operator that makes one, or a primed variable: `Send(m, x, x')` may determine x'. */
   private isStep(argument: CoreArgument): boolean {
     if (this.levels.of(argument) < levelOf.action) return false;
     switch (argument.kind) {
@@ -105,10 +148,8 @@ export class Unfolding {
       case 'quantifier':
       case 'action':
         return true;
-      case 'apply': {
-        const body = this.definitions.get(argument.operator as DefinitionSymbol)?.body;
-        return body !== undefined && this.isStep(body);
-      }
+      case 'apply':
+        return argument.operator.kind !== 'standard';
       case 'if':
         return this.isStep(argument.then) || this.isStep(argument.else);
       case 'case':
@@ -131,10 +172,13 @@ export class Unfolding {
     return isEnabling ? this.enabledVariables.prepare(unfolded) : unfolded;
   }
 
-  /** The definitions with all actions in them unfolded, as far as they say ENABLED of them. */
+  /** The definitions, with the actions unfolded in those that are recursive or use ENABLED. */
   operators(operators: readonly LoweredOperator[]): readonly LoweredOperator[] {
     return operators.map((operator) => {
-      if (!this.definitionSaysEnabled(operator.symbol)) return operator;
+      const { symbol } = operator;
+      const isRecursiveAction =
+        symbol.kind === 'operator' && symbol.recursive && this.levels.ofDefinition(symbol) === levelOf.action;
+      if (!isRecursiveAction && !this.definitionSaysEnabled(symbol)) return operator;
       const definition = mapDefinition(operator.definition, this.unfoldAction);
       return { ...operator, definition: mapDefinition(definition, this.prepareEnabled) };
     });
@@ -169,8 +213,15 @@ export class Unfolding {
   }
 
   private readonly unfoldAction: Replace = (node) => {
-    if (node.kind === 'let' && (this.isAbout(node.body, levelOf.action) || this.saysEnabled(node.body)))
+    if (node.kind === 'let' && (this.isAbout(node, levelOf.action) || this.saysEnabled(node)))
       return this.withinLet(node);
+    if (node.kind === 'primitive' && node.operator === 'UNCHANGED')
+      return mapChildren(
+        { ...node, args: node.args.map((operand) => this.asTuple(operand)) },
+        this.unfoldAction,
+      );
+    if (node.kind === 'action')
+      return mapChildren({ ...node, subscript: this.asTuple(node.subscript) }, this.unfoldAction);
     if (node.kind !== 'apply' || node.operator.kind !== 'operator') return undefined;
     const symbol = node.operator;
     const isAction =
@@ -178,17 +229,27 @@ export class Unfolding {
       this.definitionSaysEnabled(symbol) ||
       node.args.some((argument) => this.isStep(argument));
     if (!isAction) return this.variableNamed(node);
-    if (this.underWay.has(symbol)) return undefined;
-    const once = this.unfolded(node, true);
-    if (once === undefined) return undefined;
-    this.underWay.add(symbol);
-    const unfolded = mapCore(once, this.unfoldAction);
-    this.underWay.delete(symbol);
-    return unfolded;
+    const once = this.once(node, () => true);
+    if (once !== undefined) return mapCore(once, this.unfoldAction);
+    return this.recursion(node, (copy) => mapCore(copy, this.unfoldAction));
   };
 
+  /** Unfolds definitions of tuples, such as `Channel(c)!vars`, so that UNCHANGED sees their variables. */
+  private asTuple(core: Core): Core {
+    if (core.kind === 'tuple') return { ...core, elements: core.elements.map((part) => this.asTuple(part)) };
+    if (
+      core.kind !== 'apply' ||
+      core.operator.kind !== 'operator' ||
+      core.operator.isVariableOfInstance === true
+    )
+      return core;
+    const unfolded = this.once(core);
+    const tuple = unfolded && this.asTuple(unfolded);
+    return tuple?.kind === 'tuple' ? tuple : core;
+  }
+
   /** The variable that an application of definitions is just another name of, such as those for the variables of an instance with parameters. */
-  private variableNamed(core: Core): Core | undefined {
+  variableNamed(core: Core): Core | undefined {
     let named: CoreArgument | undefined = core;
     while (named?.kind === 'apply' && named.operator.kind === 'operator' && !named.operator.recursive) {
       const definition = this.definitions.get(named.operator);
@@ -226,37 +287,46 @@ export class Unfolding {
           node.args.some((argument) => this.isStep(argument)),
       );
     const stated = this.withoutLet(core, isAction);
-    if (stated.kind !== 'let') return mapCore(stated, this.unfoldAction);
+    if (stated !== core) return mapCore(stated, this.unfoldAction);
     const unfolded: CoreLet = {
-      ...stated,
-      definitions: stated.definitions.map((definition) => mapDefinition(definition, this.unfoldAction)),
-      body: mapCore(stated.body, this.unfoldAction),
+      ...core,
+      definitions: core.definitions.map((definition) => mapDefinition(definition, this.unfoldAction)),
+      body: mapCore(core.body, this.unfoldAction),
     };
     const primed = definitionsUnderPrimes(unfolded);
     return this.withoutLet(unfolded, ({ symbol }) => primed.has(symbol));
   }
 
   /** A LET's body with what it defines about states put into the places of its names, or only what is `wanted`; the rest stays defined. */
-  withoutLet(core: CoreLet, wanted: (definition: CoreDefinition) => boolean = () => true): Core {
+  withoutLet(
+    core: CoreLet,
+    wanted: (definition: CoreDefinition) => boolean = ({ kind }) => kind === 'operator',
+  ): Core {
     const inlined = new Map<object, CoreDefinition>();
-    for (const definition of core.definitions)
-      if (definition.kind === 'operator' && !definition.symbol.recursive && wanted(definition))
-        inlined.set(definition.symbol, definition);
+    // `LET f[x \in S] == e IN f` is what a function is inlined as.
+    const isInline = ({ symbol }: CoreDefinition): boolean =>
+      core.body.kind === 'apply' && core.body.operator === symbol;
+    for (const definition of core.definitions) {
+      const canInline = definition.kind === 'operator' ? !definition.symbol.recursive : !isInline(definition);
+      if (canInline && wanted(definition)) inlined.set(definition.symbol, definition);
+    }
     if (inlined.size === 0) return core;
     const replace: Replace = (node) => {
-      if (node.kind !== 'apply') return undefined;
+      if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
+        return undefined;
       const definition = inlined.get(node.operator);
-      if (definition?.kind !== 'operator') return undefined;
+      if (definition === undefined) return undefined;
+      const { span } = node;
+      if (definition.kind === 'function')
+        return mapCore(
+          freshCopy({ kind: 'let', definitions: [definition], body: node as Core, span }),
+          replace,
+        );
+      const { params, body } = definition;
+      if (node.kind === 'operatorReference')
+        return { kind: 'lambda', params, body: mapCore(body, replace), span };
       const args = node.args.map((argument) => mapArgument(argument, replace));
-      return mapCore(
-        substituted(
-          definition.body,
-          definition.params.map(
-            (parameter, position) => [parameter, args[position] as CoreArgument] as const,
-          ),
-        ),
-        replace,
-      );
+      return mapCore(substituted(body, params, args), replace);
     };
     const body = mapCore(core.body, replace);
     const kept = core.definitions
@@ -264,16 +334,6 @@ export class Unfolding {
       .map((definition) => mapDefinition(definition, replace));
     return kept.length === 0 ? body : { ...core, definitions: kept, body };
   }
-}
-
-/** How often an expression names a parameter. */
-function usesOf(parameter: object, body: Core): number {
-  let uses = 0;
-  anyCore(body, (node) => {
-    if (node.kind === 'name' && node.symbol === parameter) uses += 1;
-    return false;
-  });
-  return uses;
 }
 
 /** The definitions of a LET that something in it asks for in another state than the first. */
@@ -304,40 +364,4 @@ function definitionsUnderPrimes({ definitions, body }: CoreLet): ReadonlySet<obj
   return found;
 }
 
-const primingOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED']);
-
-/** The expression with arguments in the places of parameters. Symbols are told apart by identity, so nothing is captured. */
-function substituted(
-  body: Core,
-  pairs: readonly (readonly [parameter: object, argument: CoreArgument])[],
-): Core {
-  if (pairs.length === 0) return body;
-  const args = new Map(pairs);
-  const replace: Replace = (node) => {
-    if (node.kind === 'name') return args.get(node.symbol);
-    if (node.kind === 'operatorReference')
-      return typeof node.operator === 'string' ? undefined : args.get(node.operator);
-    if (node.kind !== 'apply') return undefined;
-    const operator = args.get(node.operator);
-    if (operator === undefined) return undefined;
-    return appliedTo(
-      operator,
-      node.args.map((argument) => mapArgument(argument, replace)),
-      node,
-    );
-  };
-  return mapCore(body, replace);
-}
-
-/** An operator given as an argument, applied. */
-function appliedTo(operator: CoreArgument, args: readonly CoreArgument[], at: Core): Core {
-  if (operator.kind === 'lambda')
-    return substituted(
-      operator.body,
-      operator.params.map((parameter, position) => [parameter, args[position] as CoreArgument] as const),
-    );
-  if (operator.kind !== 'operatorReference') return operator;
-  if (typeof operator.operator !== 'string')
-    return { kind: 'apply', operator: operator.operator, args, span: at.span };
-  return { kind: 'primitive', operator: operator.operator, args: args as readonly Core[], span: at.span };
-}
+const primingOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED', '\\cdot']);

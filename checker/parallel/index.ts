@@ -8,4 +8,4 @@ export { automaticWorkers, parallelSearch } from './parallel-search.ts';
 export { parallelSimulation } from './parallel-simulation.ts';
 export { ModuleRecorder, modulesNamed, specRecipe } from './recipe.ts';
 export { WorkerFailure } from './thread.ts';
-export { evaluateOnThisMachine } from './surroundings.ts';
+export { processSurroundings } from './process-surroundings.ts';

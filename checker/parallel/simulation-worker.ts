@@ -4,7 +4,8 @@ import { Simulation } from '../simulate/index.ts';
 import type { SimulationReply, SimulationTask } from './parallel-simulation.ts';
 import { LEAST_VIOLATING_WALK, STOPPED } from './parallel-simulation.ts';
 import { modelOf } from './recipe.ts';
-import { evaluateOnThisMachine } from './surroundings.ts';
+import { setSurroundings } from '../../runtime/tla/index.ts';
+import { processSurroundings } from './process-surroundings.ts';
 
 /** The entry of a simulation's worker threads: makes its share of the walks until a violation in an earlier one makes the rest idle. */
 
@@ -35,5 +36,5 @@ async function main(task: SimulationTask): Promise<SimulationReply> {
   }
 }
 
-evaluateOnThisMachine();
+setSurroundings(processSurroundings());
 parentPort?.postMessage(await main(workerData as SimulationTask));

@@ -10,7 +10,8 @@ import type { TaskMessage, ThreadStart, WorkerMessage, WorkerQuestion, WorkerTas
 import { modelOf } from './recipe.ts';
 import type { SharePart } from './saving.ts';
 import { Searcher } from './searcher.ts';
-import { evaluateOnThisMachine } from './surroundings.ts';
+import { setSurroundings } from '../../runtime/tla/index.ts';
+import { processSurroundings } from './process-surroundings.ts';
 
 /** The entry of a search's worker threads: builds its model, waits for its task, searches, then answers where its states came from until it may end. */
 
@@ -24,7 +25,7 @@ function failureOf(error: unknown): WorkerMessage {
 const say = (message: WorkerMessage, transferred: readonly ArrayBuffer[] = []): void =>
   parentPort?.postMessage(message, transferred);
 
-evaluateOnThisMachine();
+setSurroundings(processSurroundings());
 setHeapLimit(getHeapStatistics().heap_size_limit);
 
 /** Parts that have been asked for, and how far they have been given. */

@@ -1,4 +1,5 @@
 import type { Model, State } from '../model/index.ts';
+import { retracing } from '../model/figures.ts';
 import { StepFailure } from '../model/model.ts';
 import type { Finding } from './explorer.ts';
 import type { StatePath, Verdict } from './outcome.ts';
@@ -40,10 +41,12 @@ function successorAt(model: Model, state: State, ordinal: number): { state: Stat
 export function pathTo(model: Model, ordinals: readonly number[]): StatePath {
   const [first, ...others] = ordinals;
   if (first === undefined) throw new Error('a path has at least one state');
-  const states = [initialStateAt(model, first)];
+  const states = [retracing(model, 0, () => initialStateAt(model, first))];
   const steps: number[] = [];
   for (const ordinal of others) {
-    const successor = successorAt(model, states[states.length - 1] as State, ordinal);
+    const successor = retracing(model, states.length, () =>
+      successorAt(model, states.at(-1) as State, ordinal),
+    );
     states.push(successor.state);
     steps.push(successor.step);
   }

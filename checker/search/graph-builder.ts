@@ -46,6 +46,9 @@ export class GraphBuilder {
   /** The last edge to OUTSIDE, counted from 1. */
   #lastEdgeOutside = 0;
   #edgesStart = 0;
+  readonly #queues = new NumberList();
+  readonly #levels = new NumberList();
+  #withFigures = 0;
 
   /** `mostEdges`: beyond, an edge would have no number; adding one throws OutOfMemory. */
   constructor(mostEdges = MOST_EDGES) {
@@ -84,6 +87,16 @@ export class GraphBuilder {
     this.#edgeCount.set(id, this.#targets.length - this.#edgesStart);
   }
 
+  /** Keeps the length of the queue and the level after the expansion of a state. States that it found get them too, until they are expanded. */
+  noteFigures(id: number, queue: number, level: number): void {
+    for (; this.#withFigures < this.#stateCount; this.#withFigures++) {
+      this.#queues.push(queue);
+      this.#levels.push(level + 1);
+    }
+    this.#queues.set(id, queue);
+    this.#levels.set(id, level);
+  }
+
   build(parents: Uint32Array): StateGraph {
     const blocks = this.#blocks;
     const stateCount = this.#stateCount;
@@ -91,6 +104,13 @@ export class GraphBuilder {
       stateCount,
       initialStates: this.#initial,
       parents,
+      figures:
+        this.#withFigures === 0
+          ? undefined
+          : new Map([
+              ['queue', this.#queues.toArray()],
+              ['level', this.#levels.toArray()],
+            ]),
       firstEdge: this.#firstEdge.toArray(),
       edgeCount: this.#edgeCount.toArray(),
       edgeTargets: this.#targets.array,

@@ -1,4 +1,6 @@
 import type { Model, State } from '../model/index.ts';
+import { isExitRequested } from '../../runtime/tla/index.ts';
+import { asksFigures, setsRegisters } from '../model/figures.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
 import type { CheckpointHead, FoundParts } from './checkpoint.ts';
 import {
@@ -60,6 +62,7 @@ export class Search {
   #isFinished = false;
   #begun = false;
   readonly #mode: string;
+  readonly #usesRegisters: boolean;
 
   constructor(model: Model, options: SearchOptions = {}) {
     this.model = model;
@@ -67,6 +70,7 @@ export class Search {
     const isDepthFirst = options.order === 'depth-first';
     const revisits = isDepthFirst && this.#maximumDepth < Infinity;
     this.#mode = modeOf(options.order ?? 'breadth-first', this.#maximumDepth);
+    this.#usesRegisters = asksFigures(model) || setsRegisters(model);
     this.checks = safetyChecksOf(model);
     this.#graph = options.recordGraph === true ? new GraphBuilder() : undefined;
     this.#depths = isDepthFirst ? new NumberList() : undefined;
@@ -211,6 +215,14 @@ export class Search {
     if (this.#explorer.finding !== undefined) this.#isFinished = true;
   }
 
+  #expand(state: State): void {
+    const { id } = this.#queue;
+    this.#explorer.expand(state, id);
+    if (!this.#usesRegisters) return;
+    this.#graph?.noteFigures(id, this.#queue.length, this.#level);
+    if (isExitRequested()) this.stop();
+  }
+
   #expandOldest(): void {
     if (this.#leftInLevel === 0) {
       this.#depth++;
@@ -220,7 +232,7 @@ export class Search {
     this.#leftInLevel--;
     this.#level = this.#depth;
     const state = this.#queue.shift() as State;
-    if (this.#depth < this.#maximumDepth) this.#explorer.expand(state, this.#queue.id);
+    if (this.#depth < this.#maximumDepth) this.#expand(state);
     else this.#wasCut = true;
   }
 
@@ -230,7 +242,7 @@ export class Search {
     this.#level = depth;
     this.#depth = Math.max(this.#depth, depth);
     const waiting = this.#queue.length;
-    if (depth < this.#maximumDepth) this.#explorer.expand(state, this.#queue.id);
+    if (depth < this.#maximumDepth) this.#expand(state);
     else this.#wasCut = true;
     if (this.#queue.length > waiting) this.#depth = Math.max(this.#depth, depth + 1);
   }

@@ -25,6 +25,8 @@ export interface StateGraph {
   readonly edgeTargets: Uint32Array;
   /** Place in `Model.steps` of the step an edge takes. */
   readonly edgeSteps: Uint16Array;
+  /** The values of TLCGet right after a state was expanded, which is when TLC evaluates temporal properties on it. Only if the model asks TLCGet. */
+  readonly figures?: ReadonlyMap<string, Uint32Array> | undefined;
   /** Must not be changed. */
   stateAt(id: number): State;
 }

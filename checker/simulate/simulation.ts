@@ -1,6 +1,8 @@
 import {
   TlaAssertionError,
   TlaEvaluationError,
+  isExitRequested,
+  withStatistics,
   setRandomSource,
   setStatisticsSource,
 } from '../../runtime/tla/index.ts';
@@ -64,6 +66,7 @@ export class Simulation {
   readonly #taken: Float64Array;
   readonly #order: Uint32Array;
   readonly #reached = new Set<number>();
+  readonly #begin = performance.now();
   #random = new Random(0);
   #nextWalk: number;
   #walks = 0;
@@ -93,7 +96,10 @@ export class Simulation {
     this.#order = Uint32Array.from(model.steps.keys());
     this.#isConstrained = model.constraints.length + model.actionConstraints.length > 0;
     this.#nextWalk = options.share?.remainder ?? 0;
-    const assumption = model.violatedAssumption();
+    const assumption = withStatistics(
+      (name) => figureOf(model, this.#figures(), name),
+      () => model.violatedAssumption(),
+    );
     if (assumption !== undefined) this.#end({ kind: 'assumption', ...assumption });
   }
 
@@ -115,7 +121,7 @@ export class Simulation {
   /** Makes up to `count` walks. True when the simulation is finished. */
   advance(count: number): boolean {
     for (let i = 0; i < count && !this.#isFinished; i++) {
-      if (this.#nextWalk >= this.#options.walks) this.#end({ kind: 'ok' });
+      if (this.#nextWalk >= this.#options.walks || isExitRequested()) this.#end({ kind: 'ok' });
       else this.#walk();
     }
     return this.#isFinished;
@@ -171,12 +177,13 @@ export class Simulation {
   /** What TLCGet tells; of walks by other threads nothing is known. */
   #figures(): Figures {
     return {
-      mode: 'simulation',
+      mode: 'simulate',
+      settings: this.#options,
       distinct: 0,
       generated: this.#states,
       queue: 0,
       diameter: this.#longest,
-      seconds: undefined,
+      seconds: (performance.now() - this.#begin) / 1000,
       workers: 1,
       traces: this.#walks,
       level: this.#level,

@@ -47,6 +47,9 @@ function foldedElement(element: string, before: number): string {
   if (before + element.length <= columns) return element;
   const [, separator = ''] = /(,| @@)$/.exec(element) ?? [];
   const bare = element.slice(0, element.length - separator.length);
+  // A bag of messages has long keys and short values.
+  const count = /(?<=[\]>})]) :> \w+$/.exec(bare)?.[0];
+  if (count !== undefined) return folded(bare.slice(0, -count.length), before) + count + separator;
   const key = /^(?:"[^"]*"|[\w.-]+) (?:\|->|:>) /.exec(bare)?.[0] ?? '';
   return key + folded(bare.slice(key.length), before + key.length) + separator;
 }

@@ -1,5 +1,5 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
-import { StepFailure } from '../model/index.ts';
+import { StepFailure, retracing } from '../model/index.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair } from './lasso.ts';
 import { initialStatesOf, possibleMoves } from './moves.ts';
@@ -30,7 +30,7 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
     }
   }
   // Several states may agree with one that does not say all.
-  let candidates: readonly Path[] = initialStatesOf(model)
+  let candidates: readonly Path[] = retracing(model, 0, () => initialStatesOf(model))
     .filter((state) => agrees(model, state, trace.states[0] as RecordedState))
     .map((state) => ({ states: [state], steps: [], end: undefined }));
   if (candidates.length === 0) {
@@ -38,14 +38,18 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
   }
   for (const [index, recorded] of trace.states.entries()) {
     if (index === 0) continue;
-    const next = candidates.flatMap((path) => extensions(model, path, recorded, agrees));
+    const next = candidates.flatMap((path) =>
+      retracing(model, index, () => extensions(model, path, recorded, agrees)),
+    );
     if (next.length === 0) {
-      const reason = whyNot(model, candidates, recorded);
+      const reason = retracing(model, index, () => whyNot(model, candidates, recorded));
       return { kind: 'notABehaviour', state: index, reason };
     }
     candidates = withoutRepetitions(next);
   }
-  const outcomes = candidates.map((path) => conclusion(model, path, trace));
+  // An invariant is evaluated while its state is being reached.
+  const level = trace.states.length - (trace.result === 'invariant' ? 1 : 0);
+  const outcomes = candidates.map((path) => retracing(model, level, () => conclusion(model, path, trace)));
   return outcomes.find(({ kind }) => kind === 'reproduced') ?? (outcomes[0] as ReplayOutcome);
 }
 

@@ -85,10 +85,11 @@ function choiceLines(choices: readonly TraceChoice[], painter: Painter): readonl
   if (choices.length === 0) return [];
   const shown = choices.map((choice) =>
     choice.kind === 'with'
-      ? `${choice.name ?? 'with'} = ${toTlaString(choice.value)}`
-      : `branch ${Number(choice.value) + 1} of the either in line ${choice.place.line}`,
+      ? `${choice.name ?? 'with'} = ${folded(toTlaString(choice.value), (choice.name ?? 'with').length + 14)}`
+      : (choice.name ?? `branch ${Number(choice.value) + 1} of the either in line ${choice.place.line}`),
   );
-  return [`  ${painter.faint('choosing')} ${shown.join(', ')}`];
+  const lines = shown.join(', ').length + 11 <= columns ? [shown.join(', ')] : shown;
+  return lines.map((line) => `  ${painter.faint('choosing')} ${line}`);
 }
 
 function changeLines(changes: readonly Change[], painter: Painter): readonly string[] {

@@ -2,6 +2,7 @@ import type { Span } from '../../compiler/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaRecord, setStatisticsSource } from '../../runtime/tla/index.ts';
 import type { Model, ModelStep, State } from '../model/index.ts';
+import { retracing } from '../model/index.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
 
@@ -12,7 +13,7 @@ export interface Place {
   readonly column: number;
 }
 
-/** A choice of a step: the branch of an `either` (from 0) or the element of a `with`. */
+/** A choice of a step: the branch of an `either` (from 0) or the element of a `with`. In an action, these are a named disjunct and the element of an `\E`. */
 export interface TraceChoice {
   readonly kind: 'either' | 'with';
   readonly name: string | undefined;
@@ -146,7 +147,7 @@ export function traceOf(
       step:
         before === undefined || stepTaken === undefined
           ? undefined
-          : stepOf(model, stepTaken, { before, after: state }),
+          : retracing(model, i, () => stepOf(model, stepTaken, { before, after: state })),
       values,
       changes: differences(states[i - 1]?.values ?? values, values),
       expressions: shown.map((expression) => outcomeOf(expression, i + 1, state, next)),

@@ -15,7 +15,19 @@ export function explanationLines({ waiting, falsePart }: Explanation, painter: P
   const groups = [...alike(waiting).values()];
   const lines = groups.slice(0, mostGroups).flatMap((processes) => groupLines(processes, painter));
   const others = groups.slice(mostGroups).flat().length;
-  return others === 0 ? lines : [...lines, `  and ${others} other processes wait`];
+  return others === 0
+    ? lines
+    : [
+        ...lines,
+        `  and ${others} other ${waiting.every(isAction) ? 'actions are not enabled' : 'processes wait'}`,
+      ];
+}
+
+/** True for a step that is a TLA+ action, and not a label of a process. */
+export function isAction(
+  step: Pick<ExplainedProcess, 'process' | 'label'> & { readonly self: unknown },
+): boolean {
+  return typeof step.self !== 'string' && step.process === step.label;
 }
 
 /** Processes that wait in the same place. */
@@ -37,6 +49,11 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
   const verb = names.length > 1 ? 'wait' : 'waits';
   const { file, line, column } = first.place;
   const at = painter.label(first.label);
+  if (isAction(first)) {
+    const [guard] = first.waitsFor;
+    if (guard !== undefined) return partLines(`  ${first.label} needs `, guard, '', painter);
+    return [`  ${first.label} is not enabled  ${painter.faint(`${file}:${line}:${column}`)}`];
+  }
   if (first.waitsFor.length === 0)
     return [
       `  ${shown} ${verb} at ${at}: the step is not possible, or not allowed by the specification  ${painter.faint(`${file}:${line}:${column}`)}`,

@@ -1,6 +1,7 @@
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
 import { columns } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
+import { explanationLines, isAction } from './explanation-text.ts';
 
 export interface ReportTextOptions {
   readonly color: boolean;
@@ -11,9 +12,8 @@ export interface ReportTextOptions {
 
 /** The report of a check for people. The verdict comes last, next to the prompt. */
 export async function reportText(report: CheckReport, options: ReportTextOptions): Promise<string> {
-  const [{ nothingClaimed, renderTrace }, { explanationLines }, { painterFor }] = await Promise.all([
+  const [{ nothingClaimed, renderTrace }, { painterFor }] = await Promise.all([
     import('../../checker/index.ts'),
-    import('./explanation-text.ts'),
     import('./painter.ts'),
   ]);
   const painter = painterFor(options.color);
@@ -31,7 +31,12 @@ export async function reportText(report: CheckReport, options: ReportTextOptions
   blocks.push(verdictText(report, scope, painter));
   const { explanation } = report;
   if (explanation !== undefined) blocks.push(...explanationLines(explanation, painter));
-  if (report.result === 'deadlock') blocks.push('If processes may wait for ever, check with --no-deadlock.');
+  if (report.result === 'deadlock') {
+    const isPlain = report.coverage.length > 0 && report.coverage.every(isAction);
+    blocks.push(
+      `If ${isPlain ? 'behaviours may end here' : 'processes may wait for ever'}, check with --no-deadlock.`,
+    );
+  }
   return `${blocks.join('\n')}\n`;
 }
 
@@ -104,7 +109,9 @@ function walksLines(
 /** Every label of every process, with how often it was taken; those never taken are what the reader looks for. */
 function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean): readonly string[] {
   const rows = coverage.map(({ process, self, label, place, taken, newStates }) => ({
-    name: `${process}${self === undefined ? '' : `(${self})`} ${label}`,
+    name: isAction({ process, self, label })
+      ? label
+      : `${process}${self === undefined ? '' : `(${self})`} ${label}`,
     taken,
     text: takenText(taken, newStates, withStates),
     place: `${place.file}:${place.line}:${place.column}`,
@@ -115,7 +122,9 @@ function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean):
     ({ name, text, place }) => `  ${name.padEnd(width)}  ${text.padEnd(textWidth)}  ${place}`,
   );
   const never = rows.filter(({ taken }) => taken === 0).length;
-  return ['Labels:', ...lines, never === 0 ? '  every label was taken' : `  ${never} never taken`];
+  const [heading, each] =
+    coverage.length > 0 && coverage.every(isAction) ? ['Actions:', 'action'] : ['Labels:', 'label'];
+  return [heading, ...lines, never === 0 ? `  every ${each} was taken` : `  ${never} never taken`];
 }
 
 function takenText(taken: number, newStates: number, withStates: boolean): string {

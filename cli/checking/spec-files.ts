@@ -16,6 +16,7 @@ export interface SpecArguments {
   readonly prop: readonly string[];
   readonly const: readonly string[];
   readonly deadlock: boolean;
+  readonly bigIntegers?: boolean;
   readonly modulePath: readonly string[];
   /** `tlc`: its class path may have more modules. */
   readonly engine?: string;
@@ -37,6 +38,7 @@ export async function readSpec(args: SpecArguments, terminal: Terminal): Promise
     properties: args.prop,
     constants: args.const,
     deadlock: args.deadlock,
+    bigIntegers: args.bigIntegers,
   };
 }
 

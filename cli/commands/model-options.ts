@@ -9,6 +9,7 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly prop: string[];
   readonly const: string[];
   readonly deadlock: boolean;
+  readonly 'big-integers': boolean;
   readonly 'trace-expr': string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
@@ -39,6 +40,11 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
         ...severalValues,
         describe: 'Also check this temporal property; can be repeated',
       })
+      .option('big-integers', {
+        type: 'boolean',
+        default: false,
+        describe: "In plain TLA+, allow integers of 53 bits instead of TLC's 32",
+      })
       .option('const', {
         ...severalValues,
         describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated",
@@ -46,7 +52,7 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
     'deadlock',
     'Let processes wait for ever: do not report a deadlock',
   )
-    .group(['config', 'inv', 'prop', 'const', 'no-deadlock', 'module-path'], 'What to check:')
+    .group(['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'module-path'], 'What to check:')
     // Each verb has its own; they are shown here.
     .group([], 'How to search:')
     .option('trace-expr', {
@@ -67,7 +73,7 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
     .option('coverage', {
       type: 'boolean',
       default: false,
-      describe: 'Print how often the step of each label was taken',
+      describe: 'Print how often each label or action was taken',
     })
     .option('warnings', {
       type: 'boolean',

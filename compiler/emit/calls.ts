@@ -126,7 +126,7 @@ export class CallEmitter {
   // --- arguments ---
 
   /** `parameter` is what the argument is given for, if that is known: it says which of its own arguments an operator takes as functions. */
-  private argument(argument: CoreArgument, block: Block, parameter?: OperatorParameterSymbol): Doc {
+  argument(argument: CoreArgument, block: Block, parameter?: OperatorParameterSymbol): Doc {
     const strict = parameter === undefined ? [] : this.emitter.module.strictness.ofParameter(parameter);
     switch (argument.kind) {
       case 'lambda':

@@ -1,173 +1,98 @@
-import type { Core, CoreArgument, CoreDefinition, DefinitionSymbol } from '../lower/index.ts';
-import { coreChildren, definitionChildren } from '../lower/index.ts';
-import type { ModelLayout, ModelVariable } from './model-layout.ts';
+import type { Core, CorePrimitive, DefinitionSymbol } from '../lower/index.ts';
+import type { Definitions } from './definitions.ts';
+import type { ModelVariable } from './model-layout.ts';
 
-/** Variables by their place in `ModelLayout.variables`. */
-export type VariableSet = ReadonlySet<number>;
+/** Recognises the variables of an action. */
+export interface ActionVariables {
+  /** The variables in `vars`. */
+  readonly ofAlgorithm: readonly ModelVariable[];
+  /** The variable that an expression names. */
+  variableOf(core: Core | undefined): ModelVariable | undefined;
+  /** Within ENABLED: a key for the variable of an instance that an expression names, if an expression was substituted for it. */
+  ofInstance(core: Core | undefined): Core | undefined;
+}
 
-export const noVariables: VariableSet = new Set();
+/** Names of the translation that are not actions. */
+const notActions: ReadonlySet<string> = new Set([
+  'pc', 'stack', 'vars', 'ProcSet', 'Init', 'Spec', 'Termination', 'defaultInitValue',
+]); // prettier-ignore
 
-/** The variable that an expression just names. */
-export type VariableOf = (core: Core | undefined) => ModelVariable | undefined;
-
-/** Tells which next values an action may determine, from its text. */
+/** Separates the parts of an action that may give a variable its next value from those that are only tests. The rules are TLC's. */
 export class Determination {
-  private readonly definitions: ReadonlyMap<DefinitionSymbol, CoreDefinition>;
-  private readonly layout: ModelLayout;
-  private readonly variableOf: VariableOf;
-  private readonly known = new Map<Core, VariableSet>();
-  private readonly underWay = new Set<object>();
+  private readonly definitions: Definitions;
+  private readonly variables: ActionVariables;
 
-  constructor(
-    definitions: ReadonlyMap<DefinitionSymbol, CoreDefinition>,
-    layout: ModelLayout,
-    variableOf: VariableOf,
-  ) {
+  constructor(definitions: Definitions, variables: ActionVariables) {
     this.definitions = definitions;
-    this.layout = layout;
-    this.variableOf = variableOf;
+    this.variables = variables;
   }
 
-  /** The variables whose next values `core` may determine where it stands as an action. */
-  by(core: Core): VariableSet {
-    const before = this.known.get(core);
-    if (before !== undefined) return before;
-    const found = this.compute(core);
-    // What recursion finds is found by the other branches.
-    if (this.underWay.size === 0) this.known.set(core, found);
-    return found;
-  }
-
-  /** The variables that an UNCHANGED is about; undefined if some of it is no variable. */
-  kept(core: Core): readonly ModelVariable[] | undefined {
-    const variable = this.variableOf(core);
-    if (variable !== undefined) return [variable];
-    if (core.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === 'vars')
-      return this.layout.variables.filter(({ isBeside }) => !isBeside);
-    if (core.kind === 'tuple') {
-      const parts = core.elements.map((element) => this.kept(element));
-      const known = parts.filter((part) => part !== undefined);
-      return known.length === parts.length ? known.flat() : undefined;
-    }
-    if (core.kind !== 'apply' || core.args.length > 0 || core.operator.kind !== 'operator') return undefined;
-    const definition = this.definitions.get(core.operator);
-    return definition?.kind === 'operator' ? this.kept(definition.body) : undefined;
-  }
-
-  /**
-   * The variables for which only a run tells whether their next values are determined: those that the actions under `\A` determine, or that
-   * recursive ones do, and those that a LET defines something by, which is evaluated where it is used.
-   */
-  unsettled(core: CoreArgument): VariableSet {
-    const found = new Set<number>();
-    const pending: CoreArgument[] = [core];
-    for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-      const isForAll = next.kind === 'quantifier' && next.quantifier === '\\A';
-      const isRecursive =
-        next.kind === 'apply' && next.operator.kind === 'operator' && next.operator.recursive;
-      if (isForAll || isRecursive) for (const variable of this.by(next as Core)) found.add(variable);
-      if (next.kind === 'let')
-        for (const definition of next.definitions)
-          for (const child of definitionChildren(definition)) this.addPrimed(child, found);
-      pending.push(...coreChildren(next));
-    }
-    return found;
-  }
-
-  private addPrimed(core: CoreArgument, found: Set<number>): void {
-    if (core.kind === 'primitive' && (core.operator === "'" || core.operator === 'UNCHANGED'))
-      for (const variable of this.readBy(core)) found.add(variable);
-    else for (const child of coreChildren(core)) this.addPrimed(child, found);
-  }
-
-  /** The variables that an expression may read, primed or not. */
-  readBy(core: CoreArgument): VariableSet {
-    const read = new Set<number>();
-    const seen = new Set<object>();
-    const pending: CoreArgument[] = [core];
-    for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-      pending.push(...coreChildren(next));
-      const variable = next.kind === 'name' ? this.variableOf(next) : undefined;
-      if (variable !== undefined) read.add(variable.index);
-      if (next.kind !== 'apply' && next.kind !== 'operatorReference') continue;
-      const { operator } = next;
-      if (typeof operator === 'string' || seen.has(operator)) continue;
-      seen.add(operator);
-      if (operator.kind !== 'operator' && operator.kind !== 'function') continue;
-      const definition = this.definitions.get(operator);
-      if (definition !== undefined) pending.push(...definitionChildren(definition));
-    }
-    return read;
-  }
-
-  private all(cores: readonly Core[]): VariableSet {
-    const [only] = cores;
-    if (cores.length === 1 && only !== undefined) return this.by(only);
-    const found = new Set<number>();
-    for (const core of cores) for (const variable of this.by(core)) found.add(variable);
-    return found.size === 0 ? noVariables : found;
-  }
-
-  private compute(core: Core): VariableSet {
+  /** True if the action may determine a next value. `entered` has the definitions that were looked at already. */
+  determines(core: Core, entered: Set<DefinitionSymbol> = new Set()): boolean {
+    const some = (parts: readonly (Core | undefined)[]): boolean =>
+      parts.some((part) => part !== undefined && this.determines(part, entered));
     switch (core.kind) {
       case 'primitive':
-        return this.ofPrimitive(core);
+        if (core.operator === '/\\' || core.operator === '\\/') return some(core.args);
+        return core.operator === '=>' ? some([core.args[1]]) : this.isAssignment(core);
       case 'quantifier':
       case 'let':
-        return this.by(core.body);
+        return some([core.body]);
       case 'if':
-        return this.all([core.then, core.else]);
+        return some([core.then, core.else]);
       case 'case':
-        return this.all([
-          ...core.arms.map(({ value }) => value),
-          ...(core.other === undefined ? [] : [core.other]),
-        ]);
-      case 'action': {
-        const kept = core.box ? (this.kept(core.subscript) ?? []) : [];
-        return new Set([...this.by(core.action), ...kept.map(({ index }) => index)]);
+        return some([...core.arms.map(({ value }) => value), core.other]);
+      case 'action':
+        return core.box || some([core.action]);
+      case 'name':
+        return core.symbol.kind === 'translation' && !notActions.has(core.symbol.name);
+      case 'apply': {
+        const { operator } = core;
+        if (operator.kind === 'translation') return !notActions.has(operator.name);
+        if (operator.kind !== 'operator' || entered.has(operator)) return false;
+        entered.add(operator);
+        return some([this.definitions.get(operator)?.body]);
       }
-      case 'apply':
-        return this.ofApplication(core.operator);
       default:
-        return noVariables;
+        return false;
     }
   }
 
-  private ofApplication(operator: object): VariableSet {
-    const definition = this.definitions.get(operator as DefinitionSymbol);
-    if (definition?.kind !== 'operator' || !definition.symbol.recursive || this.underWay.has(operator))
-      return noVariables;
-    this.underWay.add(operator);
-    const found = this.by(definition.body);
-    this.underWay.delete(operator);
-    return found;
+  /** Flattens the operand of UNCHANGED into variables, which it determines, and other expressions, which it compares. */
+  unchangedParts(core: Core): readonly (ModelVariable | Core)[] {
+    const variable = this.variables.variableOf(core);
+    if (variable !== undefined) return [variable];
+    if (isTranslation(core, 'vars')) return this.variables.ofAlgorithm;
+    if (core.kind === 'tuple') return core.elements.flatMap((element) => this.unchangedParts(element));
+    if (core.kind !== 'apply' || core.args.length > 0 || core.operator.kind !== 'operator') return [core];
+    const body = core.operator.recursive ? undefined : this.definitions.get(core.operator)?.body;
+    return body === undefined ? [core] : this.unchangedParts(body);
   }
 
-  private ofPrimitive({ operator, args }: Extract<Core, { kind: 'primitive' }>): VariableSet {
-    const [left, right] = args;
+  /** The x of `x'`: a variable, or the key of a variable of an instance. */
+  target(core: Core | undefined): ModelVariable | Core | undefined {
+    if (core?.kind !== 'primitive' || core.operator !== "'") return undefined;
+    return this.variables.variableOf(core.args[0]) ?? this.variables.ofInstance(core.args[0]);
+  }
+
+  private isAssignment({ operator, args: [left] }: CorePrimitive): boolean {
     switch (operator) {
-      case '/\\':
-      case '\\/':
-        return this.all(args);
-      case '=>':
-        return right === undefined ? noVariables : this.by(right);
       case '=':
       case '\\in':
-      case '\\subseteq': {
-        const variable = this.primedVariable(left);
-        return variable === undefined ? noVariables : new Set([variable.index]);
-      }
-      case 'UNCHANGED': {
-        const kept = left === undefined ? undefined : this.kept(left);
-        return kept === undefined ? noVariables : new Set(kept.map(({ index }) => index));
-      }
+      case '\\subseteq':
+        return this.target(left) !== undefined;
+      case "'":
+        return isTranslation(left, 'Init');
       default:
-        return noVariables;
+        return operator === 'UNCHANGED' || operator === '\\cdot';
     }
   }
+}
 
-  /** The variable x of an expression x'. */
-  primedVariable(core: Core | undefined): ModelVariable | undefined {
-    return core?.kind === 'primitive' && core.operator === "'" ? this.variableOf(core.args[0]) : undefined;
-  }
+export function isVariable(part: ModelVariable | Core): part is ModelVariable {
+  return 'place' in part;
+}
+
+function isTranslation(core: Core | undefined, name: string): boolean {
+  return core?.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === name;
 }

@@ -1,12 +1,12 @@
 import type { ConstantSymbol } from '../resolve/index.ts';
-import type { Core, CoreBound, CoreExcept, CorePattern, NameSymbol } from '../lower/index.ts';
+import type { Core, CoreBound, CoreExcept, CoreName, CorePattern } from '../lower/index.ts';
 import { anyCore } from '../lower/index.ts';
 import { Block } from './block.ts';
 import { CallEmitter } from './calls.ts';
 import { ClosureEmitter } from './closures.ts';
 import { atLeast, atom, level } from './emitted.ts';
 import type { ClosureParameter, EmitToOptions, Emitted, ExpressionEmitting } from './emitted.ts';
-import { fusedApplication, fusedPrimitive } from './fusing.ts';
+import { fusedApplication, fusedEnvironment, fusedPrimitive } from './fusing.ts';
 import type { FusingEmitter } from './fusing.ts';
 import type { Doc } from './layout.ts';
 import { blockOf, callOf, group, hardLine, indent, join, line, list, mark } from './layout.ts';
@@ -111,8 +111,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
   // --- one case per kind ---
 
   private dispatch(core: Core, block: Block): Emitted {
-    const literal = literalOf(core, this.module);
-    if (literal !== undefined) return literal;
+    const special = literalOf(core, this.module) ?? fusedEnvironment(core, this, block);
+    if (special !== undefined) return special;
     const { module } = this;
     switch (core.kind) {
       case 'integer':
@@ -122,7 +122,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       case 'builtinSet':
         return atom(module.use(core.name === 'BOOLEAN' ? 'Bool' : 'Str'));
       case 'name':
-        return this.name(core.symbol, block);
+        return this.name(core, block);
       case 'temporary':
         return this.bound(core.temporary, block, core.temporary.hint);
       case 'nestedRead': {
@@ -232,7 +232,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     }
   }
 
-  private name(symbol: NameSymbol, block: Block): Emitted {
+  private name({ symbol, span }: CoreName, block: Block): Emitted {
     switch (symbol.kind) {
       case 'constant':
         return atom(
@@ -247,7 +247,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       case 'variable':
       case 'archetypeParameter':
         if (this.module.state !== undefined && block.lookup(symbol) === undefined)
-          return this.module.state.variable(symbol, block);
+          return this.module.state.variable(symbol, block, span);
         return this.bound(symbol, block, symbol.name);
       default:
         return this.bound(symbol, block, symbol.name);

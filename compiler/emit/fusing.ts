@@ -28,6 +28,8 @@ export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: B
   if (core.operator === 'UNION' && left?.kind === 'setMap') return unionOfMap(left, core, emitter, block);
   if (left === undefined || right === undefined) return undefined;
   switch (core.operator) {
+    case '=':
+      return equalPrefixes(core, emitter, block);
     case '\\cup':
     case '\\': {
       const element = right.kind === 'set' && right.elements.length === 1 ? right.elements[0] : undefined;
@@ -46,6 +48,19 @@ export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: B
     default:
       return undefined;
   }
+}
+
+/** `SubSeq(s, 1, m) = SubSeq(t, 1, n)` in a model, whose machine compares them without making them. */
+function equalPrefixes(core: Primitive, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  const operands = core.args.flatMap((side) => {
+    if (side.kind !== 'apply' || !isStandard(side, 'subSeq')) return [];
+    const [sequence, from, to] = side.args as readonly [Core, Core, Core];
+    return from.kind === 'integer' && from.value === 1n ? [sequence, to] : [];
+  });
+  if (operands.length < 4 || emitter.module.state === undefined) return undefined;
+  const values = operands.map((operand) => emitter.value(operand, block));
+  const sites = [...core.args, core].map(({ span }) => emitter.module.site(span));
+  return atom(callOf(`${block.use('iface')}.prefixes.areEqual`, [...values, ...sites]), 'boolean');
 }
 
 function unionOfMap(
@@ -99,6 +114,18 @@ export function fusedApplication(core: CoreApply, emitter: FusingEmitter, block:
       module.site(core.span),
     ]),
   );
+}
+
+/** `IOEnv.NAME` and `IOEnv[name]`. Undefined for everything else. */
+export function fusedEnvironment(core: Core, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  if (core.kind !== 'field' && core.kind !== 'functionApplication') return undefined;
+  const record = core.kind === 'field' ? core.record : core.function;
+  if (record.kind !== 'apply' || !isStandard(record, 'ioEnv')) return undefined;
+  const names: readonly Core[] =
+    core.kind === 'field' ? [{ kind: 'string', value: core.name, span: core.span }] : core.args;
+  return names.length === 1
+    ? atom(fusedCall('environmentVariable', names, [core], emitter, block))
+    : undefined;
 }
 
 function fusedCall(

@@ -34,8 +34,25 @@ export function impureUses(
   return uses;
 }
 
+/** True if evaluating the expression may print, draw at random or use a register. `impure` comes from `impureDefinitions`. */
+export function hasEffects(
+  core: CoreArgument,
+  definitions: Definitions,
+  impure: ReadonlySet<CoreDefinition>,
+): boolean {
+  return anyCore(core, (node) => {
+    if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
+      return false;
+    const { operator } = node;
+    if (operator.kind === 'standard') return standardOperator(operator)?.impurity !== undefined;
+    const used =
+      operator.kind === 'operator' || operator.kind === 'function' ? definitions.get(operator) : undefined;
+    return used !== undefined && impure.has(used);
+  });
+}
+
 /** The definitions that may have another value next time: they print, draw at random or read the clock, or use one that does. */
-export function impureDefinitions(definitions: Definitions): ReadonlySet<CoreDefinition> {
+export function impureDefinitions(definitions: Definitions, ignored?: Impurity): ReadonlySet<CoreDefinition> {
   const users = new Map<CoreDefinition, CoreDefinition[]>();
   const impure = new Set<CoreDefinition>();
   for (const definition of definitions.values())
@@ -45,7 +62,8 @@ export function impureDefinitions(definitions: Definitions): ReadonlySet<CoreDef
         const { operator } = node;
         if (typeof operator === 'string') return false;
         if (operator.kind === 'standard') {
-          if (standardOperator(operator)?.impurity !== undefined) impure.add(definition);
+          const impurity = standardOperator(operator)?.impurity;
+          if (impurity !== undefined && impurity !== ignored) impure.add(definition);
         } else if (operator.kind === 'operator' || operator.kind === 'function') {
           const used = definitions.get(operator);
           if (used === undefined) return false;

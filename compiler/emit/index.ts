@@ -18,3 +18,5 @@ export type {
 export type { NotedChoice } from './section-context.ts';
 export { stepExpressions, stepsWithin } from './definitions.ts';
 export type { Transition, TransitionRange } from './transitions.ts';
+export { hasEffects, impureDefinitions } from './impurity.ts';
+export { reachableOperators } from './model-reachable.ts';

@@ -9,7 +9,7 @@ import { reachableOperators } from './model-reachable.ts';
 import { shortText } from './site-table.ts';
 import { standardOperator } from './standard-operators.ts';
 
-const temporalOperators: ReadonlySet<string> = new Set(['[]', '<>', '~>', '-+->', '\\cdot']);
+const temporalOperators: ReadonlySet<string> = new Set(['[]', '<>', '~>', '-+->']);
 
 /** What makes it impossible to evaluate the expressions in a state or a step, each with its place. */
 export function modelObstacles(

@@ -28,7 +28,7 @@ import { OperatorEmitter } from './operators.ts';
 import { emitMappingBody, emitSection } from './sections.ts';
 import type { BodyContext, NotedChoice, NotedWait, SectionPlaces } from './section-context.ts';
 import { TextSink } from './text-sink.ts';
-import type { Transition } from './transitions.ts';
+import type { ChoiceRecording, Transition } from './transitions.ts';
 
 export interface ModelProgramRequest {
   /** The spec's own file. */
@@ -39,9 +39,7 @@ export interface ModelProgramRequest {
   readonly operators: readonly LoweredOperator[];
   /** What is to be evaluated in states and steps. */
   readonly expressions: readonly ModelExpression[];
-  /** Actions whose successor states are to be found. */
-  readonly actions?: readonly Core[];
-  /** Actions as steps of the model. */
+  /** Actions and initial predicates whose states are to be enumerated. */
   readonly transitions?: readonly Transition[];
   /** Whether the algorithm itself is wanted, or the expressions only. */
   readonly withBodies: boolean;
@@ -74,7 +72,7 @@ export interface ModelImpurities {
 export interface ModelProgram {
   /**
    * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime`; it returns an object with
-   * `memoSize` and, as functions of the machine that runs them (`iface`): `expressions`, `actions`, `transitions` (see `TransitionEmitter`); and, if wanted, `sections` (in the order of
+   * `memoSize` and, as functions of the machine that runs them (`iface`): `expressions`, `transitions` (see `TransitionEmitter`); and, if wanted, `sections` (in the order of
    * `modelSections`; each answers the number of the next label, BLOCKED, DONE, or what the machine's `call` and `return` answer), `ids`, `initShared`,
    * `initProcedures`, `initOwn` (by declaration), `initCalled` (by procedure) and `mappings` (read and write body of each mapping macro).
    */
@@ -85,6 +83,8 @@ export interface ModelProgram {
   readonly choices: readonly NotedChoice[];
   /** The places where sections tell that they wait, by number. */
   readonly waits: readonly NotedWait[];
+  /** The guards that actions report when they are FALSE, by number. */
+  readonly guards: readonly Span[];
   /** The reads and writes that sections tell of, by number. */
   readonly refusals: readonly Span[];
   /** What has effects, or values, beyond those that TLA+ gives it. */
@@ -95,7 +95,6 @@ export interface ModelProgram {
 export function emitModelProgram(request: ModelProgramRequest): PhaseResult<ModelProgram | undefined> {
   const roots = [
     ...request.expressions.map(({ core }) => core),
-    ...(request.actions ?? []),
     ...transitionRoots(request.transitions),
     ...(request.withBodies ? bodyRoots(request.layout) : []),
   ];
@@ -169,6 +168,7 @@ class ProgramEmitter {
   private readonly state: StateEmitter;
   private readonly choices: NotedChoice[] = [];
   private readonly waits: NotedWait[] = [];
+  private readonly guards: Span[] = [];
   private readonly refusals: Span[] = [];
 
   constructor(
@@ -198,9 +198,9 @@ class ProgramEmitter {
   emit(): ModelProgram {
     const { module } = this;
     const expressions = this.request.expressions.map(({ core, bound }) => this.expression(core, bound));
-    const actions = (this.request.actions ?? []).map((action) => this.action(action));
+    const recording = this.request.notesChoices === true ? this.recording() : undefined;
     const transitions = (this.request.transitions ?? []).map((transition) =>
-      this.state.transition(transition),
+      this.state.transition(transition, recording),
     );
     const algorithm = this.request.withBodies ? this.algorithm() : [];
     const operators = this.operators.map((operator) => this.operatorEmitter.emit(operator, false));
@@ -211,7 +211,6 @@ class ProgramEmitter {
       objectOf([
         ['memoSize', String(this.operatorEmitter.memoSize)],
         ['expressions', lines(expressions)],
-        ['actions', lines(actions)],
         ['transitions', lines(transitions)],
         ...algorithm,
       ]),
@@ -245,19 +244,22 @@ class ProgramEmitter {
       constantOperators: module.constantOperators,
       choices: this.choices,
       waits: this.waits,
+      guards: this.guards,
       refusals: this.refusals,
       impurities: this.impurities(),
     };
   }
 
   private impurities(): ModelImpurities {
-    const { layout, expressions, actions = [], transitions = [], withBodies } = this.request;
+    const { layout, expressions, transitions = [], withBodies } = this.request;
     const of = (roots: readonly CoreArgument[]): readonly ImpureUse[] => impureUses(roots, this.operators);
     const coresOf = (isOnce: boolean): readonly Core[] =>
       expressions.filter((expression) => (expression.isOnce ?? false) === isOnce).map(({ core }) => core);
+    const actionsOf = (isInitial: boolean): readonly Core[] =>
+      transitionRoots(transitions.filter((transition) => (transition.isInitial ?? false) === isInitial));
     return {
-      initialValues: withBodies ? of(initialRoots(layout)) : [],
-      steps: of([...(withBodies ? stepRoots(layout) : []), ...actions, ...transitionRoots(transitions)]),
+      initialValues: of([...(withBodies ? initialRoots(layout) : []), ...actionsOf(true)]),
+      steps: of([...(withBodies ? stepRoots(layout) : []), ...actionsOf(false)]),
       formulas: of(coresOf(false)),
       once: of(coresOf(true)),
     };
@@ -286,11 +288,15 @@ class ProgramEmitter {
     return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
   }
 
-  /** `(iface) => what finds the successors` */
-  private action(core: Core): Doc {
-    const block = new Block(undefined, this.module.isTaken);
-    const action = this.state.successors(core, block);
-    return [`(${block.parameterName('iface')}) => `, action];
+  private recording(): ChoiceRecording {
+    const names = new Map(
+      this.request.operators.map(({ symbol, definition }) => [definition.body.span, symbol.name]),
+    );
+    return {
+      number: (choice) => this.choices.push(choice) - 1,
+      guard: (span) => this.guards.push(span) - 1,
+      definitionAt: (span) => names.get(span),
+    };
   }
 
   // --- the algorithm ---

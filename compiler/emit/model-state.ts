@@ -1,18 +1,17 @@
 import type { ArchetypeParameterSymbol, TranslationSymbol, VariableSymbol } from '../resolve/index.ts';
 import type { Core, CoreAction, CoreFunctionApplication, CorePrimitive } from '../lower/index.ts';
-import type { Block } from './block.ts';
+import type { Span } from '../source/index.ts';
+import { Block } from './block.ts';
 import { atLeast, atom, level } from './emitted.ts';
 import type { Emitted, ExpressionEmitting } from './emitted.ts';
 import type { Doc } from './layout.ts';
 import { callOf } from './layout.ts';
-import { ActionEmitter } from './model-actions.ts';
 import type { ModelLayout, ModelVariable } from './model-layout.ts';
 import { quote } from './names.ts';
-import { Determination } from './determined.ts';
-import { NextValues } from './next-values.ts';
+import type { ActionVariables } from './determined.ts';
 import type { StateEmitting } from './state-emitting.ts';
-import type { Transition } from './transitions.ts';
-import { TransitionEmitter } from './transitions.ts';
+import type { ChoiceRecording, Transition } from './transitions.ts';
+import { TransitionEmitter, next } from './transitions.ts';
 
 /**
  * Emits variables as places of the arrays `iface.state` and `iface.next`, and what is said of steps by means of both. A variable that each
@@ -25,47 +24,34 @@ export class StateEmitter implements StateEmitting {
   private isEnabling = false;
   private readonly layout: ModelLayout;
   private readonly emitter: ExpressionEmitting;
-  private readonly actions: ActionEmitter;
-  private readonly nextValues: NextValues;
-  private readonly transitions: TransitionEmitter;
+  private readonly variables: ActionVariables;
 
   constructor(layout: ModelLayout, emitter: ExpressionEmitting) {
     this.layout = layout;
     this.emitter = emitter;
-    this.actions = new ActionEmitter(
-      {
-        ofAlgorithm: layout.variables.filter(({ isBeside }) => !isBeside),
-        variableOf: (core, block) => this.variableOf(core, block),
-        definitionOf: (core, block) => this.definitionOf(core, block),
-        ofInstance: (core) => this.ofInstance(core),
-        unchanged: (core, block) => this.unchanged(core, block),
-      },
-      emitter,
-    );
-    const determination = new Determination(emitter.module.definitions, layout, (core) =>
-      this.variableNamed(core),
-    );
-    this.nextValues = new NextValues(determination);
-    this.transitions = new TransitionEmitter(layout, emitter, determination, this.nextValues);
+    this.variables = {
+      ofAlgorithm: layout.variables.filter(({ isBeside }) => !isBeside),
+      variableOf: (core) => this.variableNamed(core),
+      ofInstance: (core) => this.ofInstance(core),
+    };
   }
 
-  /** An action as code that finds its successors. */
-  transition(transition: Transition): Doc {
-    return this.transitions.emit(transition);
+  /** An action as code that enumerates its successors. */
+  transition(transition: Transition, recording: ChoiceRecording | undefined): Doc {
+    const emitter = new TransitionEmitter(this.variables, this.emitter, {
+      triesAllDisjuncts: true,
+      recording,
+    });
+    return emitter.emit(transition, new Block(undefined, this.emitter.module.isTaken));
   }
 
-  /** An action as what finds the states it leads to: see `ActionEmitter`. */
-  successors(core: Core, block: Block): Doc {
-    return this.actions.action(core, block);
-  }
-
-  variable(symbol: VariableSymbol | ArchetypeParameterSymbol, block: Block): Emitted {
+  variable(symbol: VariableSymbol | ArchetypeParameterSymbol, block: Block, span: Span): Emitted {
     const variable = this.layout.bySymbol.get(symbol);
     if (variable === undefined) throw new Error(`emitting: ${symbol.name} is not part of the model`);
     const iface = block.use('iface');
     if (variable.place.kind === 'own' && this.inBody)
       return atom(`${iface}.at(${variable.index}, ${iface}.self)`);
-    return atom(this.read(variable, 'state', block));
+    return atom(this.read(variable, 'state', block, span));
   }
 
   translation(symbol: TranslationSymbol, args: readonly Doc[], block: Block): Emitted {
@@ -97,17 +83,16 @@ export class StateEmitter implements StateEmitting {
     if (operand === undefined) return undefined;
     switch (core.operator) {
       case "'":
-        return atom(this.primed(operand, block));
+        return atom(this.primed(operand, block, core.span));
       case 'UNCHANGED':
         return this.unchanged(operand, block);
       case 'ENABLED':
         return atom(
-          callOf(`${block.use('iface')}.actions.enabled`, [
-            this.enabling(() => this.actions.action(operand, block)),
-            this.emitter.module.site(core.span),
-          ]),
+          this.enabling(() => this.search('enabled', operand, block)),
           'boolean',
         );
+      case '\\cdot':
+        return atom(this.search('holds', core, block), 'boolean');
       default:
         return undefined;
     }
@@ -119,6 +104,12 @@ export class StateEmitter implements StateEmitting {
     return core.box
       ? { doc: [action, ' || ', unchanged], type: 'boolean', level: level.or }
       : { doc: ['!', unchanged, ' && ', action], type: 'boolean', level: level.and };
+  }
+
+  /** A predicate that is decided by searching for one branch of an action. */
+  private search(method: 'enabled' | 'holds', core: Core, block: Block): Doc {
+    const emitter = new TransitionEmitter(this.variables, this.emitter, { triesAllDisjuncts: false });
+    return callOf(`${block.use('iface')}.actions.${method}`, [emitter.emit({ core, ranges: [] }, block)]);
   }
 
   private enabling(emit: () => Doc): Doc {
@@ -168,25 +159,22 @@ export class StateEmitter implements StateEmitting {
     return this.translatedBy(core) ?? this.layout.bySymbol.get(core.symbol);
   }
 
-  private read(variable: ModelVariable, array: 'state' | 'next', block: Block): string {
+  /** Outside of sections, either state may be one that an action is still building. */
+  private read({ place, index }: ModelVariable, array: 'state' | 'next', block: Block, span?: Span): string {
     const iface = block.use('iface');
-    if (variable.place.kind === 'shared') return `${iface}.${array}[${variable.place.slot}]`;
-    return `${iface}.${array === 'state' ? 'whole' : 'wholeNext'}(${variable.index})`;
+    if (place.kind !== 'shared') return `${iface}.${array === 'state' ? 'whole' : 'wholeNext'}(${index})`;
+    const value = `${iface}.${array}[${place.slot}]`;
+    if (this.inBody) return value;
+    const site = span === undefined ? '' : `, ${this.emitter.module.site(span)}`;
+    return `(${value} ?? ${iface}.actions.resolve(${iface}.${array}, ${place.slot}${site}))`;
   }
 
-  private primed(operand: Core, block: Block): Doc {
+  private primed(operand: Core, block: Block, span: Span): Doc {
     const variable = this.variableOf(operand, block);
-    if (variable !== undefined)
-      return this.nextValues.read(
-        variable,
-        this.read(variable, 'next', block),
-        operand,
-        block,
-        this.emitter.module,
-      );
+    if (variable !== undefined) return this.read(variable, 'next', block, span);
     const ofInstance = this.ofInstance(operand);
     if (ofInstance !== undefined)
-      return callOf(`${block.use('iface')}.actions.ofInstance`, [
+      return callOf(`${next}.ofInstance`, [
         this.emitter.value(ofInstance, block),
         this.emitter.module.site(operand.span),
       ]);
@@ -196,10 +184,11 @@ export class StateEmitter implements StateEmitting {
   private unchanged(operand: Core, block: Block): Emitted {
     const variable = this.variableOf(operand, block);
     const iface = block.use('iface');
-    if (variable !== undefined) {
-      const call = `${iface}.isUnchanged(${variable.index})`;
-      return atom(this.nextValues.read(variable, call, operand, block, this.emitter.module), 'boolean');
-    }
+    if (variable !== undefined)
+      return atom(
+        `${iface}.isUnchanged(${variable.index}, ${this.emitter.module.site(operand.span)})`,
+        'boolean',
+      );
     if (operand.kind === 'name' && operand.symbol.kind === 'translation' && operand.symbol.name === 'vars')
       return atom(`${iface}.nothingChanged()`, 'boolean');
     if (operand.kind === 'tuple') {
@@ -222,17 +211,8 @@ export class StateEmitter implements StateEmitting {
     return atom(this.inNextState('isSame', operand, block), 'boolean');
   }
 
-  /** Asks the machine for something of an expression in the next state, which may be known only in part. */
-  private inNextState(what: 'primed' | 'isSame', operand: Core, block: Block): Doc {
-    const iface = block.use('iface');
-    const call = callOf(`${iface}.${what}`, [this.emitter.closure([], operand, block)]);
-    const missing = this.nextValues.missingIn(operand);
-    if (missing === undefined) return call;
-    return callOf(`${iface}.actions.knownInPart`, [
-      missing,
-      ['() => ', call],
-      this.emitter.module.site(operand.span),
-    ]);
+  private inNextState(method: 'primed' | 'isSame', operand: Core, block: Block): Doc {
+    return callOf(`${block.use('iface')}.${method}`, [this.emitter.closure([], operand, block)]);
   }
 
   /** The body of the definition without parameters that an expression just names. */

@@ -3,7 +3,7 @@ import type { Source, Span } from '../source/index.ts';
 import type { CoreArgument, CoreDefinition, DefinitionSymbol } from '../lower/index.ts';
 import { definitionChildren } from '../lower/index.ts';
 import type { Definitions } from './definitions.ts';
-import { impureDefinitions } from './impurity.ts';
+import { hasEffects, impureDefinitions } from './impurity.ts';
 import type { Doc } from './layout.ts';
 import { functionNameFor, identifierFor, uniqueName } from './names.ts';
 import { SiteTable } from './site-table.ts';
@@ -15,7 +15,7 @@ import { StaticTypes } from './types.ts';
 /** Names of the runtime that the emitter itself uses. */
 const runtimeValues = [
   'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'countWhere',
-  'defaultInitValue', 'difference', 'differenceWith', 'domain', 'elementAt', 'elementCount', 'elements', 'emptySet', 'emptyTuple', 'equals',
+  'defaultInitValue', 'difference', 'differenceWith', 'domain', 'elementAt', 'elementCount', 'elements', 'emptySet', 'emptyTuple', 'environmentVariable', 'equals',
   'except', 'exceptPath', 'exists', 'fail', 'failAssertion', 'fieldOf', 'forAll', 'Frame', 'functionSet', 'inDomain',
   'inFiltered', 'inInterval',
   'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet',
@@ -68,6 +68,7 @@ export class ModuleContext {
   private readonly sectionNames = new Map<string, string>();
   private readonly hoistedOf = new Map<string, number>();
   private readonly nextNumbers = new Map<string, number>();
+  private effectful: ReadonlySet<CoreDefinition> | undefined;
   private impure: ReadonlySet<CoreDefinition> | undefined;
 
   /** `cores` is everything the module will be made of, definitions aside. */
@@ -89,10 +90,16 @@ export class ModuleContext {
     this.constantOperators = constants.filter((constant) => constant.arity > 0);
   }
 
-  /** Whether the same definition may have another value next time. */
+  /** True if a constant definition must be evaluated at every use. In a model, as in TLC, one that only prints is evaluated once. */
   isImpure(definition: CoreDefinition): boolean {
-    this.impure ??= impureDefinitions(this.definitions);
+    this.impure ??= impureDefinitions(this.definitions, this.state === undefined ? undefined : 'prints');
     return this.impure.has(definition);
+  }
+
+  /** True if evaluating the expression may print, draw at random or use a register. */
+  hasEffects(core: CoreArgument): boolean {
+    this.effectful ??= impureDefinitions(this.definitions);
+    return hasEffects(core, this.definitions, this.effectful);
   }
 
   // --- names of the module ---

@@ -71,7 +71,7 @@ const rowsByModule: Readonly<Record<string, readonly Row[]>> = {
     ['Any', 'Any', 'c'],
     ['ToString', 'toStringOf', ''],
     ['TLCEval', 'tlcEval', ''],
-    ['JavaTime', 'javaTime', ''],
+    ['JavaTime', 'javaTime', 'f'],
   ],
   TLCExt: [
     ['AssertEq', 'assertEq', 'bf'],
@@ -197,9 +197,15 @@ const rowsByModule: Readonly<Record<string, readonly Row[]>> = {
     ['JsonSerialize', 'jsonSerialize', 'bf'],
     ['ndJsonSerialize', 'ndJsonSerialize', 'bf'],
   ],
+  CSV: [
+    ['CSVWrite', 'csvWrite', 'bf'],
+    ['CSVRecords', 'csvRecords', 'f'],
+    ['CSVRead', 'csvRead', 'f'],
+  ],
   IOUtils: [
-    ['IOEnv', 'ioEnv', ''],
-    ['IOEnvGet', 'ioEnvGet', 'f'],
+    ['IOEnv', 'ioEnv', 'f'],
+    ['Serialize', 'serialize', 'f'],
+    ['Deserialize', 'deserializeText', 'f'],
     ['atoi', 'atoi', 'f'],
     ['zeroPadN', 'zeroPadN', 'f'],
   ],

@@ -34,6 +34,9 @@ const impurities: ReadonlyMap<string, Impurity> = new Map([
   ['TLCGetOrDefault', 'remembers'],
   ['TLCGetAndSet', 'remembers'],
   ['JavaTime', 'remembers'],
+  ['CSVRecords', 'remembers'],
+  ['CSVWrite', 'prints'],
+  ['Serialize', 'prints'],
   ['JsonSerialize', 'prints'],
   ['ndJsonSerialize', 'prints'],
 ]);

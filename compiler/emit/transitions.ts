@@ -3,588 +3,510 @@ import type {
   Core,
   CoreAction,
   CoreApply,
+  CoreCase,
+  CoreLet,
+  CoreOperatorDefinition,
   CorePattern,
   CorePrimitive,
   CoreQuantifier,
 } from '../lower/index.ts';
-import { isPatternTuple } from '../lower/index.ts';
+import { anyCore, isPatternTuple, patternSymbols } from '../lower/index.ts';
+import type { Span } from '../source/index.ts';
 import { Block } from './block.ts';
-import type { Determination, VariableSet } from './determined.ts';
-import { noVariables } from './determined.ts';
+import { CallEmitter } from './calls.ts';
+import type { ActionVariables } from './determined.ts';
+import { Determination, isVariable } from './determined.ts';
 import { atLeast, level } from './emitted.ts';
-import type { Emitted, ExpressionEmitting } from './emitted.ts';
+import type { ExpressionEmitting } from './emitted.ts';
 import type { Doc } from './layout.ts';
-import { blockOf, callOf, hardLine, join, list } from './layout.ts';
+import { blockOf, callOf } from './layout.ts';
 import { LetEmitter } from './lets.ts';
-import type { ModelLayout, ModelVariable } from './model-layout.ts';
-import { identifierFor } from './names.ts';
-import type { NextValues } from './next-values.ts';
-import { flagsName } from './next-values.ts';
+import { quote } from './names.ts';
+import type { NotedChoice } from './section-context.ts';
 
-/** Where code is added, and the statement that leaves this way through the action. */
-interface Place {
-  readonly block: Block;
-  readonly exit: string;
-}
-
-/** Adds the code of what follows, where the variables in `known` have next values. */
-type Rest = (place: Place, known: VariableSet) => void;
-
-/**
- * An action whose successors are to be found, under `\E` over ranges that may be told to it: `iface.ranges` has, in their order, arrays of the elements
- * to try, or undefined for all.
- */
+/** An action under `\E` over constant ranges. The caller may restrict each range to some of its elements. */
 export interface Transition {
   readonly core: Core;
   readonly ranges: readonly TransitionRange[];
+  /** True for an initial predicate. */
+  readonly isInitial?: boolean;
 }
 
-/** `x \in S` or `<<x, y>> \in S`; S may depend on names of the ranges before. */
+/** `x \in S` or `<<x, y>> \in S`; S may depend on the ranges before it. */
 export interface TransitionRange {
   readonly pattern: CorePattern;
   readonly set: Core;
 }
 
+export interface TransitionOptions {
+  /** TLC evaluates every disjunct of a guard when it lists successors, so an error in a later one shows. ENABLED stops at the first. */
+  readonly triesAllDisjuncts: boolean;
+  /** Present if the code is to record its choices, for traces. */
+  readonly recording?: ChoiceRecording | undefined;
+}
+
+export interface ChoiceRecording {
+  /** Registers a choice and returns its number. */
+  number(choice: NotedChoice): number;
+  /** Registers a guard and returns its number. */
+  guard(span: Span): number;
+  /** The name of the definition whose body is at this span. */
+  definitionAt(span: Span): string | undefined;
+}
+
+/** The block that receives code, and the statement that abandons the current branch. */
+interface Place {
+  readonly block: Block;
+  readonly exit: string;
+}
+
+/** Emits the conjuncts to the right. It is called once, unless it comes from `shared`. */
+type Rest = (place: Place) => void;
+
+/** Parameters of the emitted function. Names in a spec have no `$`. */
+export const next = 'next$';
+const found = 'found$';
+const ranges = 'ranges$';
+
 /**
- * Emits an action as a function that finds its successors: it leaves each in `iface.next` and calls `found`. Conjuncts become statements from left to
- * right; `x' = e` and `x' \in S` write x' unless it is known, everything else is a test. `\E` is a loop. Alternatives follow each other, and what
- * stands behind them is a function that each calls:
+ * Emits an action as a function that enumerates its successors by backtracking, in TLC's order. The function builds each successor in `next` (the
+ * checker's `NextState`) and calls `found`. It returns true as soon as `found` does.
  *
- *     (\E i \in S : i > x /\ x' = i) \/ x' = 0        for (const i of elements(S)) { if (!(i > x)) continue; next[0] = i; then(); }
- *     /\ y' = x'                                      next[0] = 0; then();
- *
- * TLC tries all alternatives in this order, those of mere tests too.
+ *     /\ \/ \E i \in S : i > x /\ x' = i      const then = () => { if (!next.assign(y, x')) return false; return found(); };
+ *        \/ x' = 0                            for (const i of S) { next.undo(mark); if (!(i > x) || !next.assign(x, i)) continue; then(); }
+ *     /\ y' = x'                              next.undo(mark); if (next.assign(x, 0)) then();
  */
 export class TransitionEmitter {
-  private readonly layout: ModelLayout;
   private readonly emitter: ExpressionEmitting;
+  private readonly variables: ActionVariables;
   private readonly determination: Determination;
-  private readonly values: NextValues;
-  private readonly lets: LetEmitter;
-  /** The function that is told of successors. */
-  private found = '';
-  /** Variables that are written, and the places where others keep theirs. */
-  private written = new Set<number>();
-  private keeps: { readonly variable: ModelVariable; readonly statement: Doc[]; readonly text: string }[] =
-    [];
-  /** Functions of recursive actions. */
-  private functions = new Map<OperatorDefinitionSymbol, { readonly name: string; readonly text: Doc[] }>();
-  private outermost: Block = new Block(undefined);
-  /** What follows, where it is the call of a function. */
-  private readonly calls = new WeakSet<Rest>();
-  /** The site of the action. */
-  private site = '';
+  private readonly options: TransitionOptions;
+  /** Continuations that are short enough to be emitted more than once. */
+  private readonly short = new WeakSet<Rest>();
+  /** The keys under which blocks know the functions of recursive actions. */
+  private readonly functionKeys = new Map<OperatorDefinitionSymbol, object>();
 
-  constructor(
-    layout: ModelLayout,
-    emitter: ExpressionEmitting,
-    determination: Determination,
-    values: NextValues,
-  ) {
-    this.layout = layout;
+  constructor(variables: ActionVariables, emitter: ExpressionEmitting, options: TransitionOptions) {
     this.emitter = emitter;
-    this.determination = determination;
-    this.values = values;
-    this.lets = new LetEmitter(emitter);
+    this.variables = variables;
+    this.determination = new Determination(emitter.module.definitions, variables);
+    this.options = options;
   }
 
-  /** `{ writes, run }`: the slots that the action may change, and the function. */
-  emit({ core, ranges }: Transition): Doc {
-    const block = new Block(undefined, this.emitter.module.isTaken);
-    this.outermost = block;
-    this.found = block.declare('found');
-    this.site = this.emitter.module.site(core.span);
-    this.written = new Set();
-    this.keeps = [];
-    this.functions = new Map();
-    const unsettled = this.determination.unsettled(core);
-    this.values.begin(core, unsettled);
-    if (unsettled.size > 0) block.add(`const ${flagsName} = [];`);
-    const given = (position: number): Doc => `${block.use('iface')}.ranges[${position}] ?? `;
-    this.over(ranges, { block, exit: 'return;' }, noVariables, given, (place) => {
-      this.action(core, place, noVariables, this.done);
+  /** `(iface, next, found, ranges) => boolean`, a closure within `outer`. */
+  emit(transition: Transition, outer: Block): Doc {
+    const within = (position: number, place: Place): void => {
+      const range = transition.ranges[position];
+      if (range === undefined) {
+        this.action(transition.core, place, this.calling(`${found}()`));
+        return;
+      }
+      const all = this.elements(range, this.emitter.emitApart(range.set, place.block).doc);
+      this.loop(range, [`${ranges}[${position}] ?? `, all], place, (inner) => {
+        within(position + 1, inner);
+      });
+    };
+    return this.function(['iface', next, found, ranges], new Block(outer), (place) => {
+      within(0, place);
     });
-    this.values.end();
-    for (const { variable, statement, text } of this.keeps)
-      if (this.written.has(variable.index)) statement.push(text);
-    const slots = [...this.written].map((index) => String(this.slotOf(index))).sort((a, b) => +a - +b);
-    return [
-      '{ writes: ',
-      list('[', slots, ']'),
-      ', run: (',
-      block.parameterName('iface'),
-      `, ${this.found}) => `,
-      blockOf(block.statements),
-      ' }',
-    ];
   }
 
-  private slotOf(variable: number): number {
-    const place = this.layout.variables[variable]?.place;
-    if (place?.kind !== 'shared') throw new Error('emitting: a variable of processes in a transition');
-    return place.slot;
-  }
-
-  // --- ways through the action ---
-
-  /** The end of a way: a successor, if all variables have next values. */
-  private readonly done: Rest = ({ block }, known) => {
-    for (const { index } of this.layout.variables) {
-      if (known.has(index)) continue;
-      const fails = `${block.use('iface')}.actions.failUnsaid(${index}, ${this.site});`;
-      block.add(this.values.isUnsettled(index) ? `if (!${this.values.flag(index)}) ${fails}` : fails);
-    }
-    block.add(`${this.found}();`);
-  };
-
-  private action(core: Core, place: Place, known: VariableSet, rest: Rest): void {
-    if (!this.determines(core, known)) {
-      this.test(core, place, known);
-      rest(place, known);
+  private action(core: Core, place: Place, rest: Rest): void {
+    if (!this.determination.determines(core)) {
+      this.guard(core, place);
+      rest(place);
       return;
     }
     switch (core.kind) {
       case 'primitive':
-        this.primitive(core, place, known, rest);
-        break;
+        return this.primitive(core, place, rest);
       case 'quantifier':
-        if (core.quantifier === '\\E') this.some(core, place, known, rest);
-        else this.every(core, place, known, rest);
-        break;
-      case 'if': {
-        const shared = this.shared(rest, place);
-        const condition = this.condition(core.condition, place.block, known);
-        const then = this.branch(core.then, place, known, shared);
-        place.block.add([
-          'if (',
-          condition.doc,
-          ') ',
-          then,
-          ' else ',
-          this.branch(core.else, place, known, shared),
-        ]);
-        break;
-      }
+        if (core.quantifier === '\\E') return this.branching(core, place, rest);
+        return this.every(rangesOf(core), core.body, place, rest);
+      case 'if':
+        return this.conditional(core.condition, core.then, core.else, place, rest);
       case 'case':
-        this.firstOf(core, place, known, this.shared(rest, place));
-        break;
+        return this.firstArm(core, place, rest);
       case 'let':
-        this.lets.around(core, place.block, () => {
-          this.action(core.body, place, known, rest);
-        });
-        break;
+        return this.within(core, place, (inner) => this.action(core.body, inner, rest));
       case 'action':
-        this.subscripted(core, place, known, rest);
-        break;
+        return this.action(withoutSubscript(core), place, rest);
+      case 'name':
+        return this.delegate('step', [quote(core.symbol.name), 'undefined'], place, rest);
       case 'apply':
-        this.recursive(core, place, known, rest);
-        break;
+        return this.application(core, place, rest);
       default:
-        throw new Error('emitting: an action of a kind that is none');
+        throw new Error(`emitting: ${core.kind} is not an action`);
     }
   }
 
-  /** Whether an action may determine a next value that is not known. */
-  private determines(core: Core, known: VariableSet): boolean {
-    for (const variable of this.determination.by(core)) if (!known.has(variable)) return true;
-    return false;
-  }
-
-  private primitive(core: CorePrimitive, place: Place, known: VariableSet, rest: Rest): void {
-    const { operator, args } = core;
-    const [left, right] = args;
-    switch (operator) {
+  private primitive(core: CorePrimitive, place: Place, rest: Rest): void {
+    const [left, right] = core.args as readonly [Core, Core];
+    switch (core.operator) {
       case '/\\':
-        this.together(args, 0, place, known, rest);
-        return;
+        return core.args.reduceRight<Rest>(
+          (after, part) => (inner) => this.action(part, inner, after),
+          rest,
+        )(place);
       case '\\/':
-        this.alternatives(args, place, known, rest);
-        return;
+        return this.branching(core, place, rest);
+      case '=>':
+        return this.conditional(left, right, { kind: 'boolean', value: true, span: core.span }, place, rest);
       case 'UNCHANGED':
-        this.keep(this.determination.kept(left as Core) ?? [], place, known, rest);
-        return;
-      case '=>': {
-        const shared = this.shared(rest, place);
-        const condition = this.condition(left as Core, place.block, known);
-        const otherwise = new Block(place.block);
-        shared({ ...place, block: otherwise }, known);
-        const then = this.branch(right as Core, place, known, shared);
-        place.block.add(['if (', condition.doc, ') ', then, ' else ', blockOf(otherwise.statements)]);
-        return;
+        this.unchanged(left, place);
+        return rest(place);
+      case "'":
+        return this.delegate('begin', [], place, rest);
+      case '\\cdot': {
+        const parts = [left, right].map((part) => this.emit({ core: part, ranges: [] }, place.block));
+        return this.delegate('compose', parts, place, rest);
       }
-      default: {
-        const variable = this.determination.primedVariable(left);
-        if (variable === undefined || right === undefined)
-          throw new Error(`emitting: ${operator} determines nothing`);
-        if (operator === '=') this.assign(variable, core, right, place, known, rest);
-        else this.choose(variable, core, right, place, known, rest);
-      }
+      default:
+        return this.assignment(core, place, rest);
     }
-  }
-
-  private together(
-    parts: readonly Core[],
-    position: number,
-    place: Place,
-    known: VariableSet,
-    rest: Rest,
-  ): void {
-    const part = parts[position];
-    if (part === undefined) rest(place, known);
-    else
-      this.action(part, place, known, (inner, then) => {
-        this.together(parts, position + 1, inner, then, rest);
-      });
-  }
-
-  private alternatives(parts: readonly Core[], place: Place, known: VariableSet, rest: Rest): void {
-    const shared = this.shared(rest, place);
-    for (const part of parts) {
-      const label = place.block.declare('way');
-      const inner = new Block(place.block);
-      this.action(part, { block: inner, exit: `break ${label};` }, known, shared);
-      place.block.add([`${label}: `, blockOf(inner.statements)]);
-    }
-  }
-
-  private branch(core: Core, place: Place, known: VariableSet, rest: Rest): Doc {
-    const inner = new Block(place.block);
-    this.action(core, { ...place, block: inner }, known, rest);
-    return blockOf(inner.statements);
-  }
-
-  private firstOf(core: Extract<Core, { kind: 'case' }>, place: Place, known: VariableSet, rest: Rest): void {
-    const { block } = place;
-    const label = block.declare('arms');
-    const body = new Block(block);
-    for (const { condition, value } of core.arms) {
-      const holds = this.condition(condition, body, known);
-      const inner = new Block(body);
-      this.action(value, { block: inner, exit: `break ${label};` }, known, rest);
-      inner.add(`break ${label};`);
-      body.add(['if (', holds.doc, ') ', blockOf(inner.statements)]);
-    }
-    if (core.other === undefined)
-      body.add([callOf(`${body.use('iface')}.actions.noArm`, [this.emitter.module.site(core.span)]), ';']);
-    else this.action(core.other, { block: body, exit: `break ${label};` }, known, rest);
-    block.add([`${label}: `, blockOf(body.statements)]);
-  }
-
-  /** `[A]_v`: A, or v stays. `<<A>>_v`: A, and v does not. */
-  private subscripted(core: CoreAction, place: Place, known: VariableSet, rest: Rest): void {
-    const { action, subscript, box, span } = core;
-    const stays: Core = { kind: 'primitive', operator: 'UNCHANGED', args: [subscript], span };
-    if (box) this.alternatives([action, stays], place, known, rest);
-    else
-      this.together(
-        [action, { kind: 'primitive', operator: '~', args: [stays], span }],
-        0,
-        place,
-        known,
-        rest,
-      );
-  }
-
-  /** What follows, to be reached on several ways: a function, one for each set of variables that are known there. */
-  private shared(rest: Rest, { block }: Place): Rest {
-    if (rest === this.done || this.calls.has(rest)) return rest;
-    const functions: Doc[] = [];
-    block.add(functions);
-    const common = block.declare('then');
-    const names = new Map<string, string>();
-    const call: Rest = (place, known) => {
-      const key = [...known].sort((a, b) => a - b).join();
-      let name = names.get(key);
-      if (name === undefined) {
-        // Blocks inside may have taken other names already; names of the spec have no `$`.
-        name = names.size === 0 ? common : `${common}$${names.size}`;
-        names.set(key, name);
-        const body = new Block(block);
-        rest({ block: body, exit: 'return;' }, known);
-        functions.push([`const ${name} = () => `, blockOf(body.statements), ';', hardLine]);
-      }
-      place.block.add(`${name}();`);
-    };
-    this.calls.add(call);
-    return call;
-  }
-
-  // --- quantifiers and recursion ---
-
-  private some(core: CoreQuantifier, place: Place, known: VariableSet, rest: Rest): void {
-    const ranges = core.bounds.flatMap(({ patterns, set }) => patterns.map((pattern) => ({ pattern, set })));
-    this.over(
-      ranges,
-      place,
-      known,
-      () => '',
-      (inner) => {
-        this.action(core.body, inner, known, rest);
-      },
-    );
-  }
-
-  /** Loops over ranges, one within the other. `before` is what stands before the elements of each. */
-  private over(
-    ranges: readonly TransitionRange[],
-    place: Place,
-    known: VariableSet,
-    before: (position: number) => Doc,
-    emitBody: (place: Place) => void,
-  ): void {
-    const within = (position: number, outer: Place): void => {
-      const range = ranges[position];
-      if (range === undefined) {
-        emitBody(outer);
-        return;
-      }
-      const inner = new Block(outer.block);
-      const element = this.element(range.pattern, inner);
-      within(position + 1, { block: inner, exit: 'continue;' });
-      const elements = this.elements(range.set, outer.block, known);
-      outer.block.add([
-        `for (const ${element} of `,
-        before(position),
-        elements,
-        ') ',
-        blockOf(inner.statements),
-      ]);
-    };
-    within(0, place);
-  }
-
-  /** `\A`: the actions of all elements together. */
-  private every(core: CoreQuantifier, place: Place, known: VariableSet, rest: Rest): void {
-    const [first, ...others] = core.bounds.flatMap(({ patterns, set }) =>
-      patterns.map((pattern) => ({ pattern, set })),
-    );
-    if (first === undefined) {
-      this.action(core.body, place, known, rest);
-      return;
-    }
-    const { block } = place;
-    const set = block.declare('all');
-    const each = block.declare('each');
-    const position = block.declare('position');
-    block.add([`const ${set} = `, this.elements(first.set, block, known), ';']);
-    const body = new Block(block);
-    const end = new Block(body);
-    rest({ block: end, exit: 'return;' }, known);
-    end.add('return;');
-    body.add([`if (${position} === ${set}.length) `, blockOf(end.statements)]);
-    const element = this.element(first.pattern, body);
-    body.statements.splice(1, 0, `const ${element} = ${set}[${position}];`);
-    const inner: Core =
-      others.length === 0
-        ? core.body
-        : { ...core, bounds: others.map(({ pattern, set: range }) => ({ patterns: [pattern], set: range })) };
-    this.action(inner, { block: body, exit: 'return;' }, known, (next) => {
-      next.block.add(`${each}(${position} + 1);`);
-    });
-    block.add([`const ${each} = (${position}) => `, blockOf(body.statements), ';']);
-    block.add(`${each}(0);`);
-  }
-
-  private elements(set: Core, block: Block, known: VariableSet): Doc {
-    const { module } = this.emitter;
-    const value = this.values.where(known, () => this.emitter.value(set, block));
-    return callOf(module.use('elements'), [value, module.site(set.span)]);
-  }
-
-  /** Binds the names of a pattern to an element; answers what the element is called. */
-  private element(pattern: CorePattern, block: Block): string {
-    if (!isPatternTuple(pattern)) {
-      const name = block.declare(pattern.name);
-      block.bind(pattern, name);
-      return name;
-    }
-    const whole = block.declare('element');
-    const names = pattern.map((symbol) => {
-      const name = block.declare(symbol.name);
-      block.bind(symbol, name);
-      return name;
-    });
-    const { module } = this.emitter;
-    const [first] = pattern;
-    const site = first?.span === undefined ? [] : [module.site(first.span)];
-    const components = callOf(module.use('tupleComponents'), [whole, String(names.length), ...site]);
-    block.add([`const [${names.join(', ')}] = `, components, ';']);
-    return whole;
-  }
-
-  /** A recursive action is a function of its arguments and of what follows. */
-  private recursive(core: CoreApply, place: Place, known: VariableSet, rest: Rest): void {
-    const symbol = core.operator as OperatorDefinitionSymbol;
-    const definition = this.emitter.module.definitions.get(symbol);
-    if (definition?.kind !== 'operator') throw new Error('emitting: an action without a definition');
-    const { outermost } = this;
-    let made = this.functions.get(symbol);
-    if (made === undefined) {
-      made = { name: `${identifierFor(symbol.name)}$action`, text: [] };
-      this.functions.set(symbol, made);
-      outermost.statements.unshift(made.text);
-      const body = new Block(outermost);
-      const names = definition.params.map((parameter) => {
-        const name = body.declare(parameter.name);
-        body.bind(parameter, name, 'value', true);
-        return name;
-      });
-      const then = body.declare('then');
-      this.action(definition.body, { block: body, exit: 'return;' }, known, (next) => {
-        next.block.add(`${then}();`);
-      });
-      made.text.push(
-        `const ${made.name} = (${[...names, then].join(', ')}) => `,
-        blockOf(body.statements),
-        ';',
-        hardLine,
-      );
-    }
-    const after = new Block(place.block);
-    rest({ block: after, exit: 'return;' }, known);
-    const args = core.args.map((argument): Doc => {
-      if (argument.kind === 'lambda' || argument.kind === 'operatorReference')
-        throw new Error('emitting: an operator given to a recursive action');
-      const thunk = this.values.where(known, () => this.emitter.closure([], argument, place.block));
-      return callOf(this.emitter.module.use('lazy'), [thunk]);
-    });
-    place.block.add([callOf(made.name, [...args, ['() => ', blockOf(after.statements)]]), ';']);
   }
 
   // --- next values ---
 
-  private assign(
-    variable: ModelVariable,
-    core: Core,
-    value: Core,
-    place: Place,
-    known: VariableSet,
-    rest: Rest,
-  ): void {
-    if (this.determination.kept(value)?.[0] === variable && value.kind === 'name') {
-      this.keep([variable], place, known, rest);
-      return;
-    }
-    const doc = this.values.where(known, () => this.emitter.value(value, place.block));
-    this.determine(variable, doc, core, place, known, rest);
-  }
-
-  private choose(
-    variable: ModelVariable,
-    core: CorePrimitive,
-    right: Core,
-    place: Place,
-    known: VariableSet,
-    rest: Rest,
-  ): void {
-    const { span } = core;
-    const set: Core =
-      core.operator === '\\in' ? right : { kind: 'primitive', operator: 'SUBSET', args: [right], span };
-    const inner = new Block(place.block);
-    const value = inner.declare(variable.name);
-    this.determine(variable, value, core, { block: inner, exit: 'continue;' }, known, rest);
-    const elements = this.elements(set, place.block, known);
-    place.block.add([`for (const ${value} of `, elements, ') ', blockOf(inner.statements)]);
-  }
-
-  private keep(variables: readonly ModelVariable[], place: Place, known: VariableSet, rest: Rest): void {
-    const [variable, ...others] = variables;
-    if (variable === undefined) {
-      rest(place, known);
-      return;
-    }
-    const { index } = variable;
-    const iface = place.block.use('iface');
-    const slot = this.slotOf(index);
-    const then: Rest = (inner, after) => {
-      this.keep(others, inner, after, rest);
-    };
-    if (this.values.isUnsettled(index)) {
-      this.determine(variable, `${iface}.state[${slot}]`, undefined, place, known, then);
-      return;
-    }
-    if (known.has(index)) place.block.add(`if (!${iface}.isUnchanged(${index})) ${place.exit}`);
-    else {
-      const statement: Doc[] = [];
-      this.keeps.push({ variable, statement, text: `${iface}.keep(${slot});` });
-      place.block.add(statement);
-    }
-    then(place, new Set([...known, index]));
-  }
-
-  /** Writes a next value; where only the run tells whether there is one already, that has to be equal. */
-  private determine(
-    { index }: ModelVariable,
-    value: Doc,
-    core: Core | undefined,
-    place: Place,
-    known: VariableSet,
-    rest: Rest,
-  ): void {
+  /** `x' = e`, `x' \in S` and `x' \subseteq S`. They are tests if x' has a value already. */
+  private assignment({ operator, args, span }: CorePrimitive, place: Place, rest: Rest): void {
+    const [left, right] = args as readonly [Core, Core];
     const { block } = place;
-    const next = `${block.use('iface')}.next[${this.slotOf(index)}]`;
-    this.written.add(index);
-    if (!this.values.isUnsettled(index)) {
-      block.add([`${next} = `, this.values.settled(value, block), ';']);
-      rest(place, new Set([...known, index]));
+    const target = this.determination.target(left);
+    if (target === undefined) throw new Error(`emitting: ${operator} determines nothing`);
+    const key = isVariable(target) ? String(target.index) : this.emitter.value(target, block);
+    const site = this.emitter.module.site(span);
+    if (operator === '=') {
+      if (this.variables.variableOf(right) === target) this.unchanged(right, place);
+      else this.require(callOf(`${next}.assign`, [key, this.emitter.value(right, block), site]), span, place);
+      rest(place);
       return;
     }
-    const { module } = this.emitter;
-    const given = block.declare('given');
-    const shared = this.shared(rest, place);
-    const then = new Block(block);
-    shared({ block: then, exit: 'return;' }, known);
-    const call = join(then.statements, ' ');
-    const flag = this.values.flag(index);
-    const sites = core === undefined ? [] : [module.site(core.span)];
-    block.add([`const ${given} = `, this.values.settled(value, block), ';']);
-    const isEqual = callOf(module.use('equals'), [next, given, ...sites]);
-    block.add([
-      `if (${flag}) { if (`,
-      isEqual,
-      ') ',
-      call,
-      ` } else { ${flag} = true; ${next} = ${given}; `,
-      call,
-      ` ${flag} = false; }`,
-    ]);
+    const set: Core =
+      operator === '\\in' ? right : { kind: 'primitive', operator: 'SUBSET', args: [right], span };
+    const candidates = callOf(`${next}.candidates`, [key, this.emitter.value(set, block), site]);
+    this.forEach(candidates, place, (inner, element) => {
+      inner.block.add([callOf(`${next}.assign`, [key, element, site]), ';']);
+      rest(inner);
+    });
   }
 
-  // --- tests ---
-
-  private condition(core: Core, block: Block, known: VariableSet): Emitted {
-    return this.values.where(known, () => this.emitter.condition(core, block));
+  private unchanged(operand: Core, place: Place): void {
+    for (const part of this.determination.unchangedParts(operand))
+      if (isVariable(part)) exitUnless(`${next}.keep(${part.index})`, place);
+      else this.test({ kind: 'primitive', operator: 'UNCHANGED', args: [part], span: part.span }, place);
   }
 
-  /** Leaves this way unless the expression is TRUE. */
-  private test(core: Core, place: Place, known: VariableSet): void {
-    const { block, exit } = place;
-    if (core.kind === 'primitive' && core.operator === '/\\') {
-      for (const part of core.args) this.test(part, place, known);
-      return;
+  // --- guards ---
+
+  /** A conjunct that determines nothing. The rest of the action runs once, however many of its disjuncts hold. */
+  private guard(core: Core, place: Place): void {
+    for (const part of conjunctsOf(core)) {
+      if (part.kind === 'let') {
+        this.within(part, place, (inner) => this.guard(part.body, inner));
+        continue;
+      }
+      if (!this.options.triesAllDisjuncts || !isBranching(part)) {
+        this.test(part, place);
+        continue;
+      }
+      const holds = place.block.declare('holds');
+      const note: Rest = ({ block }) => block.add(`${holds} = true;`);
+      place.block.add(`let ${holds} = false;`);
+      // The choices of a guard do not belong in a trace.
+      const silent = new TransitionEmitter(this.variables, this.emitter, { triesAllDisjuncts: true });
+      silent.short.add(note);
+      this.labelled(place, (inner) => silent.branching(part, inner, note));
+      this.require(holds, part.span, place);
     }
-    if (!branches(core)) {
-      const condition = this.condition(core, block, known);
-      block.add(['if (!', atLeast(condition, level.unary), `) ${exit}`]);
-      return;
-    }
-    // Where one of the ways has no value, that is an error though another is TRUE.
-    const holds = block.declare('holds');
-    const label = block.declare('test');
-    const inner = new Block(block);
-    const rest: Rest = (end) => {
-      end.block.add(`${holds} = true;`);
+  }
+
+  private test(core: Core, place: Place): void {
+    this.require(atLeast(this.emitter.condition(core, place.block), level.unary), core.span, place);
+  }
+
+  /** Abandons the branch unless the condition holds. Recording code reports the guard, to explain deadlocks. */
+  private require(condition: Doc, span: Span, place: Place): void {
+    const number = this.options.recording?.guard(span);
+    exitUnless(number === undefined ? condition : callOf(`${next}.passes`, [`${number}`, condition]), place);
+  }
+
+  // --- branches ---
+
+  /** `\/` or `\E`. Once all variables have values, TLC evaluates what is left as a Boolean, so it stops at the first branch that holds. */
+  private branching(core: CorePrimitive | CoreQuantifier, place: Place, rest: Rest): void {
+    const { block } = place;
+    const isTest = block.declare('isTest');
+    const isDecided = block.declare('isDecided');
+    block.add(`const ${isTest} = ${next}.isComplete;`);
+    block.add(`let ${isDecided} = false;`);
+    const after = core.kind === 'primitive' ? this.shared(rest, place) : rest;
+    const decide: Rest = (inner) => {
+      inner.block.add(`${isDecided} = ${isTest};`);
+      after(inner);
     };
-    const within = { block: inner, exit: `break ${label};` };
-    if (core.kind === 'quantifier') this.some(core, within, known, rest);
-    else this.alternatives(core.args, within, known, rest);
-    block.add([`let ${holds} = false;`, hardLine, `${label}: `, blockOf(inner.statements)]);
-    block.add(`if (!${holds}) ${exit}`);
+    if (this.short.has(after)) this.short.add(decide);
+    if (core.kind === 'quantifier') {
+      this.some(core, isDecided, place, decide);
+      return;
+    }
+    const undo = undoTo(block);
+    core.args.forEach((part, position) => {
+      if (position > 0) block.add(`if (${isDecided}) ${place.exit} ${undo}`);
+      this.labelled(place, (inner) => {
+        const name = this.definitionOf(part);
+        if (name !== undefined) this.record({ kind: 'either', name, span: part.span }, `${position}`, inner);
+        this.action(part, inner, decide);
+      });
+    });
+  }
+
+  /** `\E`. Leading guards move out of the loops whose names they do not mention. They are not evaluated if a set is empty. */
+  private some(core: CoreQuantifier, isDecided: string, place: Place, rest: Rest): void {
+    const { module } = this.emitter;
+    const all = rangesOf(core);
+    const sets = all.map(({ set }) =>
+      this.constant('range', this.emitter.value(set, place.block), place.block),
+    );
+    const within = (position: number, conjuncts: readonly Core[], outer: Place): void => {
+      const range = all[position];
+      if (range === undefined) {
+        this.action(
+          { kind: 'primitive', operator: '/\\', args: conjuncts, span: core.body.span },
+          outer,
+          rest,
+        );
+        return;
+      }
+      if (this.options.recording !== undefined)
+        this.require(this.elements(range, sets[position] as string, 'hasChoices'), core.span, outer);
+      const unbound = new Set<object>(all.slice(position).flatMap(({ pattern }) => patternSymbols(pattern)));
+      const firstInside = conjuncts.findIndex(
+        (part) =>
+          anyCore(part, (node) => node.kind === 'name' && unbound.has(node.symbol)) ||
+          this.determination.determines(part) ||
+          module.hasEffects(part),
+      );
+      const guards = conjuncts.slice(0, Math.max(firstInside, 0));
+      if (guards.length > 0)
+        for (let inner = position; inner < all.length; inner += 1)
+          exitUnless(
+            this.elements(all[inner] as TransitionRange, sets[inner] as string, 'hasChoices'),
+            outer,
+          );
+      for (const guard of guards) this.guard(guard, outer);
+      this.loop(range, this.elements(range, sets[position] as string), outer, (inner) => {
+        inner.block.add(`if (${isDecided}) break;`);
+        within(position + 1, conjuncts.slice(guards.length), inner);
+      });
+    };
+    within(0, conjunctsOf(core.body), place);
+  }
+
+  /** `\A`: the conjunction of the body for all elements. */
+  private every([range, ...others]: readonly TransitionRange[], body: Core, place: Place, rest: Rest): void {
+    if (range === undefined) {
+      this.action(body, place, rest);
+      return;
+    }
+    const { block } = place;
+    const all = this.constant('all', this.elements(range, this.emitter.value(range.set, block)), block);
+    const each = block.declare('each');
+    const position = block.declare('position');
+    const code = this.function([position], new Block(block), (inner) => {
+      const step = this.nested(inner, (element) => {
+        this.bind(range, this.constant('element', `${all}[${position}]`, element.block), element.block);
+        this.every(others, body, element, this.calling(`${each}(${position} + 1)`));
+      });
+      inner.block.add([`if (${position} < ${all}.length) `, step, ' else ', this.nested(inner, rest)]);
+    });
+    block.add([`const ${each} = `, code, ';']);
+    this.calling(`${each}(0)`)(place);
+  }
+
+  private conditional(condition: Core, then: Core, otherwise: Core, place: Place, rest: Rest): void {
+    const after = this.shared(rest, place);
+    const holds = this.emitter.condition(condition, place.block).doc;
+    const branch = (core: Core): Doc => this.nested(place, (inner) => this.action(core, inner, after));
+    place.block.add(['if (', holds, ') ', branch(then), ' else ', branch(otherwise)]);
+  }
+
+  private firstArm({ arms, other, span }: CoreCase, place: Place, rest: Rest): void {
+    const [first, ...others] = arms;
+    if (first !== undefined)
+      this.conditional(
+        first.condition,
+        first.value,
+        { kind: 'case', arms: others, other, span },
+        place,
+        rest,
+      );
+    else if (other !== undefined) this.action(other, place, rest);
+  }
+
+  // --- applications ---
+
+  /** A step of the algorithm, or a recursive action. The checker has unfolded all other definitions. */
+  private application({ operator, args }: CoreApply, place: Place, rest: Rest): void {
+    const { block } = place;
+    const calls = new CallEmitter(this.emitter);
+    if (operator.kind !== 'operator') {
+      const self = args[0] === undefined ? 'undefined' : calls.argument(args[0], block);
+      this.delegate('step', [quote(operator.name), self], place, rest);
+      return;
+    }
+    const name = this.functionOf(operator, block);
+    const docs = args.map((argument, position) =>
+      argument.kind === 'lambda' || argument.kind === 'operatorReference'
+        ? calls.argument(argument, block, operator.params[position])
+        : callOf(`${next}.argument`, [this.emitter.closure([], argument, block)]),
+    );
+    this.calling(callOf(name, [...docs, next, this.function([], new Block(block), rest)]))(place);
+  }
+
+  /** Declares a recursive action as a function of its arguments and its continuation, unless it is in scope. */
+  private functionOf(symbol: OperatorDefinitionSymbol, block: Block): string {
+    const key = this.functionKeys.get(symbol) ?? {};
+    this.functionKeys.set(symbol, key);
+    const known = block.lookup(key);
+    if (known !== undefined) return known.text;
+    const { text } = block.bind(key, block.declare('action'));
+    const { params, body } = this.emitter.module.definitions.get(symbol) as CoreOperatorDefinition;
+    const inner = new Block(block);
+    const names = params.map(
+      (parameter) =>
+        inner.bind(parameter, inner.declare(parameter.name), 'value', parameter.arity === 0).text,
+    );
+    const code = this.function([...names, next, found], inner, (place) =>
+      this.action(body, place, this.calling(`${found}()`)),
+    );
+    block.add([`const ${text} = `, code, ';']);
+    return text;
+  }
+
+  /** Lets a method of the checker's `Actions` enumerate the branches. */
+  private delegate(method: string, args: readonly Doc[], place: Place, rest: Rest): void {
+    const then = this.function([], new Block(place.block), rest);
+    this.calling(callOf(`iface.actions.${method}`, [next, ...args, then]))(place);
+  }
+
+  // --- loops ---
+
+  private elements({ pattern, set }: TransitionRange, value: Doc, method = 'choices'): Doc {
+    const names = patternSymbols(pattern).map(({ name }) => name);
+    return callOf(`${next}.${method}`, [value, quote(names.join(', ')), this.emitter.module.site(set.span)]);
+  }
+
+  private loop(range: TransitionRange, elements: Doc, place: Place, emitBody: Rest): void {
+    this.forEach(elements, place, (inner, element) => {
+      const values = this.bind(range, element, inner.block);
+      patternSymbols(range.pattern).forEach(({ name }, position) => {
+        this.record({ kind: 'with', name, span: range.set.span }, values[position] as string, inner);
+      });
+      emitBody(inner);
+    });
+  }
+
+  private forEach(elements: Doc, { block }: Place, emitBody: (place: Place, element: string) => void): void {
+    const undo = undoTo(block);
+    const element = block.declare('element');
+    const body = this.nested({ block, exit: 'continue;' }, (inner) => {
+      inner.block.add(undo);
+      emitBody(inner, element);
+    });
+    block.add([`for (const ${element} of `, elements, ') ', body]);
+  }
+
+  /** Binds the names of a range to an element, and returns the code of their values. */
+  private bind({ pattern, set }: TransitionRange, element: string, block: Block): readonly string[] {
+    if (!isPatternTuple(pattern)) return [block.bind(pattern, element).text];
+    const { module } = this.emitter;
+    const call = callOf(module.use('tupleComponents'), [element, `${pattern.length}`, module.site(set.span)]);
+    const components = this.constant('components', call, block);
+    return pattern.map((symbol, position) => block.bind(symbol, `${components}[${position}]`).text);
+  }
+
+  /** The name of the action that a disjunct was unfolded from, if choices are recorded. */
+  private definitionOf(core: Core): string | undefined {
+    const name = this.options.recording?.definitionAt(core.span);
+    return name ?? (core.kind === 'quantifier' ? this.definitionOf(core.body) : undefined);
+  }
+
+  private record(choice: NotedChoice, value: string, { block }: Place): void {
+    const { recording } = this.options;
+    if (recording !== undefined) block.add(`${next}.record(${recording.number(choice)}, ${value});`);
+  }
+
+  // --- blocks and continuations ---
+
+  private constant(hint: string, value: Doc, block: Block): string {
+    const name = block.declare(hint);
+    block.add([`const ${name} = `, value, ';']);
+    return name;
+  }
+
+  private nested(place: Place, emitBody: Rest): Doc {
+    const block = new Block(place.block);
+    emitBody({ block, exit: place.exit });
+    return blockOf(block.statements);
+  }
+
+  private within(core: CoreLet, place: Place, emitBody: Rest): void {
+    const lets = new LetEmitter(this.emitter);
+    place.block.add(this.nested(place, (inner) => lets.around(core, inner.block, () => emitBody(inner))));
+  }
+
+  /** A branch that continues behind itself when it is abandoned. */
+  private labelled({ block }: Place, emitBody: Rest): void {
+    const label = block.declare('branch');
+    block.add([`${label}: `, this.nested({ block, exit: `break ${label};` }, emitBody)]);
+  }
+
+  private function(params: readonly string[], block: Block, emitBody: Rest): Doc {
+    emitBody({ block, exit: 'return false;' });
+    return [`(${params.join(', ')}) => `, blockOf([...block.statements, 'return false;'])];
+  }
+
+  private calling(call: Doc): Rest {
+    const rest: Rest = ({ block }) => block.add(['if (', call, ') return true;']);
+    this.short.add(rest);
+    return rest;
+  }
+
+  /** Turns a continuation that several branches reach into a function. */
+  private shared(rest: Rest, { block }: Place): Rest {
+    if (this.short.has(rest)) return rest;
+    return this.calling(`${this.constant('then', this.function([], new Block(block), rest), block)}()`);
   }
 }
 
-/** Whether an expression as an action has several ways to be TRUE. */
-function branches(core: Core): core is CoreQuantifier | CorePrimitive {
+function exitUnless(condition: Doc, { block, exit }: Place): void {
+  block.add(['if (!', condition, `) ${exit}`]);
+}
+
+/** Marks a choice point, and returns the statement that backtracks to it. */
+function undoTo(block: Block): string {
+  const mark = block.declare('mark');
+  block.add(`const ${mark} = ${next}.mark;`);
+  return `${next}.undo(${mark});`;
+}
+
+function rangesOf({ bounds }: CoreQuantifier): readonly TransitionRange[] {
+  return bounds.flatMap(({ patterns, set }) => patterns.map((pattern) => ({ pattern, set })));
+}
+
+function conjunctsOf(core: Core): readonly Core[] {
+  return core.kind === 'primitive' && core.operator === '/\\' ? core.args.flatMap(conjunctsOf) : [core];
+}
+
+function isBranching(core: Core): core is CoreQuantifier | CorePrimitive {
   if (core.kind === 'quantifier') return core.quantifier === '\\E';
-  return core.kind === 'primitive' && core.operator === '\\/' && core.args.length > 1;
+  return core.kind === 'primitive' && core.operator === '\\/';
+}
+
+/** `[A]_v` is `A \/ UNCHANGED v`, and `<<A>>_v` is `A /\ ~UNCHANGED v`. */
+function withoutSubscript({ action, subscript, box, span }: CoreAction): Core {
+  const stays: Core = { kind: 'primitive', operator: 'UNCHANGED', args: [subscript], span };
+  const changes: Core = { kind: 'primitive', operator: '~', args: [stays], span };
+  return { kind: 'primitive', operator: box ? '\\/' : '/\\', args: [action, box ? stays : changes], span };
 }

@@ -5,6 +5,6 @@ export { boundSymbols, definitionChildren, isPatternTuple, patternSymbols } from
 export { endsPath } from './ends-path.ts';
 export { ownDependency, stateDependencies, stateDependency } from './levels.ts';
 export type * from './lowered-spec.ts';
-export { anyCore, coreChildren, mapArgument, mapCore, mapDefinition } from './map-core.ts';
+export { anyCore, coreChildren, mapArgument, mapChildren, mapCore, mapDefinition } from './map-core.ts';
 export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';

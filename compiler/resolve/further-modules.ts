@@ -27,8 +27,9 @@ export const furtherOperators: Readonly<Record<string, Operators>> = {
   ),
   Functions: operators('RestrictionOf/2'),
   SequencesExt: operators('IsSubSeq/2 IsStrictSubSeq/2'),
+  CSV: operators('CSVWriteRecord/4'),
   IOUtils: operators(
-    'IODeserialize/2 IOSerialize/3 Serialize/3 Deserialize/2 IOExec/1 IOExecTemplate/2 IOEnvExec/2 IOEnvExecTemplate/3',
+    'IODeserialize/2 IOSerialize/3 IOExec/1 IOExecTemplate/2 IOEnvExec/2 IOEnvExecTemplate/3',
   ),
 };
 
@@ -111,7 +112,6 @@ export const furtherModules: Readonly<Record<string, StandardModule>> = {
       OptionFlatMap: [1, 0],
     },
   },
-  CSV: { extends: [], operators: operators('CSVWrite/3 CSVRecords/1') },
   SVG: {
     extends: [],
     operators: operators(
@@ -120,14 +120,6 @@ export const furtherModules: Readonly<Record<string, StandardModule>> = {
     ),
   },
   ShiViz: { extends: [], operators: operators('Host Clock') },
-  VectorClocks: {
-    extends: [],
-    operators: { IsCausalOrder: [0, 1], CausalOrder: [0, 1, 1, 1] },
-  },
-  DyadicRationals: {
-    extends: [],
-    operators: operators('Zero One Add/2 Half/1 IsDyadicRational/1 PrettyPrint/1 Reduce/1'),
-  },
   Statistics: { extends: [], operators: operators('ChiSquare/3') },
   HTML: { extends: [], operators: operators('HTMLFrame/3 HTMLSVG/2') },
   GraphViz: { extends: ['Graphs'], operators: { DotDiGraph: [0, 1, 1] } },

@@ -28,6 +28,38 @@ factorial(n) == Product[n]
 choose(n, k) == IF k > n THEN 0 ELSE factorial(n) \\div (factorial(k) * factorial(n - k))
 ====
 `,
+  VectorClocks: `---- MODULE VectorClocks ----
+LOCAL INSTANCE Naturals
+LOCAL INSTANCE Sequences
+LOCAL INSTANCE Functions
+LOCAL INSTANCE TLC
+LOCAL Covers(a, b) == \\A n \\in DOMAIN b : b[n] <= IF n \\in DOMAIN a THEN a[n] ELSE 0
+IsCausalOrder(log, clock(_)) ==
+  \\A i \\in 1..Len(log) : \\A j \\in 1..(i - 1) :
+    Covers(clock(log[j]), clock(log[i])) => Covers(clock(log[i]), clock(log[j]))
+\\* The clock of an event has a greater sum than that of any event before it.
+CausalOrder(log, clock(_), node(_), domain(_)) ==
+  LET Ticks(event) == FoldFunctionOnSet(+, 0, clock(event), domain(clock(event)))
+  IN  SortSeq(log, LAMBDA a, b : Ticks(a) < Ticks(b))
+====
+`,
+  DyadicRationals: `---- MODULE DyadicRationals ----
+LOCAL INSTANCE Integers
+LOCAL INSTANCE Sequences
+LOCAL INSTANCE TLC
+RECURSIVE Reduce(_)
+Reduce(p) ==
+  IF p.num % 2 = 0 /\\ p.den % 2 = 0 THEN Reduce([num |-> p.num \\div 2, den |-> p.den \\div 2]) ELSE p
+Zero == [num |-> 0, den |-> 1]
+One == [num |-> 1, den |-> 1]
+IsDyadicRational(p) == p.den > 0 /\\ Reduce([num |-> 0, den |-> p.den]) = Zero
+Half(p) == Reduce([p EXCEPT !.den = 2 * @])
+Add(p, q) ==
+  LET common == IF p.den > q.den THEN p.den ELSE q.den
+  IN  Reduce([num |-> p.num * (common \\div p.den) + q.num * (common \\div q.den), den |-> common])
+PrettyPrint(p) == IF p.den = 1 THEN ToString(p.num) ELSE ToString(p.num) \\o "/" \\o ToString(p.den)
+====
+`,
   Bitwise: `---- MODULE Bitwise ----
 LOCAL INSTANCE Integers
 RECURSIVE Combine(_, _, _)

@@ -223,9 +223,10 @@ export const standardModules: Readonly<Record<string, StandardModule>> = {
       ndJsonSerialize: [0, 0],
     },
   },
+  CSV: { extends: [], operators: { CSVWrite: [0, 0, 0], CSVRecords: [0], CSVRead: [0, 0, 0] } },
   IOUtils: {
     extends: [],
-    operators: { IOEnv: [], IOEnvGet: [0], atoi: [0], zeroPadN: [0, 0] },
+    operators: { IOEnv: [], Serialize: [0, 0, 0], Deserialize: [0, 0], atoi: [0], zeroPadN: [0, 0] },
   },
 };
 

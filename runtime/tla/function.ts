@@ -175,6 +175,17 @@ export class TlaFunction extends TlaFunctionLike {
   }
 }
 
+/** Functions are made on the same few constant sets again and again. Their arrays are recognised by identity. */
+const recentDomains: { readonly names: readonly string[]; readonly shape: RecordShape }[] = [];
+const MOST_RECENT_DOMAINS = 8;
+
+function shapeOfDomain(names: readonly string[]): RecordShape {
+  for (const recent of recentDomains) if (recent.names === names) return recent.shape;
+  const shape = shapeOfSorted(names);
+  if (recentDomains.push({ names, shape }) > MOST_RECENT_DOMAINS) recentDomains.shift();
+  return shape;
+}
+
 /** The function with these arguments (distinct, in canonical order) and values, in its canonical class. Takes ownership. */
 export function canonicalFunction(keys: readonly Value[], values: readonly Value[]): TlaFunctionLike {
   const size = keys.length;
@@ -184,7 +195,7 @@ export function canonicalFunction(keys: readonly Value[], values: readonly Value
   // Values of one type are adjacent in the canonical order, so the ends tell what is between them.
   if (first === 1 && last === size) return TlaTuple.of(values);
   if (typeof first === 'string' && typeof last === 'string' && size <= MAX_RECORD_FIELDS) {
-    return new TlaRecord(size === 1 ? shapeOfOne(first) : shapeOfSorted(keys as readonly string[]), values);
+    return new TlaRecord(size === 1 ? shapeOfOne(first) : shapeOfDomain(keys as readonly string[]), values);
   }
   return TlaFunction.of(keys, values);
 }

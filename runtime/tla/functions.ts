@@ -12,14 +12,17 @@ import type { TlaSet } from './set.ts';
 import type { Site } from './site.ts';
 import { TlaTuple } from './tuple.ts';
 import type { Value } from './value.ts';
+import { Rank } from './value.ts';
 
 /** `f[x]`. */
 export function applyFunction(f: Value, x: Value, at?: Site): Value {
+  const isFunction = typeof f === 'object' && f.kind >> 4 === Rank.Function;
+  return (isFunction ? (f as TlaFunctionLike).get(x) : undefined) ?? failApplication(f, x, at);
+}
+
+/** Apart from `applyFunction`, so that V8 can inline that. */
+function failApplication(f: Value, x: Value, at: Site | undefined): never {
   if (f instanceof TlaTuple) {
-    if (typeof x === 'number') {
-      const element = f.at(x - 1);
-      if (element !== undefined) return element;
-    }
     return fail(
       'not-in-domain',
       'Attempted to access index {1} of tuple {0} which is out of bounds.',
@@ -28,8 +31,6 @@ export function applyFunction(f: Value, x: Value, at?: Site): Value {
     );
   }
   if (f instanceof TlaFunctionLike) {
-    const value = f.get(x);
-    if (value !== undefined) return value;
     if (f instanceof TlaFunction) f.checkKey(x, at);
     const message =
       'Attempted to apply function {0} to argument {1}, which is not in the domain of the function.';

@@ -13,10 +13,11 @@ let randomSource: (() => number) | undefined;
 let statisticsSource: ((name: string) => Value | undefined) | undefined;
 let surroundings: Surroundings | undefined;
 
-/** The machine that evaluation runs on, for Json, IOUtils and JavaTime. Functions throw what their callers are to be told. */
+/** The host's files, environment and clock, for the modules Json, IOUtils, CSV and TLC. The message of an error that a method throws is shown to the user. */
 export interface Surroundings {
-  readText(path: string): string;
-  writeText(path: string, text: string): void;
+  /** Undefined if the file does not exist. */
+  readText(path: string): string | undefined;
+  writeText(path: string, text: string, mode: 'replace' | 'append'): void;
   environment(): Readonly<Record<string, string | undefined>>;
   /** Since 1970. */
   milliseconds(): number;
@@ -51,8 +52,30 @@ export function setSurroundings(given: Surroundings | undefined): void {
   surroundings = given;
 }
 
-export function surroundingsOr<T>(fallback: () => T, use: (given: Surroundings) => T): T {
-  return surroundings === undefined ? fallback() : use(surroundings);
+export function currentSurroundings(): Surroundings | undefined {
+  return surroundings;
+}
+
+/** Evaluates with `source` answering TLCGet first. Names that it does not know go to the source that was set before. */
+export function withStatistics<T>(source: (name: string) => Value | undefined, evaluate: () => T): T {
+  const outer = statisticsSource;
+  statisticsSource = (name) => source(name) ?? outer?.(name);
+  try {
+    return evaluate();
+  } finally {
+    statisticsSource = outer;
+  }
+}
+
+/** Evaluates something a second time, without printing again. */
+export function withoutOutput<T>(evaluate: () => T): T {
+  const outer = outputHook;
+  outputHook = undefined;
+  try {
+    return evaluate();
+  } finally {
+    outputHook = outer;
+  }
 }
 
 export function statistic(name: string): Value | undefined {

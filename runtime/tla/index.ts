@@ -11,7 +11,7 @@ export { TlaFunctionLike } from './function-like.ts';
 export { LazyFunction } from './lazy-function.ts';
 export { TlaTuple, emptyTuple } from './tuple.ts';
 export { RecordShape, TlaRecord, recordShape } from './record.ts';
-export { TlaFunction } from './function.ts';
+export { TlaFunction, canonicalFunction } from './function.ts';
 export { TlaSet } from './set.ts';
 export { hashOf, secondHashOf } from './hash.ts';
 export { ValueMap } from './value-map.ts';
@@ -118,6 +118,8 @@ export {
   setStatisticsSource,
   setSurroundings,
   setWarningHook,
+  withStatistics,
+  withoutOutput,
 } from './hooks.ts';
 export type { Surroundings } from './hooks.ts';
 
@@ -152,6 +154,8 @@ export {
   printT,
   randomElement,
   sortSeq,
+  clearRegisters,
+  isExitRequested,
   tlcCache,
   tlcEval,
   tlcFP,
@@ -265,4 +269,13 @@ export {
   toJsonArray,
   toJsonObject,
 } from './modules/json.ts';
-export { atoi, ioEnv, ioEnvGet, javaTime, zeroPadN } from './modules/io-utils.ts';
+export {
+  atoi,
+  ioEnv,
+  deserializeText,
+  environmentVariable,
+  javaTime,
+  serialize,
+  zeroPadN,
+} from './modules/io-utils.ts';
+export { csvRead, csvRecords, csvWrite } from './modules/csv.ts';

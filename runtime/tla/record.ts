@@ -171,11 +171,17 @@ export class TlaRecord extends TlaFunctionLike {
   }
 
   override compareTo(other: TlaObject): number {
-    if (!(other instanceof TlaRecord) || !this.shape.equals(other.shape)) {
-      return compareFunctions(this, (other as TlaFunctionLike).evaluated());
+    if (other.kind !== Kind.Record) return compareFunctions(this, (other as TlaFunctionLike).evaluated());
+    const { shape, fields } = other as TlaRecord;
+    if (shape !== this.shape) {
+      if (fields.length !== this.fields.length) return this.fields.length - fields.length;
+      for (let i = 0; i < fields.length; i++) {
+        const order = compareStrings(this.shape.names[i] as string, shape.names[i] as string);
+        if (order !== 0) return order;
+      }
     }
-    for (let i = 0; i < this.fields.length; i++) {
-      const order = compare(this.valueAt(i), other.valueAt(i));
+    for (let i = 0; i < fields.length; i++) {
+      const order = compare(this.fields[i] as Value, fields[i] as Value);
       if (order !== 0) return order;
     }
     return 0;

@@ -1,14 +1,18 @@
 import { checkModel, prepareModel } from '../../checker/index.ts';
-import type { CheckOptions, CheckReport } from '../../checker/index.ts';
+import type { CheckOptions, CheckReport, SpecTexts } from '../../checker/index.ts';
 import { Source, hasErrors } from '../../compiler/index.ts';
 
 /** Checks a spec given as text; modules it extends are in `modules`. Throws what is wrong with it, one problem a line. */
 export async function checked(
   spec: string,
   config: string,
-  options: CheckOptions & { readonly modules?: Readonly<Record<string, string>> } = {},
+  options: CheckOptions &
+    Pick<SpecTexts, 'surroundings' | 'bigIntegers' | 'invariants' | 'properties'> & {
+      readonly modules?: Readonly<Record<string, string>>;
+    } = {},
 ): Promise<CheckReport> {
   const { value, diagnostics } = prepareModel({
+    ...options,
     source: new Source('Spec.tla', spec),
     findModule: (name) => {
       const text = options.modules?.[name];

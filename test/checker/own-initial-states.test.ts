@@ -89,7 +89,7 @@ describe('initial states of the user', () => {
   it('must say what a variable is before it is compared, before Init too', async () => {
     const { result, message } = await from('(x > 1 /\\ Init) \\/ FALSE');
     expect(result).toBe('error');
-    expect(message).toContain('x is read before it has been said what it is');
+    expect(message).toContain('x is read before it has a value');
   });
 
   it('are where a counterexample begins', async () => {
@@ -133,16 +133,14 @@ Five == pc = "Done" => x = 5`;
     const { result, message } = await from(`(x = 1 \\/ y = 1) /\\ ${ready}`);
     expect(result).toBe('error');
     expect(message).toMatch(
-      /^The evaluation failed in the initial states: The initial predicate does not say what y is\n {2}at Mine /,
+      /^The evaluation failed in the initial states: The initial predicate does not say what y is.\n.*\n {2}at Mine /,
     );
   });
 
   it('must be said from left to right', async () => {
     const { result, message } = await from(`x = y + 1 /\\ y = 1 /\\ ${ready}`);
     expect(result).toBe('error');
-    expect(message).toContain(
-      'y is read before it has been said what it is: y = e or y \\in S must stand to the left',
-    );
+    expect(message).toContain('y is read before it has a value');
   });
 
   it('that nothing satisfies are told', async () => {

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { check } from '../../checker/index.ts';
 import type { CheckReport } from '../../checker/index.ts';
 
-/** What TLC says of a specification without an algorithm (test/oracle/tla/expected.json). */
+/** TLC's result for a specification without an algorithm (test/oracle/tla/expected.json). */
 interface PlainEntry {
   readonly spec: string;
   readonly cfg: string;
@@ -20,14 +20,10 @@ interface PlainEntry {
 const root = fileURLToPath(new URL('../oracle/tla/', import.meta.url));
 const entries = JSON.parse(readFileSync(`${root}expected.json`, 'utf8')) as readonly PlainEntry[];
 
-/** Integers of TLC have 32 bits; ours are exact (docs/deviations.md). */
-const deviating = 'Mishaps_overflow.cfg';
-
-/** All of them are for `make oracle`; every day one small check of each specification has to do. */
+/** `make oracle` runs all entries. Otherwise, one small entry of each specification runs. */
 const isLong = process.env['ORACLE'] === 'all';
 const small = entries.filter(({ distinct, large }) => large !== true && (distinct ?? 0) <= 100);
 const named = entries
-  .filter(({ cfg }) => cfg !== deviating)
   .filter((entry) => isLong || small.find(({ spec }) => spec === entry.spec) === entry)
   .map((entry) => [entry.cfg, entry] as const);
 
@@ -37,7 +33,7 @@ function constantsOf({ cfg }: PlainEntry): readonly string[] {
   return file === undefined ? [] : [`File = ${JSON.stringify(`${dirname(root + cfg)}/${file}`)}`];
 }
 
-function told(entry: PlainEntry, { result, violated, distinct, depth, path }: CheckReport): unknown {
+function observed(entry: PlainEntry, { result, violated, distinct, depth, path }: CheckReport): unknown {
   const all = { result, violated, distinct, depth, traceLength: path?.states.length };
   return Object.fromEntries(
     Object.entries(all).filter(([key]) => entry[key as keyof typeof all] !== undefined),
@@ -45,7 +41,7 @@ function told(entry: PlainEntry, { result, violated, distinct, depth, path }: Ch
 }
 
 describe('plain specifications', () => {
-  it.each(named)('are judged as TLC does: %s', async (_, entry) => {
+  it.each(named)('get the result of TLC: %s', async (_, entry) => {
     const report = await check({
       spec: root + entry.spec,
       config: root + entry.cfg,
@@ -55,6 +51,6 @@ describe('plain specifications', () => {
     const expected = JSON.parse(
       JSON.stringify({ result, violated, distinct, depth, traceLength }),
     ) as unknown;
-    expect(told(entry, report)).toEqual(expected);
+    expect(observed(entry, report)).toEqual(expected);
   });
 });

@@ -287,7 +287,7 @@ describe('a variable beside the algorithm that nothing gives a value', () => {
     const { result, message } = await checked(free, 'INIT Some\nNEXT Next');
     expect(result).toBe('error');
     expect(message).toContain(
-      'The initial predicate does not say what h is, and the algorithm says nothing of it, since VARIABLE declares it beside: write h = e',
+      'The initial predicate does not say what h is.\n  VARIABLE declares h beside the algorithm, which does not set it.\n  Write h = e',
     );
   });
 
@@ -295,7 +295,7 @@ describe('a variable beside the algorithm that nothing gives a value', () => {
     const { result, message } = await checked(free, 'INIT Mine\nNEXT Next');
     expect(result).toBe('error');
     expect(message).toContain(
-      "The action does not say what h' is, and the algorithm says nothing of it, since VARIABLE declares it beside: write h' = e, or UNCHANGED h",
+      "The action does not say what h' is.\n  VARIABLE declares h beside the algorithm, which does not set it.\n  Write h' = e or UNCHANGED h",
     );
   });
 

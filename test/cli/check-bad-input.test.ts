@@ -235,10 +235,9 @@ describe('a specification that is not the same each time', () => {
     );
   });
 
-  it('that asks for the time of day is refused', async () => {
-    const { code, error } = await check({ step: 'x := JavaTime;' });
-    expect(code).toBe(1);
-    expect(error).toContain('Bad.tla:7:11: error MP801: JavaTime of module TLC cannot be evaluated');
+  it('gets a note where a step reads the clock', async () => {
+    const report = await reportOf({ step: 'x := IF JavaTime >= 0 THEN x + 1 ELSE 0;' });
+    expect(report['notes']).toContainEqual(expect.stringContaining('JavaTime (Bad.tla:7:14)'));
   });
 });
 

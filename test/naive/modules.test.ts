@@ -98,11 +98,12 @@ const expressions = [
   'FoldFunctionOnSet(LAMBDA x, acc : x - acc, 0, <<5, 3, 1>>, {1, 3})',
 ] as const;
 
-/** What has no meaning within set theory, or needs a world around it; tests of its own in test/runtime/tla. */
+/** What has no meaning within set theory, or needs a world around it; tests of its own in test/runtime/tla and test/checker/logs.test.ts. */
 const elsewhere: ReadonlySet<string> = new Set(
   (
     'TLCGet TLCSet TLCModelValue TLCNoOp TLCFP TLCCache TLCGetOrDefault TLCGetAndSet AssertEq RandomSubset RandomSetOfSubsets ' +
-    'ToJson ToJsonArray ToJsonObject / Real'
+    'ToJson ToJsonArray ToJsonObject / Real JavaTime TLCDefer IOEnv Serialize Deserialize CSVWrite CSVRecords CSVRead atoi zeroPadN ' +
+    'JsonDeserialize ndJsonDeserialize JsonSerialize ndJsonSerialize'
   ).split(' '),
 );
 

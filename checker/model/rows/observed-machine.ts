@@ -1,6 +1,7 @@
 import type { ModelLayout } from '../../../compiler/index.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, exceptPath } from '../../../runtime/tla/index.ts';
+import type { PartialState } from '../actions.ts';
 import { Machine, force } from '../machine.ts';
 import type { StepOracle } from '../step-oracle.ts';
 import { ObservedFunction, Settler } from './observed-function.ts';
@@ -131,11 +132,19 @@ export class ObservedMachine extends Machine {
     return settled ?? value;
   }
 
-  override keep(slot: number): void {
-    const first = this.rows.firstPart(slot);
-    for (let part = first; part < first + this.rows.partCount(slot); part += 1)
-      this.writtenParts.delete(part);
-    this.writtenSlots.delete(slot);
+  /** The outcome of an action that assigned these values, by slot. */
+  outcomeOf(assigned: PartialState): Outcome {
+    this.beginRun();
+    assigned.forEach((value, slot) => {
+      if (value !== undefined) this.writtenSlots.set(slot, value);
+    });
+    return this.outcome();
+  }
+
+  /** Evaluating an observed function would read all of its elements. */
+  override finish(value: Value): void {
+    if (value instanceof ObservedFunction) value.written.forEach(force);
+    else force(value);
   }
 
   override part(slot: number, key: Value): Value {
@@ -253,21 +262,17 @@ export class ObservedMachine extends Machine {
   }
 }
 
-/** What looks like an array of the values of a state. */
+/** An array of the values of a state whose elements are accessors. */
 function viewOf(
   length: number,
   get: (slot: number) => Value,
   set: ((slot: number, value: Value) => void) | undefined,
 ): Value[] {
-  return new Proxy(new Array<Value>(length).fill(false), {
-    get: (array, key) => {
-      const slot = typeof key === 'string' ? Number(key) : NaN;
-      return slot >= 0 ? get(slot) : (Reflect.get(array, key) as unknown);
-    },
-    set: (_, key, value: Value) => {
-      if (set === undefined || typeof key !== 'string') return false;
-      set(Number(key), value);
-      return true;
-    },
-  });
+  const view: Value[] = [];
+  for (let slot = 0; slot < length; slot += 1)
+    Object.defineProperty(view, slot, {
+      get: () => get(slot),
+      ...(set && { set: (value: Value) => set(slot, value) }),
+    });
+  return view;
 }

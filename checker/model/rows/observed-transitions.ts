@@ -1,6 +1,6 @@
-import { failureOf } from '../explorer.ts';
-import type { Program, TransitionCode } from '../program.ts';
-import type { TransitionInstance } from '../transition-explorer.ts';
+import type { Program } from '../program.ts';
+import { runTransition } from '../transition-explorer.ts';
+import type { TransitionInstance } from '../transition-instances.ts';
 import type { ObservedStepping } from './observed-explorer.ts';
 import type { ObservedMachine, Outcome } from './observed-machine.ts';
 
@@ -18,18 +18,8 @@ export class ObservedTransitions implements ObservedStepping {
 
   observe(step: number, visit: (outcome: Outcome) => void): void {
     const { machine } = this;
-    const { transition, ranges } = this.instances[step] as TransitionInstance;
-    machine.ranges = ranges;
-    let isGiving = false;
-    try {
-      (this.program.transitions[transition.place] as TransitionCode).run(machine, () => {
-        const outcome = machine.outcome();
-        isGiving = true;
-        visit(outcome);
-        isGiving = false;
-      });
-    } catch (error) {
-      throw isGiving ? error : failureOf(step, error);
-    }
+    runTransition(machine, this.program, this.instances, step, ({ values }) => {
+      visit(machine.outcomeOf(values));
+    });
   }
 }

@@ -10,6 +10,8 @@ import { Worth } from './worth.ts';
 
 /** Code that is observed while it is evaluated. */
 export interface ObservedEvaluation {
+  /** False for an expression that must be evaluated every time. */
+  isPure(place: number): boolean;
   readonly machine: ObservedMachine;
   readonly evaluator: Evaluator;
 }
@@ -22,7 +24,7 @@ interface Memory {
 /** Evaluates expressions in rows, and remembers their values by the parts of rows they looked at. */
 export class RowEvaluator implements Evaluating {
   private readonly evaluator: Evaluator;
-  private readonly observed: ObservedEvaluation | undefined;
+  private readonly observed: ObservedEvaluation;
   private readonly decisions: Decisions;
   /** By place, for expressions without bound names. */
   private readonly memories: Memory[] = [];
@@ -33,13 +35,7 @@ export class RowEvaluator implements Evaluating {
   private readonly before: Inflater;
   private readonly after: Inflater;
 
-  /** Without an observed evaluation nothing is remembered. */
-  constructor(
-    rows: RowLayout,
-    evaluator: Evaluator,
-    observed: ObservedEvaluation | undefined,
-    slotCount: number,
-  ) {
+  constructor(rows: RowLayout, evaluator: Evaluator, observed: ObservedEvaluation, slotCount: number) {
     this.evaluator = evaluator;
     this.observed = observed;
     this.decisions = new Decisions(rows.size);
@@ -51,7 +47,6 @@ export class RowEvaluator implements Evaluating {
   evaluate(place: number, before: Row, after: Row, bound: readonly Value[] = nothingBound): Value {
     if (before.length === 0) return this.evaluator.evaluate(place, before, after, bound);
     const { observed } = this;
-    if (observed === undefined) return this.run(place, before, after, bound);
     const memory = this.memoryOf(place, bound);
     if (!memory.worth.isTried()) return this.run(place, before, after, bound);
     const answer = this.decisions.find(memory.root, before, after);
@@ -99,6 +94,9 @@ export class RowEvaluator implements Evaluating {
       memories = this.boundMemories.get(bound) ?? [];
       if (memories.length === 0) this.boundMemories.set(bound, memories);
     }
-    return (memories[place] ??= { root: this.decisions.add(), worth: new Worth() });
+    return (memories[place] ??= {
+      root: this.decisions.add(),
+      worth: new Worth(this.observed.isPure(place)),
+    });
   }
 }

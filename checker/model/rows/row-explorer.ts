@@ -11,9 +11,13 @@ import { Worth } from './worth.ts';
 
 /** What a step with more successors than this comes to is not remembered. */
 const MOST_OUTCOMES = 1 << 12;
+/** Misses that all steps together may spend on filling their tables. */
+const EARLY_MISSES = 1 << 15;
 
 /** Sections that are observed while they run. */
 export interface Observation {
+  /** False for a step that must run every time. */
+  isPure(step: number): boolean;
   readonly machine: ObservedMachine;
   readonly explorer: ObservedStepping;
 }
@@ -31,7 +35,7 @@ interface Memory {
 export class RowExplorer {
   private readonly rows: RowLayout;
   private readonly explorer: Stepping;
-  private readonly observation: Observation | undefined;
+  private readonly observation: Observation;
   private readonly decisions: Decisions;
   private readonly memories: readonly Memory[];
   /** By answer of a decision. The first is that of a blocked step. */
@@ -52,11 +56,11 @@ export class RowExplorer {
   /** By watch: 1 for each part that is watched. */
   private readonly watches: Uint8Array[] = [];
 
-  /** Without an observation nothing is remembered. `labels` are those of all sections. */
+  /** `labels` are those of all sections. */
   constructor(
     rows: RowLayout,
     explorer: Stepping,
-    observation: Observation | undefined,
+    observation: Observation,
     labels: readonly string[],
     slotCount: number,
   ) {
@@ -65,7 +69,11 @@ export class RowExplorer {
     this.observation = observation;
     this.decisions = new Decisions(rows.size);
     this.inflater = new Inflater(rows, slotCount);
-    this.memories = explorer.steps.map(() => ({ root: this.decisions.add(), worth: new Worth() }));
+    const patience = Math.floor(EARLY_MISSES / explorer.steps.length);
+    this.memories = explorer.steps.map((_, step) => ({
+      root: this.decisions.add(),
+      worth: new Worth(observation.isPure(step), patience),
+    }));
     this.done = rows.partOf('Done');
     const ids = labels.map((label) => rows.table.idOf(label));
     const highest = Math.max(0, ...ids);
@@ -138,7 +146,7 @@ export class RowExplorer {
   private take(step: number, row: Row, sink: SuccessorSink): void {
     const { observation } = this;
     const memory = this.memories[step] as Memory;
-    if (observation === undefined || !memory.worth.isTried()) {
+    if (!memory.worth.isTried()) {
       this.run(step, row, sink);
       return;
     }
@@ -223,9 +231,10 @@ export class RowExplorer {
         const slot = slots[place] as number;
         const value = next[slot] as Value;
         if (value === values[slot]) continue;
-        rows.put(written, slot, value);
+        rows.put(written, slot, value, row);
         const first = rows.firstPart(slot);
         for (let part = first; part < first + rows.partCount(slot); part += 1) {
+          if (written[part] === row[part]) continue;
           rows.set(scratch, part, written[part] as Value);
           changed.push(part);
         }

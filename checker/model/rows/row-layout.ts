@@ -2,7 +2,8 @@ import type { TlaSet, Value, TlaTuple } from '../../../runtime/tla/index.ts';
 import {
   TlaFunctionLike,
   hashOf,
-  makeFunctionFromEntries,
+  canonicalFunction,
+  sameValue,
   makeSet,
   makeTuple,
   secondHashOf,
@@ -30,10 +31,14 @@ interface Split {
   readonly positions: ReadonlyMap<number, number>;
   /** The functions that elements make. */
   readonly wholes: number;
+  /** The number of these that are cached. */
+  count: number;
 }
 
 /** Values get numbers up to this many; see `ValueTable`. */
 const MOST_VALUES = 1 << 20;
+/** A slot with more values than this is rebuilt from its elements each time: a cache would grow with the states. */
+const MOST_WHOLES = 1 << 13;
 
 /** Turns states into rows and back. */
 export class RowLayout {
@@ -72,10 +77,12 @@ export class RowLayout {
     this.splits = firsts.map((_, slot) => this.splitOf(keys.get(slot)));
   }
 
-  private splitOf(keys: readonly Value[] | undefined): Split | undefined {
-    if (keys === undefined) return undefined;
+  private splitOf(given: readonly Value[] | undefined): Split | undefined {
+    if (given === undefined) return undefined;
+    const domain = makeSet(given);
+    const keys = domain.toArray();
     const positions = new Map(keys.map((key, position) => [this.table.idOf(key), position]));
-    return { keys, domain: makeSet(keys), positions, wholes: this.wholes.add() };
+    return { keys, domain, positions, wholes: this.wholes.add(), count: 0 };
   }
 
   /** The first part of a slot. */
@@ -125,8 +132,8 @@ export class RowLayout {
     return this.areWholes[part] === 1 ? makeTuple(value) : this.partOf(value);
   }
 
-  /** Puts the parts of a slot's value into `row`, without regard to its fingerprint. */
-  put(row: Value[], slot: number, value: Value): void {
+  /** Puts the parts of a slot's value into `row`, without regard to its fingerprint. Elements that it shares with `before` are not looked up. */
+  put(row: Value[], slot: number, value: Value, before?: Row): void {
     const split = this.splits[slot];
     const first = this.firstPart(slot);
     if (split === undefined) {
@@ -134,10 +141,17 @@ export class RowLayout {
       return;
     }
     const { keys } = split;
-    const elements = elementsAt(value, keys);
-    row[first] = elements === undefined ? makeTuple(value) : ABSENT;
-    for (let position = 0; position < keys.length; position += 1)
-      row[first + 1 + position] = elements === undefined ? ABSENT : this.partOf(elements[position] as Value);
+    const whole = functionOn(value, keys);
+    row[first] = whole === undefined ? makeTuple(value) : ABSENT;
+    for (let position = 0; position < keys.length; position += 1) {
+      const part = first + 1 + position;
+      const element = whole?.valueAt(position);
+      const old = before?.[part];
+      if (element === undefined) row[part] = ABSENT;
+      else if (typeof old === 'number' && old !== ABSENT && this.table.values[old] === element)
+        row[part] = old;
+      else row[part] = this.partOf(element);
+    }
   }
 
   /** `values` are by slot. */
@@ -169,15 +183,23 @@ export class RowLayout {
     const split = this.splits[slot];
     const first = this.firstPart(slot);
     if (split === undefined || row[first] !== ABSENT) return this.valueOf(row[first] as Value);
+    if (split.count > MOST_WHOLES) return this.assembled(split, row, first + 1);
     const known = this.wholes.find(split.wholes, row, row);
     return known === UNKNOWN ? this.whole(split, row, first + 1) : (this.wholeValues[known] as Value);
   }
 
-  private whole({ keys, wholes }: Split, row: Row, first: number): Value {
+  private assembled({ keys }: Split, row: Row, first: number): Value {
+    const elements = keys.slice();
+    for (let position = 0; position < keys.length; position += 1)
+      elements[position] = this.valueOf(row[first + position] as Value);
+    return canonicalFunction(keys, elements);
+  }
+
+  private whole(split: Split, row: Row, first: number): Value {
+    const { keys, wholes } = split;
     const parts = keys.map((_, position) => first + position);
-    const value = makeFunctionFromEntries(
-      keys.map((key, position) => [key, this.valueOf(row[first + position] as Value)] as const),
-    );
+    const value = this.assembled(split, row, first);
+    split.count += 1;
     const found = parts.map((part) => row[part]);
     if (this.wholes.hasRoom && found.every((id) => typeof id === 'number'))
       this.wholes.learn(wholes, parts, found, this.wholeValues.push(value) - 1);
@@ -231,16 +253,12 @@ export class RowLayout {
   }
 }
 
-/** The function's values at exactly these arguments; undefined if it is something else. */
-function elementsAt(value: Value, keys: readonly Value[]): readonly Value[] | undefined {
+/** The value as a function with exactly these arguments, which are in canonical order; undefined if it is something else. */
+function functionOn(value: Value, keys: readonly Value[]): TlaFunctionLike | undefined {
   if (!(value instanceof TlaFunctionLike)) return undefined;
   const whole = value.evaluated();
   if (whole.size !== keys.length) return undefined;
-  const elements: Value[] = [];
-  for (const key of keys) {
-    const element = whole.get(key);
-    if (element === undefined) return undefined;
-    elements.push(element);
-  }
-  return elements;
+  for (let position = 0; position < keys.length; position += 1)
+    if (!sameValue(whole.keyAt(position), keys[position] as Value)) return undefined;
+  return whole;
 }

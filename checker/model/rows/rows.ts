@@ -1,11 +1,13 @@
-import type { ModelLayout, ModelSection } from '../../../compiler/index.ts';
+import type { ModelLayout, ModelSection, Transition } from '../../../compiler/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Stepping } from '../explorer.ts';
 import { Evaluator } from '../expressions.ts';
+import type { Machine } from '../machine.ts';
+import type { Purity } from '../purity.ts';
 import type { Population } from '../processes.ts';
 import type { Program } from '../program.ts';
 import type { StepOracle } from '../step-oracle.ts';
-import type { TransitionInstance } from '../transition-explorer.ts';
+import type { TransitionInstance } from '../transition-instances.ts';
 import { ObservedExplorer } from './observed-explorer.ts';
 import { ObservedMachine } from './observed-machine.ts';
 import { ObservedTransitions } from './observed-transitions.ts';
@@ -23,8 +25,11 @@ export interface RowParts {
   readonly slotCount: number;
   readonly explorer: Stepping;
   readonly evaluator: Evaluator;
-  /** The program once more, to be observed; undefined if nothing is to be remembered. */
-  readonly again: Program | undefined;
+  readonly transitions: readonly Transition[];
+  /** A second copy of the program, to be observed. */
+  readonly again: Program;
+  readonly purity: Purity;
+  readonly memo: Machine['memo'];
   readonly oracle: () => StepOracle;
   /** Where there is no algorithm, its steps. */
   readonly instances: readonly TransitionInstance[] | undefined;
@@ -39,10 +44,14 @@ export interface Rows {
 
 export function rowsOf(parts: RowParts): Rows {
   const { layout, sections, population, slotCount, explorer, evaluator, again, instances } = parts;
-  const rows = new RowLayout(slotCount, splitKeys(layout, sections, population.places, explorer));
+  const rows = new RowLayout(
+    slotCount,
+    splitKeys(layout, sections, parts.transitions, population.places, explorer),
+  );
   const machine = (): ObservedMachine => {
     const made = new ObservedMachine(layout, parts.constants, parts.oracle, rows, slotCount);
     made.populate(population.places, population.procSet);
+    made.memo = parts.memo;
     return made;
   };
   const sectionMachine = machine();
@@ -52,7 +61,8 @@ export function rowsOf(parts: RowParts): Rows {
     explorer: new RowExplorer(
       rows,
       explorer,
-      again && {
+      {
+        isPure: (step) => parts.purity.ofStep(instances?.[step]?.place),
         machine: sectionMachine,
         explorer:
           instances === undefined
@@ -65,7 +75,11 @@ export function rowsOf(parts: RowParts): Rows {
     evaluator: new RowEvaluator(
       rows,
       evaluator,
-      again && { machine: formulaMachine, evaluator: new Evaluator(formulaMachine, again) },
+      {
+        isPure: parts.purity.ofExpression,
+        machine: formulaMachine,
+        evaluator: new Evaluator(formulaMachine, again),
+      },
       slotCount,
     ),
   };

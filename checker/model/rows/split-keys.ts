@@ -4,8 +4,9 @@ import type {
   ModelLayout,
   ModelSection,
   ModelVariable,
+  Transition,
 } from '../../../compiler/index.ts';
-import { coreChildren, stepExpressions, stepsWithin } from '../../../compiler/index.ts';
+import { anyCore, coreChildren, stepExpressions, stepsWithin } from '../../../compiler/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, TlaFunctionLike } from '../../../runtime/tla/index.ts';
 import type { Stepping } from '../explorer.ts';
@@ -23,10 +24,15 @@ const MOST_KEYS = 64;
 export function splitKeys(
   layout: ModelLayout,
   sections: readonly ModelSection[],
+  transitions: readonly Transition[],
   places: readonly ProcessPlace[],
   explorer: Stepping,
 ): ReadonlyMap<number, readonly Value[]> {
-  const variables = new Set([...referredByIndex(layout), ...usedByIndex(layout, sections)]);
+  const variables = new Set([
+    ...referredByIndex(layout),
+    ...usedByIndex(layout, sections),
+    ...updatedByIndex(layout, transitions),
+  ]);
   const slots = [...variables].flatMap((variable) => slotsOf(variable, places));
   const keys = new Map<number, readonly Value[]>();
   if (slots.length === 0) return keys;
@@ -81,6 +87,24 @@ function usedByIndex(layout: ModelLayout, sections: readonly ModelSection[]): Re
     if (variable !== undefined && !reshaped.has(symbol)) variables.add(variable);
   }
   return variables;
+}
+
+/** Variables of a specification without an algorithm that actions update by EXCEPT, and never resize. */
+function updatedByIndex(layout: ModelLayout, transitions: readonly Transition[]): readonly ModelVariable[] {
+  if (layout.pc !== undefined) return [];
+  const updated = new Set<object>();
+  const resized = new Set<object>();
+  for (const { core } of transitions.filter(({ isInitial }) => isInitial !== true))
+    anyCore(core, (node) => {
+      const [left, value] = node.kind === 'primitive' && node.operator === '=' ? node.args : [];
+      const target = left?.kind === 'primitive' && left.operator === "'" ? left.args[0] : undefined;
+      if (target?.kind === 'name' && value !== undefined) {
+        if (!keepsShape(value, target.symbol)) resized.add(target.symbol);
+        else if (anyCore(value, ({ kind }) => kind === 'except')) updated.add(target.symbol);
+      }
+      return false;
+    });
+  return [...updated].flatMap((symbol) => (resized.has(symbol) ? [] : (layout.bySymbol.get(symbol) ?? [])));
 }
 
 /** Adds the symbols of names of which an expression takes elements or makes functions with other ones. */

@@ -105,7 +105,7 @@ export const catalogue: Readonly<Record<string, ModuleCatalogue>> = {
     ['Any', 'Any', '', 'c'],
     ['ToString', 'toStringOf', 'v', ''],
     ['TLCEval', 'tlcEval', 'v', ''],
-    ['JavaTime', 'javaTime', '', ''],
+    ['JavaTime', 'javaTime', '', 'f'],
   ]),
   TLCExt: moduleOf([
     ['AssertEq', 'assertEq', 'vv', 'bf'],
@@ -231,9 +231,15 @@ export const catalogue: Readonly<Record<string, ModuleCatalogue>> = {
     ['JsonSerialize', 'jsonSerialize', 'vv', 'bf'],
     ['ndJsonSerialize', 'ndJsonSerialize', 'vv', 'bf'],
   ]),
+  CSV: moduleOf([
+    ['CSVWrite', 'csvWrite', 'vvv', 'bf'],
+    ['CSVRecords', 'csvRecords', 'v', 'f'],
+    ['CSVRead', 'csvRead', 'vvv', 'f'],
+  ]),
   IOUtils: moduleOf([
-    ['IOEnv', 'ioEnv', '', ''],
-    ['IOEnvGet', 'ioEnvGet', 'v', 'f'],
+    ['IOEnv', 'ioEnv', '', 'f'],
+    ['Serialize', 'serialize', 'vvv', 'f'],
+    ['Deserialize', 'deserializeText', 'vv', 'f'],
     ['atoi', 'atoi', 'v', 'f'],
     ['zeroPadN', 'zeroPadN', 'vv', 'f'],
   ]),

@@ -1,65 +1,76 @@
-/** The community module IOUtils, without what runs programs, and JavaTime. */
-import { asInteger, asString } from '../coerce.ts';
-import { fail } from '../errors.ts';
+/** The community module IOUtils, except for the operators that run programs, and JavaTime of the module TLC. */
+import { asInteger, asString, asTuple } from '../coerce.ts';
+import { TlaEvaluationError, fail } from '../errors.ts';
 import { makeRecordFromObject } from '../function-literals.ts';
-import { surroundingsOr } from '../hooks.ts';
+import { fieldOf } from '../functions.ts';
+import type { Surroundings } from '../hooks.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
+import { failFile, readIfPresent, readParsed, surroundingsAt, writeText } from './files.ts';
+import { toJsonLines } from './json.ts';
 
-/** The text of a file. */
-export function readText(path: string, at: Site | undefined): string {
-  return surroundingsOr(
-    () => failFile('read', path, 'there are no files here', at),
-    (machine) => {
-      try {
-        return machine.readText(path);
-      } catch (error) {
-        return failFile('read', path, messageOf(error), at);
-      }
-    },
-  );
-}
-
-export function writeText(path: string, text: string, at: Site | undefined): void {
-  surroundingsOr<unknown>(
-    () => failFile('write', path, 'there are no files here', at),
-    (machine) => {
-      try {
-        machine.writeText(path, text);
-      } catch (error) {
-        failFile('write', path, messageOf(error), at);
-      }
-    },
-  );
-}
-
-function failFile(verb: string, path: string, why: string, at: Site | undefined): never {
-  return fail('unusable-file', `Cannot ${verb} the file ${path}: ${why}`, [], at);
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
+const environments = new WeakMap<Surroundings, Value>();
 
 /** `IOEnv`: the environment variables as a record. */
-export function ioEnv(): Value {
-  const environment = surroundingsOr<Readonly<Record<string, string | undefined>>>(
-    () => ({}),
-    (machine) => machine.environment(),
-  );
+export function ioEnv(at?: Site): Value {
+  const host = surroundingsAt(at);
+  const known = environments.get(host);
+  if (known !== undefined) return known;
   const variables: Record<string, string> = {};
-  for (const [name, value] of Object.entries(environment)) if (value !== undefined) variables[name] = value;
-  return makeRecordFromObject(variables);
+  for (const [name, value] of Object.entries(host.environment()))
+    if (value !== undefined) variables[name] = value;
+  const record = makeRecordFromObject(variables);
+  environments.set(host, record);
+  return record;
 }
 
-/** `IOEnvGet(name)` */
-export function ioEnvGet(name: Value, at?: Site): Value {
+/** `IOEnv.NAME`. A missing field of a record would be reported with the whole record, and an environment may hold secrets. */
+export function environmentVariable(name: Value, at?: Site): Value {
   const key = asString(name, at);
-  const value = surroundingsOr<string | undefined>(
-    () => undefined,
-    (machine) => machine.environment()[key],
-  );
-  return value ?? fail('unknown-variable', `There is no environment variable ${key}`, [], at);
+  const value = surroundingsAt(at).environment()[key];
+  if (typeof value === 'string') return value;
+  const remedy = `Set it, or test for it first: "${key}" \\in DOMAIN IOEnv.`;
+  return fail('not-in-domain', `The environment variable ${key} is not set.\n  ${remedy}`, [], at);
+}
+
+/** `Serialize(value, path, options)` for the formats TXT, which returns a record with an `exitValue`, and NDJSON, which returns TRUE. */
+export function serialize(value: Value, path: Value, options: Value, at?: Site): Value {
+  const isText = formatOf(options, ['TXT', 'NDJSON'], at) === 'TXT';
+  const file = asString(path, at);
+  const text = isText ? asString(value, at) : toJsonLines(value, at);
+  const flags = asTuple(fieldOf(options, 'openOptions', at), at).toArray();
+  const write = (): string => {
+    if (flags.includes('CREATE_NEW') && readIfPresent(file, at) !== undefined)
+      failFile('create', file, 'it exists', at);
+    writeText(file, text, flags.includes('APPEND') ? 'append' : 'replace', at);
+    return '';
+  };
+  if (isText) return outcomeOf(write);
+  write();
+  return true;
+}
+
+/** `Deserialize(path, options)` for the format TXT. The text is in the field `stdout`. */
+export function deserializeText(path: Value, options: Value, at?: Site): Value {
+  const format = formatOf(options, ['TXT'], at);
+  const file = asString(path, at);
+  return outcomeOf(() => readParsed(file, format, (text) => text, at));
+}
+
+function formatOf(options: Value, supported: readonly string[], at: Site | undefined): string {
+  const format = asString(fieldOf(options, 'format', at), at);
+  if (supported.includes(format) && fieldOf(options, 'charset', at) === 'UTF-8') return format;
+  const remedy = `Use the format ${supported.join(' or ')} and the charset UTF-8.`;
+  return fail('unusable-file', `The options {0} are not supported.\n  ${remedy}`, [options], at);
+}
+
+function outcomeOf(access: () => Value): Value {
+  try {
+    return makeRecordFromObject({ exitValue: 0, stdout: access(), stderr: '' });
+  } catch (error) {
+    if (!(error instanceof TlaEvaluationError)) throw error;
+    return makeRecordFromObject({ exitValue: 1, stdout: '', stderr: error.message });
+  }
 }
 
 /** `atoi("12")` */
@@ -80,11 +91,7 @@ export function zeroPadN(number: Value, length: Value, at?: Site): Value {
   return String(asInteger(number, at)).padStart(asInteger(length, at), '0');
 }
 
-/** `JavaTime`: milliseconds, as many of their bits as an integer of TLC holds. */
-export function javaTime(): Value {
-  const milliseconds = surroundingsOr(
-    () => 0,
-    (machine) => machine.milliseconds(),
-  );
-  return milliseconds % 2 ** 31;
+/** `JavaTime`: the low 31 bits of the time in milliseconds. */
+export function javaTime(at?: Site): Value {
+  return surroundingsAt(at).milliseconds() % 2 ** 31;
 }

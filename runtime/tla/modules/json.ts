@@ -1,7 +1,7 @@
 /** The community module Json. */
 import { asFunction, asString, asTuple } from '../coerce.ts';
 import { fail } from '../errors.ts';
-import { readText, writeText } from './io-utils.ts';
+import { linesOf, messageOf, readParsed, writeText } from './files.ts';
 import { TlaFunctionLike } from '../function-like.ts';
 import { makeRecordFromObject } from '../function-literals.ts';
 import { ModelValue, modelValue } from '../model-value.ts';
@@ -49,55 +49,57 @@ export function toJsonObject(v: Value, at?: Site): string {
 /** `ndJsonDeserialize(path)`: one value for each line that is not empty. */
 export function ndJsonDeserialize(path: Value, at?: Site): Value {
   const file = asString(path, at);
-  const values: Value[] = [];
-  readText(file, at)
-    .split('\n')
-    .forEach((line, number) => {
-      if (line.trim() !== '') values.push(parsed(line, `Line ${number + 1} of ${file}`, at));
-    });
-  return TlaTuple.of(values);
+  const remedy = 'Put one JSON value on each line, or read the file with JsonDeserialize.';
+  const valuesOf = (line: string, index: number): readonly Value[] =>
+    line.trim() === '' ? [] : [parsed(line, `Line ${index + 1} of ${file}`, remedy, at)];
+  return readParsed(file, 'NDJSON', (text) => TlaTuple.of(linesOf(text).flatMap(valuesOf)), at);
 }
 
 /** `JsonDeserialize(path)`. */
 export function jsonDeserialize(path: Value, at?: Site): Value {
   const file = asString(path, at);
-  return parsed(readText(file, at), file, at);
+  const remedy = 'Correct the file. If it has one value on each line, use ndJsonDeserialize.';
+  return readParsed(file, 'JSON', (text) => parsed(text, file, remedy, at), at);
 }
 
 /** `JsonSerialize(path, v)`. */
 export function jsonSerialize(path: Value, v: Value, at?: Site): boolean {
-  writeText(asString(path, at), toJson(v, at), at);
+  writeText(asString(path, at), toJson(v, at), 'replace', at);
   return true;
 }
 
 /** `ndJsonSerialize(path, s)`: a line for each element. */
 export function ndJsonSerialize(path: Value, v: Value, at?: Site): boolean {
-  const items = v instanceof TlaSet ? v.toArray(at) : asTuple(v, at).toArray();
-  writeText(asString(path, at), items.map((item) => `${toJson(item, at)}\n`).join(''), at);
+  writeText(asString(path, at), toJsonLines(v, at), 'replace', at);
   return true;
 }
 
-function parsed(text: string, what: string, at: Site | undefined): Value {
+export function toJsonLines(v: Value, at: Site | undefined): string {
+  const items = v instanceof TlaSet ? v.toArray(at) : asTuple(v, at).toArray();
+  return items.map((item) => `${toJson(item, at)}\n`).join('');
+}
+
+const mayHaveLargeNumber = /\d{16}|\d[eE]/;
+const stringsAndNumbers = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+function parsed(text: string, subject: string, remedy: string, at: Site | undefined): Value {
   let data: unknown;
   try {
     data = JSON.parse(text);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    return fail('no-json', `${what} is no JSON: ${why}`, [], at);
+    return fail('no-json', `${subject} is not JSON.\n  ${messageOf(error)}\n  ${remedy}`, [], at);
   }
-  return fromJson(data);
+  if (!mayHaveLargeNumber.test(text)) return fromJson(data);
+  // JSON.parse rounds numbers beyond 2^53, which would make different 64-bit identifiers equal. They become strings.
+  const quoted = (token: string): string =>
+    Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER ? `"${token}"` : token;
+  return fromJson(JSON.parse(text.replace(stringsAndNumbers, quoted)));
 }
 
-/**
- * Objects are records, arrays sequences, null is the model value null. Fractions are cut off, as TLC does; numbers beyond 2^53 are strings of their digits,
- * since most logs have times in them that no spec looks at.
- */
+/** Objects become records, arrays sequences, and null the model value `null`. Fractions are truncated. */
 function fromJson(data: unknown): Value {
   if (data === null) return modelValue('null');
-  if (typeof data === 'number') {
-    const whole = Math.trunc(data);
-    return Number.isSafeInteger(whole) ? whole + 0 : BigInt(whole).toString();
-  }
+  if (typeof data === 'number') return Math.trunc(data) + 0;
   if (typeof data !== 'object') return data as string | boolean;
   if (Array.isArray(data)) return TlaTuple.of(data.map(fromJson));
   return makeRecordFromObject(

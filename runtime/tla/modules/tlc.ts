@@ -93,6 +93,16 @@ export function tlcEval(v: Value): Value {
 
 const registers = new Map<number | string, Value>();
 
+/** Forgets what TLCSet has set, so that one check does not see the registers of another. */
+export function clearRegisters(): void {
+  registers.clear();
+}
+
+/** True after `TLCSet("exit", TRUE)`. */
+export function isExitRequested(): boolean {
+  return registers.get('exit') === true;
+}
+
 /** `TLCGet(i)`: what the process set before, or what the host says of the name. */
 export function tlcGet(register: Value, at?: Site): Value {
   const value = registerValue(register, at);

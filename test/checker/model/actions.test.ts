@@ -83,9 +83,7 @@ describe('ENABLED of any action asks whether there is a state that it leads to',
   });
 
   test('a primed variable must be said to be something before it is read', () => {
-    expect(holds("Inv == ENABLED (x' > 3)")).toMatch(
-      /^x' is read before the action has said what it is.*\n.*Spec\.tla:/,
-    );
+    expect(holds("Inv == ENABLED (x' > 3)")).toMatch(/^x' is read before it has a value.\n.*\n.*Spec\.tla:/);
     expect(holds("Twice == 2 * x\nInv == ENABLED (Twice' = 4)")).toMatch(/^x' is read before/);
     expect(holds('Inv == ENABLED (~UNCHANGED pc)')).toMatch(/^pc' is read before/);
   });
@@ -124,7 +122,7 @@ describe('a specification with actions of its own', () => {
   test('that do not say what all variables are is an error in the action', () => {
     const after = "Odd == x' = x - 1\nMyNext == Odd \\/ Next";
     expect(() => found(after, 'INIT Init\nNEXT MyNext')).toThrow(
-      /does not say what pc' is\n {2}at x' = x - 1/,
+      /does not say what pc' is.\n.*\n {2}at x' = x - 1/,
     );
   });
 

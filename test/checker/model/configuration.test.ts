@@ -278,7 +278,7 @@ describe('what a model tells besides', () => {
 
   test('a module without an algorithm and without variables has nothing to explore', () => {
     expect(problemsOf({ spec: '---- MODULE M ----\nA == 1\n====', config: '' })[0]).toMatch(
-      /^MP801: Module M has nothing to explore/,
+      /^MP801: Module M has nothing to check/,
     );
   });
 });

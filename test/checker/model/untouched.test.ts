@@ -73,10 +73,10 @@ describe('the predicates that a step leaves alone', () => {
     });
   });
 
-  it('are none where the specification has impure operators', () => {
+  it('exclude one that uses an impure operator', () => {
     const noisy = spec.replace('OfNone == 1 + 1 = 2', 'OfNone == TLCGet("level") > 0');
     for (const names of Object.values(untouchedByLabel(modelOf({ spec: noisy, config }))))
-      expect(names).toEqual([]);
+      expect(names).not.toContain('OfNone');
   });
 
   it('are none of an initial state, and none after the successors', () => {

@@ -24,7 +24,7 @@ function withComments(text: string, seed: number): string | undefined {
   return parseModule(new Source('Test.tla', result)).diagnostics.length === 0 ? result : undefined;
 }
 
-const paths = specPaths.filter((path) => path.startsWith('test/oracle') || path.startsWith('specs/locksvc'));
+const paths = specPaths.filter((path) => /^(test\/oracle\/(?!tla\/)|specs\/locksvc)/.test(path));
 
 describe('comments anywhere in an algorithm are kept, and have their places the second time', () => {
   test.each(paths)('%s', (path) => {

@@ -1,0 +1,68 @@
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { Source } from '../compiler/index.ts';
+import { decodeText } from '../compiler/source/index.ts';
+import type { CheckOptions, SpecTexts } from './check.ts';
+import { SpecProblem, checkModel, overridesOf, prepareModel } from './check.ts';
+import { Crew, modulesNamed, specRecipe } from './parallel/index.ts';
+import type { CheckReport } from './report.ts';
+
+/**
+ * Starts the threads of a search by several workers while the spec is still to be prepared by this one. To be handed to `checkModel`, and to be ended
+ * in any case. Undefined where one searches, or if modules cannot be read: that is told when the spec is prepared.
+ */
+export function startCrew(texts: SpecTexts, workers: number): Crew | undefined {
+  if (workers < 2 || texts.surroundings !== undefined) return undefined;
+  const { source, config, deadlock } = texts;
+  let modules: ReadonlyMap<string, Source>;
+  try {
+    modules = modulesNamed(source, texts.findModule);
+  } catch {
+    return undefined;
+  }
+  return new Crew(specRecipe({ source, modules, config, deadlock, overrides: overridesOf(texts) }), workers);
+}
+
+export interface CheckFilesOptions extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config'> {
+  /** Path of the .tla file; modules it extends are looked for beside it. */
+  readonly spec: string;
+  /** Path of the TLC configuration file; without it the spec is checked for deadlock and what the options ask for. */
+  readonly config?: string;
+}
+
+/**
+ * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`. Throws SpecProblem if the spec or its
+ * configuration does not make sense, and what the file system throws; a file that is no text in UTF-8 or UTF-16 is an Error too.
+ */
+export async function check(options: CheckFilesOptions): Promise<CheckReport> {
+  const folder = dirname(options.spec);
+  const texts: SpecTexts = {
+    ...options,
+    source: sourceIn(options.spec),
+    findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
+    config: options.config === undefined ? undefined : sourceIn(options.config),
+  };
+  const crew = options.order === 'depth-first' ? undefined : startCrew(texts, options.workers ?? 1);
+  try {
+    const { value, diagnostics } = prepareModel(texts);
+    if (value === undefined) throw new SpecProblem(diagnostics);
+    return (await checkModel(value, { ...options, crew })).report;
+  } finally {
+    await crew?.end();
+  }
+}
+
+function sourceIn(path: string): Source {
+  const decoded = decodeText(readFileSync(path));
+  if ('problem' in decoded) throw new Error(`cannot read ${path}: ${decoded.problem}`);
+  return new Source(basename(path), decoded.text);
+}
+
+function readIfThere(path: string): Source | undefined {
+  try {
+    return sourceIn(path);
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,17 @@
+import type { Surroundings } from '../runtime/tla/index.ts';
+
+/** Surroundings whose files are the entries of a map, which receives what the spec writes. `./log.ndjson` is the entry `log.ndjson`. */
+export function memorySurroundings(
+  files: Map<string, string> = new Map(),
+  environment: Readonly<Record<string, string>> = {},
+): Surroundings {
+  const nameOf = (path: string): string => path.replace(/^\.\//, '');
+  return {
+    readText: (path) => files.get(nameOf(path)),
+    writeText: (path, text, mode) => {
+      files.set(nameOf(path), (mode === 'append' ? (files.get(nameOf(path)) ?? '') : '') + text);
+    },
+    environment: () => environment,
+    milliseconds: () => Date.now(),
+  };
+}

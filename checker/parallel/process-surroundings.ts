@@ -1,0 +1,20 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { decodeText } from '../../compiler/source/index.ts';
+import type { Surroundings } from '../../runtime/tla/index.ts';
+
+/** The files, environment and clock of this process. Every thread of a check makes its own. */
+export function processSurroundings(): Surroundings {
+  return {
+    readText: (path) => {
+      if (!existsSync(path)) return undefined;
+      const decoded = decodeText(readFileSync(path));
+      if ('problem' in decoded) throw new Error(decoded.problem);
+      return decoded.text;
+    },
+    writeText: (path, text, mode) => {
+      writeFileSync(path, text, { flag: mode === 'append' ? 'a' : 'w' });
+    },
+    environment: () => process.env,
+    milliseconds: () => Date.now(),
+  };
+}
