@@ -10,7 +10,7 @@ DIST := dist/.built
 SOURCES := $(shell find compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -22,7 +22,7 @@ $(MODULES): package.json package-lock.json
 
 install: $(MODULES) ## Install the dependencies
 
-$(DIST): $(MODULES) $(SOURCES) bundle.ts tsconfig.json tsconfig.build.json
+$(DIST): $(MODULES) $(SOURCES) bundle.ts bundle-browser.ts tsconfig.json tsconfig.build.json
 	npm run --silent build
 	@touch $(DIST)
 
@@ -69,6 +69,12 @@ bench-ycsb: $(DIST) ## The same under workloads A to F of YCSB
 bench-checker: $(DIST) ## Measure the checker on raftkvs and the largest specs of the oracle (ARGS='--profile --only Bakery')
 	npx tsx bench/checker.ts $(ARGS)
 
+bench-tla: $(DIST) ## Measure the checker on the large plain TLA+ specs beside TLC's times, and on logs of Raft
+	npx tsx bench/tla.ts
+
+playground: $(MODULES) ## Build site/, a static page that checks specs in the browser
+	npx tsx playground/build.ts site
+
 bench-compiler: $(DIST) ## Measure how the compiler's time grows, and what it takes on raftkvs (ARGS='--only labels --size 300')
 	npx tsx bench/compiler.ts $(ARGS)
 
@@ -93,6 +99,7 @@ lint: $(MODULES) ## Check the architecture, the code and its format
 
 typecheck: $(MODULES) ## Check the types of everything, tests included
 	npx tsc -p tsconfig.json --noEmit
+	npx tsc -p playground --noEmit
 
 format: $(MODULES) ## Format the code
 	npx prettier --write .
@@ -101,4 +108,4 @@ pack: $(DIST) ## Make the npm package
 	npm pack --ignore-scripts
 
 clean: ## Remove what was built
-	rm -rf dist coverage
+	rm -rf site dist coverage

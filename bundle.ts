@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { build } from 'esbuild';
+import { bundleForBrowsers } from './bundle-browser.ts';
 
 /**
  * Writes dist/'s JavaScript anew: some dozens of files instead of one for each module, since hundreds of small files take long to load. The
@@ -26,6 +27,8 @@ const { bin, exports, imports, dependencies } = JSON.parse(readFileSync('package
   unknown
 >;
 const entries = new Set(builtFiles([bin, exports, imports]));
+const browserEntry = 'checker/browser';
+entries.delete(browserEntry);
 
 /**
  * A class that mentions itself is called `_Name` in bundles: `var Name = class _Name { ... }`. Errors, consoles and stack traces show names of
@@ -62,3 +65,4 @@ for (const { path, text } of outputFiles) {
   writeFileSync(path, path.endsWith('.js') ? withNamesOfClasses(text) : text);
 }
 for (const name of builtFiles(bin)) chmodSync(`dist/${name}.js`, 0o755);
+await bundleForBrowsers(`${browserEntry}.ts`, `dist/${browserEntry}.js`);

@@ -8,6 +8,7 @@ import tseslint from 'typescript-eslint';
 const arrows = {
   cli: ['checker', 'compiler', 'runtime'],
   checker: ['compiler', 'runtime'],
+  playground: ['checker'],
   systems: ['generated', 'runtime'],
   generated: [],
   compiler: [],
@@ -73,10 +74,10 @@ const doors = {
   'pino-pretty': ['systems'],
   'prom-client': ['systems'],
   'hdr-histogram-js': ['bench'],
-  esbuild: ['bundle.ts'],
+  esbuild: ['bundle.ts', 'bundle-browser.ts'],
 };
 
-const ours = ['cli', 'checker', 'compiler', 'runtime', 'generated', 'systems', 'test', 'bench'];
+const ours = ['cli', 'playground', 'checker', 'compiler', 'runtime', 'generated', 'systems', 'test', 'bench'];
 const innerFolders = (top) => Object.keys(arrows).filter((folder) => folder.startsWith(`${top}/`));
 
 /** Folders that `from` must not import, as zones of import-x/no-restricted-paths. */
@@ -128,7 +129,7 @@ const doorConfigs = [...new Set(allFolders)].map((folder) => ({
 }));
 
 export default tseslint.config(
-  { ignores: ['dist/', 'generated/', 'node_modules/', 'test/golden/'] },
+  { ignores: ['dist/', 'site/', 'generated/', 'node_modules/', 'test/golden/'] },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   ...tseslint.configs.strict.map((config) => ({ ...config, files: ['**/*.ts'] })),
   {

@@ -34,6 +34,8 @@ export interface FingerprintMemory {
 interface GrowableBuffer extends SharedArrayBuffer {
   readonly maxByteLength: number;
   grow(bytes: number): void;
+  /** Takes the place of `grow` in memory that is not shared. */
+  resize?(bytes: number): void;
 }
 type GrowableConstructor = new (bytes: number, options: { maxByteLength: number }) => GrowableBuffer;
 
@@ -54,9 +56,12 @@ const PIECE_BYTES = 1 << 22;
 const LARGEST_RESERVATION_BYTES = 2 ** 35;
 const SMALLEST_RESERVATION_BYTES = 2 ** 28;
 
+/** A web page has shared memory only if it is cross-origin isolated. One thread does not need it. */
+const Memory = (globalThis.SharedArrayBuffer ?? ArrayBuffer) as SharedArrayBufferConstructor;
+
 /** Address space is reserved, memory is taken as the set grows. */
 function reserve(bytes: number): GrowableBuffer {
-  const Growable = SharedArrayBuffer as unknown as GrowableConstructor;
+  const Growable = Memory as unknown as GrowableConstructor;
   for (let reservation = LARGEST_RESERVATION_BYTES; ; reservation /= 2) {
     try {
       return new Growable(bytes, { maxByteLength: reservation });
@@ -74,7 +79,7 @@ export function newFingerprintMemory(
   overflowPlaces = OVERFLOW_PLACES,
 ): FingerprintMemory {
   const table = reserve((homes + overflowPlaces) * wordsPerPlace(numbered) * WORD_BYTES);
-  const header = new SharedArrayBuffer(HEADER_WORDS * WORD_BYTES);
+  const header = new Memory(HEADER_WORDS * WORD_BYTES);
   new Int32Array(header)[HEADER_HOMES] = homes;
   return { table, header };
 }
@@ -225,7 +230,7 @@ export class FingerprintSet {
 
   #extend(bytes: number): Int32Array {
     try {
-      this.#table.grow(this.#table.byteLength + bytes);
+      (this.#table.resize ?? this.#table.grow).call(this.#table, this.#table.byteLength + bytes);
     } catch (error) {
       throw new FingerprintSetFull(this.#table.byteLength, error);
     }

@@ -119,8 +119,8 @@ describe('what is built', () => {
     expect(targets.filter((file) => !existsSync(join(root, file)))).toEqual([]);
   });
 
-  it('has every module in one file only', () => {
-    const modules = built.flatMap(modulesIn);
+  it('has every module in one file only, apart from the bundle for browsers', () => {
+    const modules = built.filter((file) => file !== 'dist/checker/browser.js').flatMap(modulesIn);
     expect(modules).toContain('runtime/tla/tuple.ts');
     expect(modules.filter((module, index) => modules.indexOf(module) !== index)).toEqual([]);
   });

@@ -1,0 +1,35 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { build } from 'esbuild';
+import type { Plugin } from 'esbuild';
+
+/** Takes `name.browser.ts` for `name.ts` where there is one, and drops the modules that an entry does not use. */
+const forBrowsers: Plugin = {
+  name: 'for-browsers',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^node:/ }, () => ({ external: true, sideEffects: false }));
+    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ resolveDir, path: relative }) => {
+      const path = resolve(resolveDir, relative);
+      const variant = path.replace(/\.ts$/, '.browser.ts');
+      return { path: existsSync(variant) ? variant : path, sideEffects: false };
+    });
+  },
+};
+
+/** Writes an entry with all its libraries as one ES module for browsers. Throws if it needs a module of Node. */
+export async function bundleForBrowsers(entry: string, outfile: string): Promise<void> {
+  const { metafile } = await build({
+    entryPoints: [entry],
+    outfile,
+    bundle: true,
+    format: 'esm',
+    target: 'es2023',
+    mainFields: ['browser', 'module', 'main'],
+    plugins: [forBrowsers],
+    sourcemap: true,
+    sourcesContent: false,
+    metafile: true,
+  });
+  const needed = Object.values(metafile.outputs).flatMap(({ imports }) => imports.map(({ path }) => path));
+  if (needed.length > 0) throw new Error(`${entry} needs ${needed.join(', ')}, which browsers do not have`);
+}

@@ -1,0 +1,25 @@
+/** `host.ts` for browsers: one thread and no files. */
+export { memorySurroundings as hostSurroundings } from './memory-surroundings.ts';
+export { refuseThreads as parallelSearch, refuseThreads as parallelSimulation };
+
+function refuseThreads(): never {
+  throw new Error('Several workers need Node. In a browser, leave out the option workers.');
+}
+
+/** The text itself: browsers hash only asynchronously, and nothing is saved. */
+export function identityOf(text: string): string {
+  return text;
+}
+
+/** Yields through a message, since browsers delay nested timers. */
+export function pause(): Promise<void> {
+  return new Promise((resolve) => {
+    const { port1, port2 } = new MessageChannel();
+    port1.addEventListener('message', () => {
+      port1.close();
+      resolve();
+    });
+    port1.start();
+    port2.postMessage(undefined);
+  });
+}
