@@ -2265,7 +2265,7 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2382
+ * DivergedTerm, raftkvs.tla:2393
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2273,18 +2273,18 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2383 */
+/** DivergedLogs, raftkvs.tla:2394 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2385_40), 1, $2385_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2396_40), 1, $2396_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2387_33)
+      /* value: */ concat('old', toStringOf(number_), $2398_33)
     )
   );
   return (iface.memo[25] ??= makeFunction(
@@ -2292,17 +2292,17 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2389_45)
+      () => equals(i, 1, $2400_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2390_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2389_13
+        : equals(i, 2, $2401_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2400_13
     ),
-    $2388_8
+    $2399_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2394
+ * LogsAfterLoss, raftkvs.tla:2405
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
@@ -2318,13 +2318,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2397_67)),
-              $2397_34
+              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2408_67)),
+              $2408_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2398_46), 1, $2398_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2409_46), 1, $2409_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2335,12 +2335,12 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2400_26) ? 2 : equals(i, 2, $2400_47) ? 0 : 1,
-        $2397_13
+        equals(i, 1, $2411_26) ? 2 : equals(i, 2, $2411_47) ? 0 : 1,
+        $2408_13
       ),
-      $2396_9
+      $2407_9
     ),
-    $2395_5
+    $2406_5
   ));
 }
 
@@ -4641,6 +4641,7 @@ class AServerAppendEntriesFrame extends Frame {
   snapshot!: Resource;
   transfers!: Resource;
   spare!: Resource;
+  isAnswering!: Resource;
   idx: Value = defaultInitValue;
   isOwing: Value = defaultInitValue;
   inBulk: Value = defaultInitValue;
@@ -4648,11 +4649,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1458
-  frame.isOwing = false;
   // raftkvs.tla:1459
-  frame.inBulk = false;
+  frame.isOwing = false;
   // raftkvs.tla:1460
+  frame.inBulk = false;
+  // raftkvs.tla:1461
   frame.heartbeat = false;
 }
 
@@ -4672,46 +4673,46 @@ function AServerAppendEntries_serverAppendEntriesLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1465
+  // raftkvs.tla:1466
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1465_19)) return BLOCKED;
-  // raftkvs.tla:1466
-  if (asBoolean(isOwing, $1466_17)) {
-    // raftkvs.tla:1466
+  if (!equals(state, leader(iface), $1466_19)) return BLOCKED;
+  // raftkvs.tla:1467
+  if (asBoolean(isOwing, $1467_17)) {
+    // raftkvs.tla:1467
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:1467
-  if (asBoolean(inBulk, $1467_17)) {
-    // raftkvs.tla:1467
+  // raftkvs.tla:1468
+  if (asBoolean(inBulk, $1468_17)) {
+    // raftkvs.tla:1468
     isOwing = false;
   } else {
-    // raftkvs.tla:1467
+    // raftkvs.tla:1468
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:1468
-  if (!asBoolean(heartbeat, $1468_18) && !asBoolean(inBulk, $1468_32)) {
-    // raftkvs.tla:1471
+  // raftkvs.tla:1469
+  if (!asBoolean(heartbeat, $1469_18) && !asBoolean(inBulk, $1469_32)) {
+    // raftkvs.tla:1472
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1472
+    // raftkvs.tla:1473
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1472_27) ||
+    if (!(equals(arrived, 0, $1473_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1472_42),
+        subtract(lastIndex(iface, log), commitIndex, $1473_42),
         maxAppendEntries(iface),
-        $1472_42b
+        $1473_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1475
+  // raftkvs.tla:1476
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -4726,10 +4727,10 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1478
+  // raftkvs.tla:1479
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1478_27), $1478_20)) {
+  if (lessOrEqual(idx, len(matchIndex, $1479_27), $1479_20)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -4737,23 +4738,23 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1480
+    // raftkvs.tla:1481
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $1480_21) || notEquals(state, leader(iface), $1480_36))) {
-      // raftkvs.tla:1482
+    if (!(equals(idx, srvId, $1481_21) || notEquals(state, leader(iface), $1481_36))) {
+      // raftkvs.tla:1483
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $1482_28) && !asBoolean(heartbeat, $1482_53) && !asBoolean(inBulk, $1482_67)) {
-        // raftkvs.tla:1484
-        if (!asBoolean(isOwing, $1484_26)) {
-          // raftkvs.tla:1485
-          isOwing = true;
+      if (memberOf(idx, spare, $1483_28) && !asBoolean(heartbeat, $1483_53) && !asBoolean(inBulk, $1483_67)) {
+        // raftkvs.tla:1485
+        if (!asBoolean(isOwing, $1485_26)) {
           // raftkvs.tla:1486
+          isOwing = true;
+          // raftkvs.tla:1487
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1489
+        // raftkvs.tla:1490
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -4764,16 +4765,16 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $1494_33));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $1495_33));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $1496_32), 1, $1496_32b));
-        // raftkvs.tla:1499
+        const prev = lazy(() => subtract(applyFunction(next, idx, $1497_32), 1, $1497_32b));
+        // raftkvs.tla:1500
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $1499_63), $1499_55) &&
-            lessThan(match(), fieldOf(config, 'index', $1499_89), $1499_81))) {
-          // raftkvs.tla:1500
-          if (asBoolean(heartbeat, $1500_33) && asBoolean(sendPulses(iface), $1500_46)) {
+          (memberOf(idx, fieldOf(config, 'leaving', $1500_63), $1500_55) &&
+            lessThan(match(), fieldOf(config, 'index', $1500_89), $1500_81))) {
+          // raftkvs.tla:1501
+          if (asBoolean(heartbeat, $1501_33) && asBoolean(sendPulses(iface), $1501_46)) {
             // raftkvs.tla:656
             if (asBoolean(exploreFail(iface), $656_13)) {
               // raftkvs.tla:657
@@ -4805,27 +4806,27 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:1503
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1503_41), $1503_33)) {
-            // raftkvs.tla:1508
-            const entries = equals(match(), prev(), $1508_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+          // raftkvs.tla:1504
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1504_41), $1504_33)) {
             // raftkvs.tla:1509
-            if (notEquals(entries, emptyTuple, $1509_41)) {
-              // raftkvs.tla:1510
+            const entries = equals(match(), prev(), $1509_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:1510
+            if (notEquals(entries, emptyTuple, $1510_41)) {
+              // raftkvs.tla:1511
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $1510_90), $1510_83), 1, $1510_83b),
-                  $1510_61
+                  () => add(add(prev(), len(entries, $1511_90), $1511_83), 1, $1511_83b),
+                  $1511_61
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:1512
-            if (asBoolean(heartbeat, $1512_41) || notEquals(entries, emptyTuple, $1512_54)) {
+            // raftkvs.tla:1513
+            if (asBoolean(heartbeat, $1513_41) || notEquals(entries, emptyTuple, $1513_54)) {
               // raftkvs.tla:656
               if (asBoolean(exploreFail(iface), $656_13)) {
                 // raftkvs.tla:657
@@ -4871,16 +4872,16 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $1518_40)) {
-            // raftkvs.tla:1518
-            // raftkvs.tla:1520
+          } else if (asBoolean(heartbeat, $1519_40)) {
+            // raftkvs.tla:1519
+            // raftkvs.tla:1521
             const under = iface.readAt(frame.transfers, srvId);
             if (under === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent = lazy(
-              () => inDomain(idx, under, $1522_55, $1522_47)
-                ? applyFunction(under, idx, $1522_73)
+              () => inDomain(idx, under, $1523_55, $1523_47)
+                ? applyFunction(under, idx, $1523_73)
                 : newTransfer(iface, snapshot)
             );
             // raftkvs.tla:656
@@ -4897,8 +4898,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent(), 'snapshot', $1525_71),
-                        fieldOf(sent(), 'part', $1525_86),
+                        fieldOf(sent(), 'snapshot', $1526_71),
+                        fieldOf(sent(), 'part', $1526_86),
                         emptyTuple,
                         srvId,
                         idx
@@ -4927,8 +4928,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent(), 'snapshot', $1525_71),
-                    fieldOf(sent(), 'part', $1525_86),
+                    fieldOf(sent(), 'snapshot', $1526_71),
+                    fieldOf(sent(), 'part', $1526_86),
                     emptyTuple,
                     srvId,
                     idx
@@ -4943,28 +4944,32 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:1532
-    idx = add(idx, 1, $1532_24);
+    // raftkvs.tla:1533
+    idx = add(idx, 1, $1533_24);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1534
-  heartbeat = false;
   // raftkvs.tla:1535
+  heartbeat = false;
+  // raftkvs.tla:1536
   inBulk = false;
-  // raftkvs.tla:1537
+  // raftkvs.tla:1538
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1537_17)) {
-    // raftkvs.tla:1538
+  if (equals(state, leader(iface), $1538_17)) {
+    // raftkvs.tla:1539
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1539
-    if (lessThan(applyFunction(matched, srvId, $1539_25), lastIndex(iface, xlog), $1539_25b)) {
-      // raftkvs.tla:1540
+    // raftkvs.tla:1540
+    if (lessThan(applyFunction(matched, srvId, $1540_25), lastIndex(iface, xlog), $1540_25b)) {
+      // raftkvs.tla:1542
+      const isAnswering = iface.readAt(frame.isAnswering, srvId);
+      if (isAnswering === undefined) return BLOCKED;
+      if (!!asBoolean(isAnswering, $1542_32)) return BLOCKED;
+      // raftkvs.tla:1543
       if (!iface.writeAt(
         frame.plog,
         srvId,
@@ -4973,17 +4978,17 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1541_71), 1, $1541_71b),
+            add(applyFunction(matched, srvId, $1544_71), 1, $1544_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1542
+      // raftkvs.tla:1545
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1542_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1545_46)
       ))
         return BLOCKED;
     }
@@ -5020,11 +5025,12 @@ class AServerAdvanceCommitIndexFrame extends Frame {
   members!: Resource;
   joining!: Resource;
   spare!: Resource;
+  isAnswering!: Resource;
   newCommitIndex: Value = defaultInitValue;
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1563
+  // raftkvs.tla:1567
   frame.newCommitIndex = 0;
 }
 
@@ -5041,11 +5047,11 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1568
+  // raftkvs.tla:1572
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1568_19)) return BLOCKED;
-  // raftkvs.tla:1569
+  if (!equals(state, leader(iface), $1572_19)) return BLOCKED;
+  // raftkvs.tla:1573
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -5055,46 +5061,53 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1571_35), matchIndex, joining);
-    // raftkvs.tla:1574
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1575_35), matchIndex, joining);
+    // raftkvs.tla:1578
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $1574_42),
-          (k) => greaterThan(applyFunction(matched, k, $1574_59), committed, $1574_59b),
-          $1574_35,
-          $1574_23
+          domain(matched, $1578_42),
+          (k) => greaterThan(applyFunction(matched, k, $1578_59), committed, $1578_59b),
+          $1578_35,
+          $1578_23
         ),
         2,
-        $1574_23b
+        $1578_23b
       ),
-      cardinality(domain(matched, $1574_103), $1574_91),
-      $1574_23c
+      cardinality(domain(matched, $1578_103), $1578_91),
+      $1578_23c
     ))
       return BLOCKED;
-    // raftkvs.tla:1575
+    // raftkvs.tla:1579
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:1576
-    if (!greaterThan(agreed, committed, $1576_27)) return BLOCKED;
-    // raftkvs.tla:1578
+    // raftkvs.tla:1580
+    if (!greaterThan(agreed, committed, $1580_27)) return BLOCKED;
+    // raftkvs.tla:1582
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1578_27)) return BLOCKED;
-    // raftkvs.tla:1579
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1582_27)) return BLOCKED;
+    // raftkvs.tla:1583
     newCommitIndex = agreed;
-    // raftkvs.tla:1580
-    if (asBoolean(thrifty(iface), $1580_25)) {
-      // raftkvs.tla:1580
+    // raftkvs.tla:1584
+    if (asBoolean(thrifty(iface), $1584_25)) {
+      // raftkvs.tla:1585
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $1580_59),
-          (k) => lessThan(applyFunction(matched, k, $1580_76), agreed, $1580_76b),
-          $1580_52
+          domain(matched, $1585_48),
+          (k) => lessThan(applyFunction(matched, k, $1585_65), agreed, $1585_65b),
+          $1585_41
         )
+      ))
+        return BLOCKED;
+      // raftkvs.tla:1586
+      if (!iface.writeAt(
+        frame.isAnswering,
+        srvId,
+        lessOrEqual(subtract(agreed, committed, $1586_47), maxAppendEntries(iface), $1586_47b)
       ))
         return BLOCKED;
     }
@@ -5106,10 +5119,10 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1587
+  // raftkvs.tla:1594
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1587_20)) {
+  if (lessThan(commitIndex, newCommitIndex, $1594_20)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -5117,67 +5130,67 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1589
+    // raftkvs.tla:1596
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1593_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1600_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1594_29) ? far() : add(from_, 1, $1594_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1601_29) ? far() : add(from_, 1, $1601_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1595_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1602_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1598
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1598_34))) return BLOCKED;
-      // raftkvs.tla:1599
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1599_40))) return BLOCKED;
-      // raftkvs.tla:1600
+      // raftkvs.tla:1605
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1605_34))) return BLOCKED;
+      // raftkvs.tla:1606
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1606_40))) return BLOCKED;
+      // raftkvs.tla:1607
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1601
-      if (equals(fieldOf(entry(), 'term', $1601_25), ownTerm(), $1601_25b)) {
-        // raftkvs.tla:1602
+      // raftkvs.tla:1608
+      if (equals(fieldOf(entry(), 'term', $1608_25), ownTerm(), $1608_25b)) {
+        // raftkvs.tla:1609
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1602_63)),
-          lazy(() => applyFunction(applied, 2, $1602_75)),
+          lazy(() => applyFunction(applied, 1, $1609_63)),
+          lazy(() => applyFunction(applied, 2, $1609_75)),
           () => srvId
         );
-        // raftkvs.tla:1603
-        if (greaterThan(len(answer_2, $1603_33), 0, $1603_33b)) {
-          // raftkvs.tla:1604
+        // raftkvs.tla:1610
+        if (greaterThan(len(answer_2, $1610_33), 0, $1610_33b)) {
+          // raftkvs.tla:1611
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1604_37), 'type', $1604_37b),
+            fieldOf(fieldOf(entry(), 'cmd', $1611_37), 'type', $1611_37b),
             openSession(iface),
-            $1604_37c
+            $1611_37c
           ) ||
             equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1604_69), 'type', $1604_69b),
+              fieldOf(fieldOf(entry(), 'cmd', $1611_69), 'type', $1611_69b),
               changeServer(iface),
-              $1604_69c
+              $1611_69c
             )) {
-            // raftkvs.tla:1605
+            // raftkvs.tla:1612
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1605_41),
-              withServers(iface, applyFunction(answer_2, 1, $1605_70), members_2)
+              fieldOf(entry(), 'client', $1612_41),
+              withServers(iface, applyFunction(answer_2, 1, $1612_70), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:1607
+            // raftkvs.tla:1614
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1607_41),
-              applyFunction(answer_2, 1, $1607_58)
+              fieldOf(entry(), 'client', $1614_41),
+              applyFunction(answer_2, 1, $1614_58)
             ))
               return BLOCKED;
           }
@@ -5186,7 +5199,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1616
+  // raftkvs.tla:1621
+  if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
+  // raftkvs.tla:1624
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5195,9 +5210,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1616_20) &&
+  if (equals(state, leader(iface), $1624_20) &&
     isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1618_20), commitIndex_2, $1618_20b)) {
+    lessOrEqual(fieldOf(members_3, 'index', $1626_20), commitIndex_2, $1626_20b)) {
     // raftkvs.tla:689
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
@@ -5252,7 +5267,7 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1642
+  // raftkvs.tla:1650
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5260,55 +5275,55 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1644
+    // raftkvs.tla:1652
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1644_24) &&
-      equals(state, candidate(iface), $1645_24) &&
+    if (asBoolean(signal, $1652_24) &&
+      equals(state, candidate(iface), $1653_24) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1647
+      // raftkvs.tla:1655
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1647_55), $1647_48),
-          () => add(lastIndex(iface, xlog), 1, $1647_74),
-          $1647_41
+          domain(fieldOf(config, 'servers', $1655_55), $1655_48),
+          () => add(lastIndex(iface, xlog), 1, $1655_74),
+          $1655_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1648
+      // raftkvs.tla:1656
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1648_56), $1648_49),
-          (j) => equals(j, srvId, $1648_78) ? lastIndex(iface, xlog) : 0,
-          $1648_42
+          domain(fieldOf(config, 'servers', $1656_56), $1656_49),
+          (j) => equals(j, srvId, $1656_78) ? lastIndex(iface, xlog) : 0,
+          $1656_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1649
-      if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1650
-      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1652
-      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1653
-      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1654
-      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1655
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1655_41))) return BLOCKED;
-      // raftkvs.tla:1656
-      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
       // raftkvs.tla:1657
-      if (greaterThan(fieldOf(config, 'index', $1657_25), 0, $1657_25b)) {
-        // raftkvs.tla:1659
+      if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
+      // raftkvs.tla:1658
+      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
+      // raftkvs.tla:1660
+      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+      // raftkvs.tla:1661
+      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
+      // raftkvs.tla:1662
+      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+      // raftkvs.tla:1663
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1663_41))) return BLOCKED;
+      // raftkvs.tla:1664
+      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:1665
+      if (greaterThan(fieldOf(config, 'index', $1665_25), 0, $1665_25b)) {
+        // raftkvs.tla:1667
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5318,7 +5333,7 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1661
+      // raftkvs.tla:1669
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
       // raftkvs.tla:646
       if (asBoolean(debug(iface), $646_13)) {
@@ -5363,33 +5378,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1681
+  // raftkvs.tla:1689
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1681_28));
-    // raftkvs.tla:1682
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1689_28));
+    // raftkvs.tla:1690
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1682_21)) {
-      // raftkvs.tla:1684
+    if (notEquals(state, leader(iface), $1690_21)) {
+      // raftkvs.tla:1692
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1684_27), nil(iface), $1684_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1685_28), 0, $1685_28b)) {
-      // raftkvs.tla:1685
-      // raftkvs.tla:1688
+      if (!notEquals(fieldOf(changesCh, 'msource', $1692_27), nil(iface), $1692_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1693_28), 0, $1693_28b)) {
+      // raftkvs.tla:1693
+      // raftkvs.tla:1696
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1689
-        if (!equals(fieldOf(known, 'old', $1689_31), emptySet, $1689_31b)) return BLOCKED;
-        // raftkvs.tla:1690
-        if (notEquals(fieldOf(known, 'new', $1690_29), founders(iface), $1690_29b)) {
-          // raftkvs.tla:1690
+        // raftkvs.tla:1697
+        if (!equals(fieldOf(known, 'old', $1697_31), emptySet, $1697_31b)) return BLOCKED;
+        // raftkvs.tla:1698
+        if (notEquals(fieldOf(known, 'new', $1698_29), founders(iface), $1698_29b)) {
+          // raftkvs.tla:1698
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1690_59)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1698_59)) return BLOCKED;
         }
       }
       // raftkvs.tla:738
@@ -5399,7 +5414,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $1692_35),
+          except(config(), 'cluster', incarnation, $1700_35),
           'index',
           () => add(lastIndex(iface, xlog), 1, $738_69),
           $738_44
@@ -5451,13 +5466,13 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
       // raftkvs.tla:745
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1694
+      // raftkvs.tla:1702
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:1695
+          // raftkvs.tla:1703
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1695_65));
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1703_65));
           // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -5472,7 +5487,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1697
+          // raftkvs.tla:1705
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -5481,38 +5496,38 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (heard === undefined) return BLOCKED;
           const working = lazy(
             () => setFilter(
-              unionWith(union(reachable, heard, $1699_50), srvId, $1699_50b),
-              (j) => !inDomain(j, learners, $1700_54, $1700_48) ||
+              unionWith(union(reachable, heard, $1707_50), srvId, $1707_50b),
+              (j) => !inDomain(j, learners, $1708_54, $1708_48) ||
                 equals(
-                  fieldOf(applyFunction(learners, j, $1700_73), 'name', $1700_73b),
+                  fieldOf(applyFunction(learners, j, $1708_73), 'name', $1708_73b),
                   fieldOf(
-                    applyFunction(fieldOf(config(), 'incarnations', $1700_92), j, $1700_92b),
+                    applyFunction(fieldOf(config(), 'incarnations', $1708_92), j, $1708_92b),
                     'name',
-                    $1700_92c
+                    $1708_92c
                   ),
-                  $1700_73c
+                  $1708_73c
                 ),
-              $1699_43
+              $1707_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1701_59),
-              lazy(() => fieldOf(cmd(), 'value', $1701_71)),
+              fieldOf(cmd(), 'server', $1709_59),
+              lazy(() => fieldOf(cmd(), 'value', $1709_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1702_41) &&
+            () => equals(refusal_2(), noValue(iface), $1710_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1702_80),
-                fieldOf(sm, 'sessions', $1702_97)
+                fieldOf(request, 'msource', $1710_80),
+                fieldOf(sm, 'sessions', $1710_97)
               )
           );
           // raftkvs.tla:738
@@ -5524,8 +5539,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1704_80)),
-                  fieldOf(cmd(), 'value', $1704_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1712_80)),
+                  fieldOf(cmd(), 'value', $1712_92)
                 )
                 : config(),
               'index',
@@ -5546,9 +5561,9 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1705_47),
+                    /* client: */ fieldOf(request, 'msource', $1713_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1705_64),
+                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1713_64),
                       record$34(/* members: */ indexed),
                       $741_49
                     )
@@ -5581,26 +5596,26 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         case 1: {
-          // raftkvs.tla:1710
+          // raftkvs.tla:1718
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1710_37);
-          const j_count = elementCount(j_set, $1710_37);
+          const j_set = domain(joining, $1718_37);
+          const j_count = elementCount(j_set, $1718_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1710_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1718_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1710_67), 'name', $1710_67b));
-          // raftkvs.tla:1711
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1718_67), 'name', $1718_67b));
+          // raftkvs.tla:1719
           if (!(isMember(iface, config(), j) &&
             notEquals(
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1711_58), j, $1711_58b),
+                applyFunction(fieldOf(config(), 'incarnations', $1719_58), j, $1719_58b),
                 'name',
-                $1711_58c
+                $1719_58c
               ),
               name(),
-              $1711_58d
+              $1719_58d
             )))
             return BLOCKED;
           // raftkvs.tla:732
@@ -5617,18 +5632,18 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1713
+          // raftkvs.tla:1721
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1713_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1721_72))
           );
           // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1714_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1722_47),
               'index',
               () => add(lastIndex(iface, xlog), 1, $738_69),
               $738_44
@@ -5682,19 +5697,19 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         default: {
-          // raftkvs.tla:1719
+          // raftkvs.tla:1727
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1719_51), $1719_44),
-              fieldOf(config(), 'voters', $1719_68),
-              $1719_44b
+              domain(fieldOf(config(), 'servers', $1727_51), $1727_44),
+              fieldOf(config(), 'voters', $1727_68),
+              $1727_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1719_37
+            $1727_37
           );
-          const j_count = elementCount(j_set, $1719_37);
+          const j_count = elementCount(j_set, $1727_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1719_37);
+          const j = elementAt(j_set, iface.choose(2, j_count), $1727_37);
           // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -5709,47 +5724,47 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1721
+          // raftkvs.tla:1729
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          if (!(!inDomain(j, joining, $1721_41, $1721_35) ||
+          if (!(!inDomain(j, joining, $1729_41, $1729_35) ||
             equals(
-              fieldOf(applyFunction(joining_2, j, $1721_66), 'name', $1721_66b),
+              fieldOf(applyFunction(joining_2, j, $1729_66), 'name', $1729_66b),
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1721_91), j, $1721_91b),
+                applyFunction(fieldOf(config(), 'incarnations', $1729_91), j, $1729_91b),
                 'name',
-                $1721_91c
+                $1729_91c
               ),
-              $1721_66c
+              $1729_66c
             )))
             return BLOCKED;
-          // raftkvs.tla:1722
+          // raftkvs.tla:1730
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1722_35),
+            applyFunction(matchIndex, j, $1730_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1722_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1722_81)
+              fieldOf(config(), 'index', $1730_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1730_81)
             ),
-            $1722_35b
+            $1730_35b
           ))
             return BLOCKED;
-          // raftkvs.tla:1723
+          // raftkvs.tla:1731
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1723_45))) return BLOCKED;
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1731_45))) return BLOCKED;
           // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1724_69), $1724_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1732_69), $1732_43),
               'index',
               () => add(lastIndex(iface, xlog), 1, $738_69),
               $738_44
@@ -5831,7 +5846,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1740
+  // raftkvs.tla:1748
   frame.greeted = emptySet;
 }
 
@@ -5845,58 +5860,58 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1745
+  // raftkvs.tla:1753
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1746
+    // raftkvs.tla:1754
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1748
+        // raftkvs.tla:1756
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1748_27) &&
-          notEquals(fieldOf(config, 'cluster', $1748_55), unknown_(iface), $1748_55b)))
+        if (!(equals(cluster, unknown_(iface), $1756_27) &&
+          notEquals(fieldOf(config, 'cluster', $1756_55), unknown_(iface), $1756_55b)))
           return BLOCKED;
-        // raftkvs.tla:1749
+        // raftkvs.tla:1757
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1749_49), $1749_27)) return BLOCKED;
-        // raftkvs.tla:1750
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1750_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1757_49), $1757_27)) return BLOCKED;
+        // raftkvs.tla:1758
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1758_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1753
+        // raftkvs.tla:1761
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1753_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1753_64), $1753_57, $1753_47)))
+        if (!(asBoolean(isLearner, $1761_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1761_64), $1761_57, $1761_47)))
           return BLOCKED;
-        // raftkvs.tla:1754
+        // raftkvs.tla:1762
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1754_27), srvId, $1754_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1762_27), srvId, $1762_27b),
             'name',
-            $1754_27c
+            $1762_27c
           ),
           incarnation,
-          $1754_27d
+          $1762_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1755
+        // raftkvs.tla:1763
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1755_49), srvId, $1755_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1763_49), srvId, $1763_49b),
             'index',
-            $1755_49c
+            $1763_49c
           ),
-          $1755_27
+          $1763_27
         ))
           return BLOCKED;
         // raftkvs.tla:683
@@ -5906,12 +5921,12 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:1759
+        // raftkvs.tla:1767
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1759_27) && asBoolean(isVouchedFor, $1759_47))) return BLOCKED;
+        if (!(asBoolean(isLearner, $1767_27) && asBoolean(isVouchedFor, $1767_47))) return BLOCKED;
         // raftkvs.tla:683
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
         // raftkvs.tla:684
@@ -5919,73 +5934,73 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:1764
+        // raftkvs.tla:1772
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1764_27) && memberOf(srvId, founders(iface), $1764_47))) return BLOCKED;
-        // raftkvs.tla:1765
+        if (!(asBoolean(isLearner, $1772_27) && memberOf(srvId, founders(iface), $1772_47))) return BLOCKED;
+        // raftkvs.tla:1773
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1765_27)) return BLOCKED;
-        // raftkvs.tla:1766
+        if (!equals(lastIndex(iface, log), 0, $1773_27)) return BLOCKED;
+        // raftkvs.tla:1774
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1766_35);
-        // raftkvs.tla:1767
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1774_35);
+        // raftkvs.tla:1775
         if (!forAll(
-          domain(known, $1767_40),
-          (j) => notEquals(applyFunction(known, j, $1767_55), 'data', $1767_55b),
-          $1767_31
+          domain(known, $1775_40),
+          (j) => notEquals(applyFunction(known, j, $1775_55), 'data', $1775_55b),
+          $1775_31
         ))
           return BLOCKED;
-        // raftkvs.tla:1768
-        if (subsetOf(contacts(iface), domain(known, $1768_48), $1768_29)) {
+        // raftkvs.tla:1776
+        if (subsetOf(contacts(iface), domain(known, $1776_48), $1776_29)) {
           // raftkvs.tla:683
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:684
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1770
+          // raftkvs.tla:1778
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1772
+          // raftkvs.tla:1780
           switch (iface.choose(1, 3)) {
             case 0: {
-              // raftkvs.tla:1773
+              // raftkvs.tla:1781
               if (!hasQuorum$lazy(
                 iface,
                 config,
                 lazy(
                   () => setFilter(
-                    domain(known, $1773_64),
-                    (j) => equals(applyFunction(known, j, $1773_79), 'new', $1773_79b),
-                    $1773_57
+                    domain(known, $1781_64),
+                    (j) => equals(applyFunction(known, j, $1781_79), 'new', $1781_79b),
+                    $1781_57
                   )
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1774
+              // raftkvs.tla:1782
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1774_39)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1782_39)) return BLOCKED;
               // raftkvs.tla:683
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:684
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1776
+              // raftkvs.tla:1784
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             case 1: {
-              // raftkvs.tla:1778
+              // raftkvs.tla:1786
               const j_set = difference(
                 contacts(iface),
-                union(domain(known, $1778_57), greeted, $1778_57b),
-                $1778_45
+                union(domain(known, $1786_57), greeted, $1786_57b),
+                $1786_45
               );
-              const j_count = elementCount(j_set, $1778_45);
+              const j_count = elementCount(j_set, $1786_45);
               if (j_count === 0) return BLOCKED;
-              const j = elementAt(j_set, iface.choose(2, j_count), $1778_45);
-              // raftkvs.tla:1779
+              const j = elementAt(j_set, iface.choose(2, j_count), $1786_45);
+              // raftkvs.tla:1787
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
               if (!isNew(iface, versions, j)) return BLOCKED;
@@ -6090,19 +6105,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   }
                 }
               }
-              // raftkvs.tla:1781
-              greeted = unionWith(greeted, j, $1781_48);
-              // raftkvs.tla:1782
+              // raftkvs.tla:1789
+              greeted = unionWith(greeted, j, $1789_48);
+              // raftkvs.tla:1790
               if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1785
+              // raftkvs.tla:1793
               const joinTimeout = iface.read(frame.joinTimeout);
               if (joinTimeout === undefined) return BLOCKED;
-              if (!(notEquals(greeted, emptySet, $1785_39) && asBoolean(joinTimeout, $1785_55)))
+              if (!(notEquals(greeted, emptySet, $1793_39) && asBoolean(joinTimeout, $1793_55)))
                 return BLOCKED;
-              // raftkvs.tla:1786
+              // raftkvs.tla:1794
               greeted = emptySet;
             }
           }
@@ -6144,15 +6159,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1805
+  // raftkvs.tla:1813
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1807
-    if (!greaterThan(fieldOf(config, 'index', $1807_23), 0, $1807_23b)) return BLOCKED;
-    // raftkvs.tla:1808
+    // raftkvs.tla:1815
+    if (!greaterThan(fieldOf(config, 'index', $1815_23), 0, $1815_23b)) return BLOCKED;
+    // raftkvs.tla:1816
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6160,7 +6175,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1811_34) ? applyFunction(matchIndex, srvId, $1811_61) : committed
+      () => equals(state, leader(iface), $1819_34) ? applyFunction(matchIndex, srvId, $1819_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6169,12 +6184,12 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1818
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1818_35), $1818_27) &&
-      greaterOrEqual(written(), committed, $1818_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1818_73), committed, $1818_73b)))
+    // raftkvs.tla:1826
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1826_35), $1826_27) &&
+      greaterOrEqual(written(), committed, $1826_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1826_73), committed, $1826_73b)))
       return BLOCKED;
-    // raftkvs.tla:1819
+    // raftkvs.tla:1827
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
@@ -6187,26 +6202,26 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1824
+    // raftkvs.tla:1832
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$37(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1824_70), $1824_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1832_70), $1832_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1825
+    // raftkvs.tla:1833
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1825_25) &&
+    if (equals(state_2, leader(iface), $1833_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1825_69), $1825_62), $1825_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1833_69), $1833_62), $1833_50),
         maxSessions(iface),
-        $1825_50b
+        $1833_50b
       )) {
-      // raftkvs.tla:1827
+      // raftkvs.tla:1835
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6219,16 +6234,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1828_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1836_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1829
+      // raftkvs.tla:1837
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1831
+      // raftkvs.tla:1839
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6245,14 +6260,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1841
+  // raftkvs.tla:1849
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1843
+  // raftkvs.tla:1851
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6276,25 +6291,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1848
+  // raftkvs.tla:1856
   frame.servers = contacts(iface);
-  // raftkvs.tla:1849
+  // raftkvs.tla:1857
   frame.leader = nil(iface);
-  // raftkvs.tla:1852
+  // raftkvs.tla:1860
   frame.reqIdx = 0;
-  // raftkvs.tla:1853
+  // raftkvs.tla:1861
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1857
+  // raftkvs.tla:1865
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1858
-  reqIdx = add(reqIdx, 1, $1858_23);
+  // raftkvs.tla:1866
+  reqIdx = add(reqIdx, 1, $1866_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6306,44 +6321,44 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const req = frame.req;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1861
-  if (equals(leader_2, nil(iface), $1861_17)) {
-    // raftkvs.tla:1862
+  // raftkvs.tla:1869
+  if (equals(leader_2, nil(iface), $1869_17)) {
+    // raftkvs.tla:1870
     const i_set = servers;
-    const i_count = elementCount(i_set, $1862_29);
+    const i_count = elementCount(i_set, $1870_29);
     if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1862_29);
-    // raftkvs.tla:1864
+    const i = elementAt(i_set, iface.choose(0, i_count), $1870_29);
+    // raftkvs.tla:1872
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs.tla:1864
+        // raftkvs.tla:1872
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1864_37)) return BLOCKED;
+        if (!!asBoolean(fd, $1872_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1864
+        // raftkvs.tla:1872
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1864_57)) return BLOCKED;
+        if (!asBoolean(timeout, $1872_57)) return BLOCKED;
       }
     }
-    // raftkvs.tla:1865
+    // raftkvs.tla:1873
     leader_2 = i;
   }
-  // raftkvs.tla:1868
-  if (equals(session, nil(iface), $1868_17)) {
-    // raftkvs.tla:1869
+  // raftkvs.tla:1876
+  if (equals(session, nil(iface), $1876_17)) {
+    // raftkvs.tla:1877
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
-    if (memberOf(leader_2, fieldOf(versions, 'old', $1869_32), $1869_21)) {
-      // raftkvs.tla:1869
-      session = fieldOf(req, 'session', $1869_59);
+    if (memberOf(leader_2, fieldOf(versions, 'old', $1877_32), $1877_21)) {
+      // raftkvs.tla:1877
+      session = fieldOf(req, 'session', $1877_59);
     }
   }
-  // raftkvs.tla:1871
-  if (notEquals(session, nil(iface), $1871_17) && isOfFirstVersion(iface, req)) {
+  // raftkvs.tla:1879
+  if (notEquals(session, nil(iface), $1879_17) && isOfFirstVersion(iface, req)) {
     // raftkvs.tla:656
     if (asBoolean(exploreFail(iface), $656_13)) {
       // raftkvs.tla:657
@@ -6374,13 +6389,13 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1873
+    // raftkvs.tla:1881
     if (!iface.write(frame.timeout, true)) return BLOCKED;
     frame.leader = leader_2;
     frame.session = session;
     return label$AClient_receiveResponse;
   } else {
-    // raftkvs.tla:1874
+    // raftkvs.tla:1882
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
     if (isNew(iface, versions, leader_2)) {
@@ -6393,12 +6408,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             if (!iface.writeAt(
               frame.net,
               leader_2,
-              equals(session, nil(iface), $1876_25)
+              equals(session, nil(iface), $1884_25)
                 ? clientRequest(
                   iface,
                   openSessionCommand(iface, req),
                   nil(iface),
-                  fieldOf(req, 'nonce', $1876_88),
+                  fieldOf(req, 'nonce', $1884_88),
                   iface.self,
                   leader_2
                 )
@@ -6419,12 +6434,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         if (!iface.writeAt(
           frame.net,
           leader_2,
-          equals(session, nil(iface), $1876_25)
+          equals(session, nil(iface), $1884_25)
             ? clientRequest(
               iface,
               openSessionCommand(iface, req),
               nil(iface),
-              fieldOf(req, 'nonce', $1876_88),
+              fieldOf(req, 'nonce', $1884_88),
               iface.self,
               leader_2
             )
@@ -6432,21 +6447,21 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1878
+      // raftkvs.tla:1886
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:1881
+      // raftkvs.tla:1889
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1881_23)) return BLOCKED;
-      // raftkvs.tla:1882
+      if (!asBoolean(timeout, $1889_23)) return BLOCKED;
+      // raftkvs.tla:1890
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:1883
+      // raftkvs.tla:1891
       leader_2 = nil(iface);
-      // raftkvs.tla:1884
+      // raftkvs.tla:1892
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6461,77 +6476,77 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1888
+  // raftkvs.tla:1896
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1889
+      // raftkvs.tla:1897
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1890
+      // raftkvs.tla:1898
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $1890_48);
-      // raftkvs.tla:1891
+      const result = fieldOf(message, 'mresponse', $1898_48);
+      // raftkvs.tla:1899
       resp = nil(iface);
-      // raftkvs.tla:1892
-      if (notEquals(fieldOf(result, 'session', $1892_25), session, $1892_25b) ||
+      // raftkvs.tla:1900
+      if (notEquals(fieldOf(result, 'session', $1900_25), session, $1900_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $1892_53),
-          equals(session, nil(iface), $1892_70) ? fieldOf(req, 'nonce', $1892_89) : reqIdx,
-          $1892_53b
+          fieldOf(result, 'idx', $1900_53),
+          equals(session, nil(iface), $1900_70) ? fieldOf(req, 'nonce', $1900_89) : reqIdx,
+          $1900_53b
         )) {
-        // raftkvs.tla:1894
+        // raftkvs.tla:1902
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs.tla:1896
-        leader_2 = fieldOf(message, 'mleaderHint', $1896_35);
-        // raftkvs.tla:1897
-        if (inDomain('mservers', message, $1897_44, $1897_29)) {
-          // raftkvs.tla:1898
+        // raftkvs.tla:1904
+        leader_2 = fieldOf(message, 'mleaderHint', $1904_35);
+        // raftkvs.tla:1905
+        if (inDomain('mservers', message, $1905_44, $1905_29)) {
+          // raftkvs.tla:1906
           servers = union(
             servers,
             setFilter(
-              domain(fieldOf(message, 'mservers', $1898_67), $1898_60),
+              domain(fieldOf(message, 'mservers', $1906_67), $1906_60),
               (j) => notEquals(
-                applyFunction(fieldOf(message, 'mservers', $1898_86), j, $1898_86b),
+                applyFunction(fieldOf(message, 'mservers', $1906_86), j, $1906_86b),
                 removed(iface),
-                $1898_86c
+                $1906_86c
               ),
-              $1898_53
+              $1906_53
             ),
-            $1898_40
+            $1906_40
           );
         }
-        // raftkvs.tla:1900
-        if (!asBoolean(fieldOf(message, 'msuccess', $1900_30), $1900_30) &&
-          notEquals(leader_2, nil(iface), $1900_50)) {
-          // raftkvs.tla:1901
+        // raftkvs.tla:1908
+        if (!asBoolean(fieldOf(message, 'msuccess', $1908_30), $1908_30) &&
+          notEquals(leader_2, nil(iface), $1908_50)) {
+          // raftkvs.tla:1909
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $1902_36)) {
-          // raftkvs.tla:1902
-          // raftkvs.tla:1903
-          session = equals(fieldOf(result, 'opened', $1903_43), nil(iface), $1903_43b)
-            ? fieldOf(req, 'session', $1903_68)
-            : fieldOf(result, 'opened', $1903_85);
-          // raftkvs.tla:1904
+        } else if (equals(session, nil(iface), $1910_36)) {
+          // raftkvs.tla:1910
+          // raftkvs.tla:1911
+          session = equals(fieldOf(result, 'opened', $1911_43), nil(iface), $1911_43b)
+            ? fieldOf(req, 'session', $1911_68)
+            : fieldOf(result, 'opened', $1911_85);
+          // raftkvs.tla:1912
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:1906
+          // raftkvs.tla:1914
           if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-          // raftkvs.tla:1907
-          if (!asBoolean(fieldOf(message, 'msuccess', $1907_34), $1907_34)) {
-            // raftkvs.tla:1907
+          // raftkvs.tla:1915
+          if (!asBoolean(fieldOf(message, 'msuccess', $1915_34), $1915_34)) {
+            // raftkvs.tla:1915
             session = nil(iface);
           }
-          // raftkvs.tla:1908
+          // raftkvs.tla:1916
           req = nil(iface);
           frame.servers = servers;
           frame.leader = leader_2;
@@ -6543,28 +6558,28 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     case 1: {
-      // raftkvs.tla:1913
+      // raftkvs.tla:1921
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1913_23)) return BLOCKED;
-      // raftkvs.tla:1914
+      if (!asBoolean(fd, $1921_23)) return BLOCKED;
+      // raftkvs.tla:1922
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1914_23)) return BLOCKED;
-      // raftkvs.tla:1915
+      if (!equals(netLen, 0, $1922_23)) return BLOCKED;
+      // raftkvs.tla:1923
       leader_2 = nil(iface);
-      // raftkvs.tla:1916
+      // raftkvs.tla:1924
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1918
+      // raftkvs.tla:1926
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1918_23)) return BLOCKED;
-      // raftkvs.tla:1919
+      if (!asBoolean(timeout, $1926_23)) return BLOCKED;
+      // raftkvs.tla:1927
       leader_2 = nil(iface);
-      // raftkvs.tla:1920
+      // raftkvs.tla:1928
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -6716,7 +6731,8 @@ export const AServerAppendEntries: MPCalArchetype = {
     'AServerAppendEntries.members',
     'AServerAppendEntries.snapshot',
     'AServerAppendEntries.transfers',
-    'AServerAppendEntries.spare'
+    'AServerAppendEntries.spare',
+    'AServerAppendEntries.isAnswering'
   ],
   requiredValParams: ['AServerAppendEntries.srvId'],
   module: mpcalModule,
@@ -6753,7 +6769,8 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
     'AServerAdvanceCommitIndex.becomeLeaderCh',
     'AServerAdvanceCommitIndex.members',
     'AServerAdvanceCommitIndex.joining',
-    'AServerAdvanceCommitIndex.spare'
+    'AServerAdvanceCommitIndex.spare',
+    'AServerAdvanceCommitIndex.isAnswering'
   ],
   requiredValParams: ['AServerAdvanceCommitIndex.srvId'],
   module: mpcalModule,
@@ -7905,286 +7922,289 @@ const $1432_25 = site('raftkvs.tla', 1432, 25, 'isPreVote');
 const $1434_32 = site('raftkvs.tla', 1434, 32, 'state[srvId] = Candidate');
 const $1434_60 = site('raftkvs.tla', 1434, 60, 'currentTerm[srvId] = term');
 const $1438_24 = site('raftkvs.tla', 1438, 24, 'idx + 1');
-const $1465_19 = site('raftkvs.tla', 1465, 19, 'state[srvId] = Leader');
-const $1466_17 = site('raftkvs.tla', 1466, 17, 'isOwing');
-const $1467_17 = site('raftkvs.tla', 1467, 17, 'inBulk');
-const $1468_18 = site('raftkvs.tla', 1468, 18, 'heartbeat');
-const $1468_32 = site('raftkvs.tla', 1468, 32, 'inBulk');
-const $1472_27 = site('raftkvs.tla', 1472, 27, 'arrived = 0');
-const $1472_42 = site('raftkvs.tla', 1472, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1472_42b = site('raftkvs.tla', 1472, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1478_20 = site('raftkvs.tla', 1478, 20, 'idx <= Len(matchIndex[srvId])');
-const $1478_27 = site('raftkvs.tla', 1478, 27, 'Len(matchIndex[srvId])');
-const $1480_21 = site('raftkvs.tla', 1480, 21, 'idx = srvId');
-const $1480_36 = site('raftkvs.tla', 1480, 36, 'state[srvId] # Leader');
-const $1482_28 = site('raftkvs.tla', 1482, 28, 'idx \\in spare[srvId]');
-const $1482_53 = site('raftkvs.tla', 1482, 53, 'heartbeat');
-const $1482_67 = site('raftkvs.tla', 1482, 67, 'inBulk');
-const $1484_26 = site('raftkvs.tla', 1484, 26, 'isOwing');
-const $1494_33 = site('raftkvs.tla', 1494, 33, 'matchIndex[srvId][idx]');
-const $1496_32 = site('raftkvs.tla', 1496, 32, 'next[idx]');
-const $1496_32b = site('raftkvs.tla', 1496, 32, 'next[idx] - 1');
-const $1499_55 = site('raftkvs.tla', 1499, 55, 'idx \\in config.leaving');
-const $1499_63 = site('raftkvs.tla', 1499, 63, 'config.leaving');
-const $1499_81 = site('raftkvs.tla', 1499, 81, 'match < config.index');
-const $1499_89 = site('raftkvs.tla', 1499, 89, 'config.index');
-const $1500_33 = site('raftkvs.tla', 1500, 33, 'heartbeat');
-const $1500_46 = site('raftkvs.tla', 1500, 46, 'SendPulses');
-const $1503_33 = site('raftkvs.tla', 1503, 33, 'prev >= xlog.index');
-const $1503_41 = site('raftkvs.tla', 1503, 41, 'xlog.index');
-const $1508_52 = site('raftkvs.tla', 1508, 52, 'match = prev');
-const $1509_41 = site('raftkvs.tla', 1509, 41, 'entries # <<>>');
-const $1510_61 = site('raftkvs.tla', 1510, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1510_83 = site('raftkvs.tla', 1510, 83, 'prev + Len(entries)');
-const $1510_83b = site('raftkvs.tla', 1510, 83, 'prev + Len(entries) + 1');
-const $1510_90 = site('raftkvs.tla', 1510, 90, 'Len(entries)');
-const $1512_41 = site('raftkvs.tla', 1512, 41, 'heartbeat');
-const $1512_54 = site('raftkvs.tla', 1512, 54, 'entries # <<>>');
-const $1518_40 = site('raftkvs.tla', 1518, 40, 'heartbeat');
-const $1522_47 = site('raftkvs.tla', 1522, 47, 'idx \\in DOMAIN under');
-const $1522_55 = site('raftkvs.tla', 1522, 55, 'DOMAIN under');
-const $1522_73 = site('raftkvs.tla', 1522, 73, 'under[idx]');
-const $1525_71 = site('raftkvs.tla', 1525, 71, 'sent.snapshot');
-const $1525_86 = site('raftkvs.tla', 1525, 86, 'sent.part');
-const $1532_24 = site('raftkvs.tla', 1532, 24, 'idx + 1');
-const $1537_17 = site('raftkvs.tla', 1537, 17, 'state[srvId] = Leader');
-const $1539_25 = site('raftkvs.tla', 1539, 25, 'matched[srvId]');
-const $1539_25b = site('raftkvs.tla', 1539, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1541_71 = site('raftkvs.tla', 1541, 71, 'matched[srvId]');
-const $1541_71b = site('raftkvs.tla', 1541, 71, 'matched[srvId] + 1');
-const $1542_46 = site('raftkvs.tla', 1542, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1568_19 = site('raftkvs.tla', 1568, 19, 'state[srvId] = Leader');
-const $1571_35 = site('raftkvs.tla', 1571, 35, 'members[srvId].voters');
-const $1574_23 = site('raftkvs.tla', 1574, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $1574_23b = site('raftkvs.tla', 1574, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $1574_23c = site('raftkvs.tla', 1574, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $1574_35 = site('raftkvs.tla', 1574, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $1574_42 = site('raftkvs.tla', 1574, 42, 'DOMAIN matched');
-const $1574_59 = site('raftkvs.tla', 1574, 59, 'matched[k]');
-const $1574_59b = site('raftkvs.tla', 1574, 59, 'matched[k] > committed');
-const $1574_91 = site('raftkvs.tla', 1574, 91, 'Cardinality(DOMAIN matched)');
-const $1574_103 = site('raftkvs.tla', 1574, 103, 'DOMAIN matched');
-const $1576_27 = site('raftkvs.tla', 1576, 27, 'agreed > committed');
-const $1578_27 = site('raftkvs.tla', 1578, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1580_25 = site('raftkvs.tla', 1580, 25, 'Thrifty');
-const $1580_52 = site('raftkvs.tla', 1580, 52, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $1580_59 = site('raftkvs.tla', 1580, 59, 'DOMAIN matched');
-const $1580_76 = site('raftkvs.tla', 1580, 76, 'matched[k]');
-const $1580_76b = site('raftkvs.tla', 1580, 76, 'matched[k] < agreed');
-const $1587_20 = site('raftkvs.tla', 1587, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1593_50 = site('raftkvs.tla', 1593, 50, 'from + MaxApply');
-const $1594_29 = site('raftkvs.tla', 1594, 29, 'TermAt(xlog, far) < ownTerm');
-const $1594_71 = site('raftkvs.tla', 1594, 71, 'from + 1');
-const $1595_46 = site('raftkvs.tla', 1595, 46, 'from + 1');
-const $1598_34 = site('raftkvs.tla', 1598, 34, 'applied[1]');
-const $1599_40 = site('raftkvs.tla', 1599, 40, 'applied[2]');
-const $1601_25 = site('raftkvs.tla', 1601, 25, 'entry.term');
-const $1601_25b = site('raftkvs.tla', 1601, 25, 'entry.term = ownTerm');
-const $1602_63 = site('raftkvs.tla', 1602, 63, 'applied[1]');
-const $1602_75 = site('raftkvs.tla', 1602, 75, 'applied[2]');
-const $1603_33 = site('raftkvs.tla', 1603, 33, 'Len(answer)');
-const $1603_33b = site('raftkvs.tla', 1603, 33, 'Len(answer) > 0');
-const $1604_37 = site('raftkvs.tla', 1604, 37, 'entry.cmd');
-const $1604_37b = site('raftkvs.tla', 1604, 37, 'entry.cmd.type');
-const $1604_37c = site('raftkvs.tla', 1604, 37, 'entry.cmd.type = OpenSession');
-const $1604_69 = site('raftkvs.tla', 1604, 69, 'entry.cmd');
-const $1604_69b = site('raftkvs.tla', 1604, 69, 'entry.cmd.type');
-const $1604_69c = site('raftkvs.tla', 1604, 69, 'entry.cmd.type = ChangeServer');
-const $1605_41 = site('raftkvs.tla', 1605, 41, 'entry.client');
-const $1605_70 = site('raftkvs.tla', 1605, 70, 'answer[1]');
-const $1607_41 = site('raftkvs.tla', 1607, 41, 'entry.client');
-const $1607_58 = site('raftkvs.tla', 1607, 58, 'answer[1]');
-const $1616_20 = site('raftkvs.tla', 1616, 20, 'state[srvId] = Leader');
-const $1618_20 = site('raftkvs.tla', 1618, 20, 'members[srvId].index');
-const $1618_20b = site('raftkvs.tla', 1618, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1644_24 = site('raftkvs.tla', 1644, 24, 'signal');
-const $1645_24 = site('raftkvs.tla', 1645, 24, 'state[srvId] = Candidate');
-const $1647_41 = site('raftkvs.tla', 1647, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1647_48 = site('raftkvs.tla', 1647, 48, 'DOMAIN config.servers');
-const $1647_55 = site('raftkvs.tla', 1647, 55, 'config.servers');
-const $1647_74 = site('raftkvs.tla', 1647, 74, 'LastIndex(xlog) + 1');
-const $1648_42 = site('raftkvs.tla', 1648, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1648_49 = site('raftkvs.tla', 1648, 49, 'DOMAIN config.servers');
-const $1648_56 = site('raftkvs.tla', 1648, 56, 'config.servers');
-const $1648_78 = site('raftkvs.tla', 1648, 78, 'j = srvId');
-const $1655_41 = site('raftkvs.tla', 1655, 41, 'config.voters');
-const $1657_25 = site('raftkvs.tla', 1657, 25, 'config.index');
-const $1657_25b = site('raftkvs.tla', 1657, 25, 'config.index > 0');
-const $1681_28 = site('raftkvs.tla', 1681, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1682_21 = site('raftkvs.tla', 1682, 21, 'state[srvId] # Leader');
-const $1684_27 = site('raftkvs.tla', 1684, 27, 'changesCh[srvId].msource');
-const $1684_27b = site('raftkvs.tla', 1684, 27, 'changesCh[srvId].msource # Nil');
-const $1685_28 = site('raftkvs.tla', 1685, 28, 'config.index');
-const $1685_28b = site('raftkvs.tla', 1685, 28, 'config.index = 0');
-const $1689_31 = site('raftkvs.tla', 1689, 31, 'known.old');
-const $1689_31b = site('raftkvs.tla', 1689, 31, 'known.old = {}');
-const $1690_29 = site('raftkvs.tla', 1690, 29, 'known.new');
-const $1690_29b = site('raftkvs.tla', 1690, 29, 'known.new # Founders');
-const $1690_59 = site('raftkvs.tla', 1690, 59, 'LastIndex(log[srvId]) = 0');
-const $1692_35 = site('raftkvs.tla', 1692, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1695_65 = site('raftkvs.tla', 1695, 65, 'request.mcmd');
-const $1699_43 = site('raftkvs.tla', 1699, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
-const $1699_50 = site('raftkvs.tla', 1699, 50, 'reachable[srvId] \\cup heard[srvId]');
-const $1699_50b = site('raftkvs.tla', 1699, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1700_48 = site('raftkvs.tla', 1700, 48, 'j \\in DOMAIN learners');
-const $1700_54 = site('raftkvs.tla', 1700, 54, 'DOMAIN learners');
-const $1700_73 = site('raftkvs.tla', 1700, 73, 'learners[j]');
-const $1700_73b = site('raftkvs.tla', 1700, 73, 'learners[j].name');
-const $1700_73c = site('raftkvs.tla', 1700, 73, 'learners[j].name = config.incarnations[j].name');
-const $1700_92 = site('raftkvs.tla', 1700, 92, 'config.incarnations');
-const $1700_92b = site('raftkvs.tla', 1700, 92, 'config.incarnations[j]');
-const $1700_92c = site('raftkvs.tla', 1700, 92, 'config.incarnations[j].name');
-const $1701_59 = site('raftkvs.tla', 1701, 59, 'cmd.server');
-const $1701_71 = site('raftkvs.tla', 1701, 71, 'cmd.value');
-const $1702_41 = site('raftkvs.tla', 1702, 41, 'refusal = NoValue');
-const $1702_80 = site('raftkvs.tla', 1702, 80, 'request.msource');
-const $1702_97 = site('raftkvs.tla', 1702, 97, 'sm[srvId].sessions');
-const $1704_80 = site('raftkvs.tla', 1704, 80, 'cmd.server');
-const $1704_92 = site('raftkvs.tla', 1704, 92, 'cmd.value');
-const $1705_47 = site('raftkvs.tla', 1705, 47, 'request.msource');
-const $1705_64 = site('raftkvs.tla', 1705, 64, 'cmd @@ [refusal |-> refusal]');
-const $1710_37 = site('raftkvs.tla', 1710, 37, 'DOMAIN joining[srvId]');
-const $1710_67 = site('raftkvs.tla', 1710, 67, 'joining[srvId][j]');
-const $1710_67b = site('raftkvs.tla', 1710, 67, 'joining[srvId][j].name');
-const $1711_58 = site('raftkvs.tla', 1711, 58, 'config.incarnations');
-const $1711_58b = site('raftkvs.tla', 1711, 58, 'config.incarnations[j]');
-const $1711_58c = site('raftkvs.tla', 1711, 58, 'config.incarnations[j].name');
-const $1711_58d = site('raftkvs.tla', 1711, 58, 'config.incarnations[j].name # name');
-const $1713_72 = site('raftkvs.tla', 1713, 72, 'LastIndex(log[srvId]) + 1');
-const $1714_47 = site('raftkvs.tla', 1714, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1719_37 = site('raftkvs.tla', 1719, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1719_44 = site('raftkvs.tla', 1719, 44, 'DOMAIN config.servers');
-const $1719_44b = site('raftkvs.tla', 1719, 44, 'DOMAIN config.servers \\ config.voters');
-const $1719_51 = site('raftkvs.tla', 1719, 51, 'config.servers');
-const $1719_68 = site('raftkvs.tla', 1719, 68, 'config.voters');
-const $1721_35 = site('raftkvs.tla', 1721, 35, 'j \\in DOMAIN joining[srvId]');
-const $1721_41 = site('raftkvs.tla', 1721, 41, 'DOMAIN joining[srvId]');
-const $1721_66 = site('raftkvs.tla', 1721, 66, 'joining[srvId][j]');
-const $1721_66b = site('raftkvs.tla', 1721, 66, 'joining[srvId][j].name');
-const $1721_66c = site('raftkvs.tla', 1721, 66, 'joining[srvId][j].name = config.incarnations[j].name');
-const $1721_91 = site('raftkvs.tla', 1721, 91, 'config.incarnations');
-const $1721_91b = site('raftkvs.tla', 1721, 91, 'config.incarnations[j]');
-const $1721_91c = site('raftkvs.tla', 1721, 91, 'config.incarnations[j].name');
-const $1722_35 = site('raftkvs.tla', 1722, 35, 'matchIndex[srvId][j]');
-const $1722_35b = site('raftkvs.tla', 1722, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1722_67 = site('raftkvs.tla', 1722, 67, 'config.index');
-const $1722_81 = site('raftkvs.tla', 1722, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1723_45 = site('raftkvs.tla', 1723, 45, 'heard[srvId] \\cup {j}');
-const $1724_43 = site('raftkvs.tla', 1724, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1724_69 = site('raftkvs.tla', 1724, 69, '@ \\cup {j}');
-const $1748_27 = site('raftkvs.tla', 1748, 27, 'cluster[srvId] = Unknown');
-const $1748_55 = site('raftkvs.tla', 1748, 55, 'config.cluster');
-const $1748_55b = site('raftkvs.tla', 1748, 55, 'config.cluster # Unknown');
-const $1749_27 = site('raftkvs.tla', 1749, 27, 'commitIndex[srvId] >= config.index');
-const $1749_49 = site('raftkvs.tla', 1749, 49, 'config.index');
-const $1750_39 = site('raftkvs.tla', 1750, 39, 'config.cluster');
-const $1753_27 = site('raftkvs.tla', 1753, 27, 'isLearner[srvId]');
-const $1753_47 = site('raftkvs.tla', 1753, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1753_57 = site('raftkvs.tla', 1753, 57, 'DOMAIN config.incarnations');
-const $1753_64 = site('raftkvs.tla', 1753, 64, 'config.incarnations');
-const $1754_27 = site('raftkvs.tla', 1754, 27, 'config.incarnations');
-const $1754_27b = site('raftkvs.tla', 1754, 27, 'config.incarnations[srvId]');
-const $1754_27c = site('raftkvs.tla', 1754, 27, 'config.incarnations[srvId].name');
-const $1754_27d = site('raftkvs.tla', 1754, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1755_27 = site('raftkvs.tla', 1755, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1755_49 = site('raftkvs.tla', 1755, 49, 'config.incarnations');
-const $1755_49b = site('raftkvs.tla', 1755, 49, 'config.incarnations[srvId]');
-const $1755_49c = site('raftkvs.tla', 1755, 49, 'config.incarnations[srvId].index');
-const $1759_27 = site('raftkvs.tla', 1759, 27, 'isLearner[srvId]');
-const $1759_47 = site('raftkvs.tla', 1759, 47, 'isVouchedFor[srvId]');
-const $1764_27 = site('raftkvs.tla', 1764, 27, 'isLearner[srvId]');
-const $1764_47 = site('raftkvs.tla', 1764, 47, 'srvId \\in Founders');
-const $1765_27 = site('raftkvs.tla', 1765, 27, 'LastIndex(log[srvId]) = 0');
-const $1766_35 = site('raftkvs.tla', 1766, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1767_31 = site('raftkvs.tla', 1767, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1767_40 = site('raftkvs.tla', 1767, 40, 'DOMAIN known');
-const $1767_55 = site('raftkvs.tla', 1767, 55, 'known[j]');
-const $1767_55b = site('raftkvs.tla', 1767, 55, 'known[j] # "data"');
-const $1768_29 = site('raftkvs.tla', 1768, 29, 'Contacts \\subseteq DOMAIN known');
-const $1768_48 = site('raftkvs.tla', 1768, 48, 'DOMAIN known');
-const $1773_57 = site('raftkvs.tla', 1773, 57, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1773_64 = site('raftkvs.tla', 1773, 64, 'DOMAIN known');
-const $1773_79 = site('raftkvs.tla', 1773, 79, 'known[j]');
-const $1773_79b = site('raftkvs.tla', 1773, 79, 'known[j] = "new"');
-const $1774_39 = site('raftkvs.tla', 1774, 39, 'foundingTimeout');
-const $1778_45 = site('raftkvs.tla', 1778, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
-const $1778_57 = site('raftkvs.tla', 1778, 57, 'DOMAIN known');
-const $1778_57b = site('raftkvs.tla', 1778, 57, 'DOMAIN known \\cup greeted');
-const $1781_48 = site('raftkvs.tla', 1781, 48, 'greeted \\cup {j}');
-const $1785_39 = site('raftkvs.tla', 1785, 39, 'greeted # {}');
-const $1785_55 = site('raftkvs.tla', 1785, 55, 'joinTimeout');
-const $1807_23 = site('raftkvs.tla', 1807, 23, 'config.index');
-const $1807_23b = site('raftkvs.tla', 1807, 23, 'config.index > 0');
-const $1811_34 = site('raftkvs.tla', 1811, 34, 'state[srvId] = Leader');
-const $1811_61 = site('raftkvs.tla', 1811, 61, 'matchIndex[srvId][srvId]');
-const $1818_27 = site('raftkvs.tla', 1818, 27, 'start > xlog.index');
-const $1818_35 = site('raftkvs.tla', 1818, 35, 'xlog.index');
-const $1818_49 = site('raftkvs.tla', 1818, 49, 'written >= committed');
-const $1818_73 = site('raftkvs.tla', 1818, 73, 'config.index');
-const $1818_73b = site('raftkvs.tla', 1818, 73, 'config.index <= committed');
-const $1824_62 = site('raftkvs.tla', 1824, 62, 'start - xlog.index');
-const $1824_70 = site('raftkvs.tla', 1824, 70, 'xlog.index');
-const $1825_25 = site('raftkvs.tla', 1825, 25, 'state[srvId] = Leader');
-const $1825_50 = site('raftkvs.tla', 1825, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1825_50b = site('raftkvs.tla', 1825, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1825_62 = site('raftkvs.tla', 1825, 62, 'DOMAIN now.sessions');
-const $1825_69 = site('raftkvs.tla', 1825, 69, 'now.sessions');
-const $1828_94 = site('raftkvs.tla', 1828, 94, 'before.sm');
-const $1858_23 = site('raftkvs.tla', 1858, 23, 'reqIdx + 1');
-const $1861_17 = site('raftkvs.tla', 1861, 17, 'leader = Nil');
-const $1862_29 = site('raftkvs.tla', 1862, 29, 'servers');
-const $1864_37 = site('raftkvs.tla', 1864, 37, 'fd[i]');
-const $1864_57 = site('raftkvs.tla', 1864, 57, 'timeout');
-const $1868_17 = site('raftkvs.tla', 1868, 17, 'session = Nil');
-const $1869_21 = site('raftkvs.tla', 1869, 21, 'leader \\in versions.old');
-const $1869_32 = site('raftkvs.tla', 1869, 32, 'versions.old');
-const $1869_59 = site('raftkvs.tla', 1869, 59, 'req.session');
-const $1871_17 = site('raftkvs.tla', 1871, 17, 'session # Nil');
-const $1876_25 = site('raftkvs.tla', 1876, 25, 'session = Nil');
-const $1876_88 = site('raftkvs.tla', 1876, 88, 'req.nonce');
-const $1881_23 = site('raftkvs.tla', 1881, 23, 'timeout');
-const $1890_48 = site('raftkvs.tla', 1890, 48, 'message.mresponse');
-const $1892_25 = site('raftkvs.tla', 1892, 25, 'result.session');
-const $1892_25b = site('raftkvs.tla', 1892, 25, 'result.session # session');
-const $1892_53 = site('raftkvs.tla', 1892, 53, 'result.idx');
-const $1892_53b = site('raftkvs.tla', 1892, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $1892_70 = site('raftkvs.tla', 1892, 70, 'session = Nil');
-const $1892_89 = site('raftkvs.tla', 1892, 89, 'req.nonce');
-const $1896_35 = site('raftkvs.tla', 1896, 35, 'message.mleaderHint');
-const $1897_29 = site('raftkvs.tla', 1897, 29, '"mservers" \\in DOMAIN message');
-const $1897_44 = site('raftkvs.tla', 1897, 44, 'DOMAIN message');
-const $1898_40 = site('raftkvs.tla', 1898, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
-const $1898_53 = site('raftkvs.tla', 1898, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
-const $1898_60 = site('raftkvs.tla', 1898, 60, 'DOMAIN message.mservers');
-const $1898_67 = site('raftkvs.tla', 1898, 67, 'message.mservers');
-const $1898_86 = site('raftkvs.tla', 1898, 86, 'message.mservers');
-const $1898_86b = site('raftkvs.tla', 1898, 86, 'message.mservers[j]');
-const $1898_86c = site('raftkvs.tla', 1898, 86, 'message.mservers[j] # Removed');
-const $1900_30 = site('raftkvs.tla', 1900, 30, 'message.msuccess');
-const $1900_50 = site('raftkvs.tla', 1900, 50, 'leader # Nil');
-const $1902_36 = site('raftkvs.tla', 1902, 36, 'session = Nil');
-const $1903_43 = site('raftkvs.tla', 1903, 43, 'result.opened');
-const $1903_43b = site('raftkvs.tla', 1903, 43, 'result.opened = Nil');
-const $1903_68 = site('raftkvs.tla', 1903, 68, 'req.session');
-const $1903_85 = site('raftkvs.tla', 1903, 85, 'result.opened');
-const $1907_34 = site('raftkvs.tla', 1907, 34, 'message.msuccess');
-const $1913_23 = site('raftkvs.tla', 1913, 23, 'fd[leader]');
-const $1914_23 = site('raftkvs.tla', 1914, 23, 'netLen[self] = 0');
-const $1918_23 = site('raftkvs.tla', 1918, 23, 'timeout');
-const $2385_40 = site('raftkvs.tla', 2385, 40, '6 * NumServers');
-const $2385_40b = site('raftkvs.tla', 2385, 40, '6 * NumServers + 1');
-const $2387_33 = site('raftkvs.tla', 2387, 33, '"old" \\o ToString(number)');
-const $2388_8 = site('raftkvs.tla', 2388, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2389_13 = site('raftkvs.tla', 2389, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2389_45 = site('raftkvs.tla', 2389, 45, 'i = 1');
-const $2390_50 = site('raftkvs.tla', 2390, 50, 'i = 2');
-const $2395_5 = site('raftkvs.tla', 2395, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2396_9 = site('raftkvs.tla', 2396, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2397_13 = site('raftkvs.tla', 2397, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2397_34 = site('raftkvs.tla', 2397, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2397_67 = site('raftkvs.tla', 2397, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2398_46 = site('raftkvs.tla', 2398, 46, '6 * NumServers');
-const $2398_46b = site('raftkvs.tla', 2398, 46, '6 * NumServers + 1');
-const $2400_26 = site('raftkvs.tla', 2400, 26, 'i = 1');
-const $2400_47 = site('raftkvs.tla', 2400, 47, 'i = 2');
+const $1466_19 = site('raftkvs.tla', 1466, 19, 'state[srvId] = Leader');
+const $1467_17 = site('raftkvs.tla', 1467, 17, 'isOwing');
+const $1468_17 = site('raftkvs.tla', 1468, 17, 'inBulk');
+const $1469_18 = site('raftkvs.tla', 1469, 18, 'heartbeat');
+const $1469_32 = site('raftkvs.tla', 1469, 32, 'inBulk');
+const $1473_27 = site('raftkvs.tla', 1473, 27, 'arrived = 0');
+const $1473_42 = site('raftkvs.tla', 1473, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1473_42b = site('raftkvs.tla', 1473, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1479_20 = site('raftkvs.tla', 1479, 20, 'idx <= Len(matchIndex[srvId])');
+const $1479_27 = site('raftkvs.tla', 1479, 27, 'Len(matchIndex[srvId])');
+const $1481_21 = site('raftkvs.tla', 1481, 21, 'idx = srvId');
+const $1481_36 = site('raftkvs.tla', 1481, 36, 'state[srvId] # Leader');
+const $1483_28 = site('raftkvs.tla', 1483, 28, 'idx \\in spare[srvId]');
+const $1483_53 = site('raftkvs.tla', 1483, 53, 'heartbeat');
+const $1483_67 = site('raftkvs.tla', 1483, 67, 'inBulk');
+const $1485_26 = site('raftkvs.tla', 1485, 26, 'isOwing');
+const $1495_33 = site('raftkvs.tla', 1495, 33, 'matchIndex[srvId][idx]');
+const $1497_32 = site('raftkvs.tla', 1497, 32, 'next[idx]');
+const $1497_32b = site('raftkvs.tla', 1497, 32, 'next[idx] - 1');
+const $1500_55 = site('raftkvs.tla', 1500, 55, 'idx \\in config.leaving');
+const $1500_63 = site('raftkvs.tla', 1500, 63, 'config.leaving');
+const $1500_81 = site('raftkvs.tla', 1500, 81, 'match < config.index');
+const $1500_89 = site('raftkvs.tla', 1500, 89, 'config.index');
+const $1501_33 = site('raftkvs.tla', 1501, 33, 'heartbeat');
+const $1501_46 = site('raftkvs.tla', 1501, 46, 'SendPulses');
+const $1504_33 = site('raftkvs.tla', 1504, 33, 'prev >= xlog.index');
+const $1504_41 = site('raftkvs.tla', 1504, 41, 'xlog.index');
+const $1509_52 = site('raftkvs.tla', 1509, 52, 'match = prev');
+const $1510_41 = site('raftkvs.tla', 1510, 41, 'entries # <<>>');
+const $1511_61 = site('raftkvs.tla', 1511, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1511_83 = site('raftkvs.tla', 1511, 83, 'prev + Len(entries)');
+const $1511_83b = site('raftkvs.tla', 1511, 83, 'prev + Len(entries) + 1');
+const $1511_90 = site('raftkvs.tla', 1511, 90, 'Len(entries)');
+const $1513_41 = site('raftkvs.tla', 1513, 41, 'heartbeat');
+const $1513_54 = site('raftkvs.tla', 1513, 54, 'entries # <<>>');
+const $1519_40 = site('raftkvs.tla', 1519, 40, 'heartbeat');
+const $1523_47 = site('raftkvs.tla', 1523, 47, 'idx \\in DOMAIN under');
+const $1523_55 = site('raftkvs.tla', 1523, 55, 'DOMAIN under');
+const $1523_73 = site('raftkvs.tla', 1523, 73, 'under[idx]');
+const $1526_71 = site('raftkvs.tla', 1526, 71, 'sent.snapshot');
+const $1526_86 = site('raftkvs.tla', 1526, 86, 'sent.part');
+const $1533_24 = site('raftkvs.tla', 1533, 24, 'idx + 1');
+const $1538_17 = site('raftkvs.tla', 1538, 17, 'state[srvId] = Leader');
+const $1540_25 = site('raftkvs.tla', 1540, 25, 'matched[srvId]');
+const $1540_25b = site('raftkvs.tla', 1540, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1542_32 = site('raftkvs.tla', 1542, 32, 'isAnswering[srvId]');
+const $1544_71 = site('raftkvs.tla', 1544, 71, 'matched[srvId]');
+const $1544_71b = site('raftkvs.tla', 1544, 71, 'matched[srvId] + 1');
+const $1545_46 = site('raftkvs.tla', 1545, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1572_19 = site('raftkvs.tla', 1572, 19, 'state[srvId] = Leader');
+const $1575_35 = site('raftkvs.tla', 1575, 35, 'members[srvId].voters');
+const $1578_23 = site('raftkvs.tla', 1578, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $1578_23b = site('raftkvs.tla', 1578, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $1578_23c = site('raftkvs.tla', 1578, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $1578_35 = site('raftkvs.tla', 1578, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $1578_42 = site('raftkvs.tla', 1578, 42, 'DOMAIN matched');
+const $1578_59 = site('raftkvs.tla', 1578, 59, 'matched[k]');
+const $1578_59b = site('raftkvs.tla', 1578, 59, 'matched[k] > committed');
+const $1578_91 = site('raftkvs.tla', 1578, 91, 'Cardinality(DOMAIN matched)');
+const $1578_103 = site('raftkvs.tla', 1578, 103, 'DOMAIN matched');
+const $1580_27 = site('raftkvs.tla', 1580, 27, 'agreed > committed');
+const $1582_27 = site('raftkvs.tla', 1582, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1584_25 = site('raftkvs.tla', 1584, 25, 'Thrifty');
+const $1585_41 = site('raftkvs.tla', 1585, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $1585_48 = site('raftkvs.tla', 1585, 48, 'DOMAIN matched');
+const $1585_65 = site('raftkvs.tla', 1585, 65, 'matched[k]');
+const $1585_65b = site('raftkvs.tla', 1585, 65, 'matched[k] < agreed');
+const $1586_47 = site('raftkvs.tla', 1586, 47, 'agreed - committed');
+const $1586_47b = site('raftkvs.tla', 1586, 47, 'agreed - committed <= MaxAppendEntries');
+const $1594_20 = site('raftkvs.tla', 1594, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1600_50 = site('raftkvs.tla', 1600, 50, 'from + MaxApply');
+const $1601_29 = site('raftkvs.tla', 1601, 29, 'TermAt(xlog, far) < ownTerm');
+const $1601_71 = site('raftkvs.tla', 1601, 71, 'from + 1');
+const $1602_46 = site('raftkvs.tla', 1602, 46, 'from + 1');
+const $1605_34 = site('raftkvs.tla', 1605, 34, 'applied[1]');
+const $1606_40 = site('raftkvs.tla', 1606, 40, 'applied[2]');
+const $1608_25 = site('raftkvs.tla', 1608, 25, 'entry.term');
+const $1608_25b = site('raftkvs.tla', 1608, 25, 'entry.term = ownTerm');
+const $1609_63 = site('raftkvs.tla', 1609, 63, 'applied[1]');
+const $1609_75 = site('raftkvs.tla', 1609, 75, 'applied[2]');
+const $1610_33 = site('raftkvs.tla', 1610, 33, 'Len(answer)');
+const $1610_33b = site('raftkvs.tla', 1610, 33, 'Len(answer) > 0');
+const $1611_37 = site('raftkvs.tla', 1611, 37, 'entry.cmd');
+const $1611_37b = site('raftkvs.tla', 1611, 37, 'entry.cmd.type');
+const $1611_37c = site('raftkvs.tla', 1611, 37, 'entry.cmd.type = OpenSession');
+const $1611_69 = site('raftkvs.tla', 1611, 69, 'entry.cmd');
+const $1611_69b = site('raftkvs.tla', 1611, 69, 'entry.cmd.type');
+const $1611_69c = site('raftkvs.tla', 1611, 69, 'entry.cmd.type = ChangeServer');
+const $1612_41 = site('raftkvs.tla', 1612, 41, 'entry.client');
+const $1612_70 = site('raftkvs.tla', 1612, 70, 'answer[1]');
+const $1614_41 = site('raftkvs.tla', 1614, 41, 'entry.client');
+const $1614_58 = site('raftkvs.tla', 1614, 58, 'answer[1]');
+const $1624_20 = site('raftkvs.tla', 1624, 20, 'state[srvId] = Leader');
+const $1626_20 = site('raftkvs.tla', 1626, 20, 'members[srvId].index');
+const $1626_20b = site('raftkvs.tla', 1626, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1652_24 = site('raftkvs.tla', 1652, 24, 'signal');
+const $1653_24 = site('raftkvs.tla', 1653, 24, 'state[srvId] = Candidate');
+const $1655_41 = site('raftkvs.tla', 1655, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1655_48 = site('raftkvs.tla', 1655, 48, 'DOMAIN config.servers');
+const $1655_55 = site('raftkvs.tla', 1655, 55, 'config.servers');
+const $1655_74 = site('raftkvs.tla', 1655, 74, 'LastIndex(xlog) + 1');
+const $1656_42 = site('raftkvs.tla', 1656, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1656_49 = site('raftkvs.tla', 1656, 49, 'DOMAIN config.servers');
+const $1656_56 = site('raftkvs.tla', 1656, 56, 'config.servers');
+const $1656_78 = site('raftkvs.tla', 1656, 78, 'j = srvId');
+const $1663_41 = site('raftkvs.tla', 1663, 41, 'config.voters');
+const $1665_25 = site('raftkvs.tla', 1665, 25, 'config.index');
+const $1665_25b = site('raftkvs.tla', 1665, 25, 'config.index > 0');
+const $1689_28 = site('raftkvs.tla', 1689, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1690_21 = site('raftkvs.tla', 1690, 21, 'state[srvId] # Leader');
+const $1692_27 = site('raftkvs.tla', 1692, 27, 'changesCh[srvId].msource');
+const $1692_27b = site('raftkvs.tla', 1692, 27, 'changesCh[srvId].msource # Nil');
+const $1693_28 = site('raftkvs.tla', 1693, 28, 'config.index');
+const $1693_28b = site('raftkvs.tla', 1693, 28, 'config.index = 0');
+const $1697_31 = site('raftkvs.tla', 1697, 31, 'known.old');
+const $1697_31b = site('raftkvs.tla', 1697, 31, 'known.old = {}');
+const $1698_29 = site('raftkvs.tla', 1698, 29, 'known.new');
+const $1698_29b = site('raftkvs.tla', 1698, 29, 'known.new # Founders');
+const $1698_59 = site('raftkvs.tla', 1698, 59, 'LastIndex(log[srvId]) = 0');
+const $1700_35 = site('raftkvs.tla', 1700, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1703_65 = site('raftkvs.tla', 1703, 65, 'request.mcmd');
+const $1707_43 = site('raftkvs.tla', 1707, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
+const $1707_50 = site('raftkvs.tla', 1707, 50, 'reachable[srvId] \\cup heard[srvId]');
+const $1707_50b = site('raftkvs.tla', 1707, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1708_48 = site('raftkvs.tla', 1708, 48, 'j \\in DOMAIN learners');
+const $1708_54 = site('raftkvs.tla', 1708, 54, 'DOMAIN learners');
+const $1708_73 = site('raftkvs.tla', 1708, 73, 'learners[j]');
+const $1708_73b = site('raftkvs.tla', 1708, 73, 'learners[j].name');
+const $1708_73c = site('raftkvs.tla', 1708, 73, 'learners[j].name = config.incarnations[j].name');
+const $1708_92 = site('raftkvs.tla', 1708, 92, 'config.incarnations');
+const $1708_92b = site('raftkvs.tla', 1708, 92, 'config.incarnations[j]');
+const $1708_92c = site('raftkvs.tla', 1708, 92, 'config.incarnations[j].name');
+const $1709_59 = site('raftkvs.tla', 1709, 59, 'cmd.server');
+const $1709_71 = site('raftkvs.tla', 1709, 71, 'cmd.value');
+const $1710_41 = site('raftkvs.tla', 1710, 41, 'refusal = NoValue');
+const $1710_80 = site('raftkvs.tla', 1710, 80, 'request.msource');
+const $1710_97 = site('raftkvs.tla', 1710, 97, 'sm[srvId].sessions');
+const $1712_80 = site('raftkvs.tla', 1712, 80, 'cmd.server');
+const $1712_92 = site('raftkvs.tla', 1712, 92, 'cmd.value');
+const $1713_47 = site('raftkvs.tla', 1713, 47, 'request.msource');
+const $1713_64 = site('raftkvs.tla', 1713, 64, 'cmd @@ [refusal |-> refusal]');
+const $1718_37 = site('raftkvs.tla', 1718, 37, 'DOMAIN joining[srvId]');
+const $1718_67 = site('raftkvs.tla', 1718, 67, 'joining[srvId][j]');
+const $1718_67b = site('raftkvs.tla', 1718, 67, 'joining[srvId][j].name');
+const $1719_58 = site('raftkvs.tla', 1719, 58, 'config.incarnations');
+const $1719_58b = site('raftkvs.tla', 1719, 58, 'config.incarnations[j]');
+const $1719_58c = site('raftkvs.tla', 1719, 58, 'config.incarnations[j].name');
+const $1719_58d = site('raftkvs.tla', 1719, 58, 'config.incarnations[j].name # name');
+const $1721_72 = site('raftkvs.tla', 1721, 72, 'LastIndex(log[srvId]) + 1');
+const $1722_47 = site('raftkvs.tla', 1722, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1727_37 = site('raftkvs.tla', 1727, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1727_44 = site('raftkvs.tla', 1727, 44, 'DOMAIN config.servers');
+const $1727_44b = site('raftkvs.tla', 1727, 44, 'DOMAIN config.servers \\ config.voters');
+const $1727_51 = site('raftkvs.tla', 1727, 51, 'config.servers');
+const $1727_68 = site('raftkvs.tla', 1727, 68, 'config.voters');
+const $1729_35 = site('raftkvs.tla', 1729, 35, 'j \\in DOMAIN joining[srvId]');
+const $1729_41 = site('raftkvs.tla', 1729, 41, 'DOMAIN joining[srvId]');
+const $1729_66 = site('raftkvs.tla', 1729, 66, 'joining[srvId][j]');
+const $1729_66b = site('raftkvs.tla', 1729, 66, 'joining[srvId][j].name');
+const $1729_66c = site('raftkvs.tla', 1729, 66, 'joining[srvId][j].name = config.incarnations[j].name');
+const $1729_91 = site('raftkvs.tla', 1729, 91, 'config.incarnations');
+const $1729_91b = site('raftkvs.tla', 1729, 91, 'config.incarnations[j]');
+const $1729_91c = site('raftkvs.tla', 1729, 91, 'config.incarnations[j].name');
+const $1730_35 = site('raftkvs.tla', 1730, 35, 'matchIndex[srvId][j]');
+const $1730_35b = site('raftkvs.tla', 1730, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1730_67 = site('raftkvs.tla', 1730, 67, 'config.index');
+const $1730_81 = site('raftkvs.tla', 1730, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1731_45 = site('raftkvs.tla', 1731, 45, 'heard[srvId] \\cup {j}');
+const $1732_43 = site('raftkvs.tla', 1732, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1732_69 = site('raftkvs.tla', 1732, 69, '@ \\cup {j}');
+const $1756_27 = site('raftkvs.tla', 1756, 27, 'cluster[srvId] = Unknown');
+const $1756_55 = site('raftkvs.tla', 1756, 55, 'config.cluster');
+const $1756_55b = site('raftkvs.tla', 1756, 55, 'config.cluster # Unknown');
+const $1757_27 = site('raftkvs.tla', 1757, 27, 'commitIndex[srvId] >= config.index');
+const $1757_49 = site('raftkvs.tla', 1757, 49, 'config.index');
+const $1758_39 = site('raftkvs.tla', 1758, 39, 'config.cluster');
+const $1761_27 = site('raftkvs.tla', 1761, 27, 'isLearner[srvId]');
+const $1761_47 = site('raftkvs.tla', 1761, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1761_57 = site('raftkvs.tla', 1761, 57, 'DOMAIN config.incarnations');
+const $1761_64 = site('raftkvs.tla', 1761, 64, 'config.incarnations');
+const $1762_27 = site('raftkvs.tla', 1762, 27, 'config.incarnations');
+const $1762_27b = site('raftkvs.tla', 1762, 27, 'config.incarnations[srvId]');
+const $1762_27c = site('raftkvs.tla', 1762, 27, 'config.incarnations[srvId].name');
+const $1762_27d = site('raftkvs.tla', 1762, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1763_27 = site('raftkvs.tla', 1763, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1763_49 = site('raftkvs.tla', 1763, 49, 'config.incarnations');
+const $1763_49b = site('raftkvs.tla', 1763, 49, 'config.incarnations[srvId]');
+const $1763_49c = site('raftkvs.tla', 1763, 49, 'config.incarnations[srvId].index');
+const $1767_27 = site('raftkvs.tla', 1767, 27, 'isLearner[srvId]');
+const $1767_47 = site('raftkvs.tla', 1767, 47, 'isVouchedFor[srvId]');
+const $1772_27 = site('raftkvs.tla', 1772, 27, 'isLearner[srvId]');
+const $1772_47 = site('raftkvs.tla', 1772, 47, 'srvId \\in Founders');
+const $1773_27 = site('raftkvs.tla', 1773, 27, 'LastIndex(log[srvId]) = 0');
+const $1774_35 = site('raftkvs.tla', 1774, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1775_31 = site('raftkvs.tla', 1775, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1775_40 = site('raftkvs.tla', 1775, 40, 'DOMAIN known');
+const $1775_55 = site('raftkvs.tla', 1775, 55, 'known[j]');
+const $1775_55b = site('raftkvs.tla', 1775, 55, 'known[j] # "data"');
+const $1776_29 = site('raftkvs.tla', 1776, 29, 'Contacts \\subseteq DOMAIN known');
+const $1776_48 = site('raftkvs.tla', 1776, 48, 'DOMAIN known');
+const $1781_57 = site('raftkvs.tla', 1781, 57, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1781_64 = site('raftkvs.tla', 1781, 64, 'DOMAIN known');
+const $1781_79 = site('raftkvs.tla', 1781, 79, 'known[j]');
+const $1781_79b = site('raftkvs.tla', 1781, 79, 'known[j] = "new"');
+const $1782_39 = site('raftkvs.tla', 1782, 39, 'foundingTimeout');
+const $1786_45 = site('raftkvs.tla', 1786, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
+const $1786_57 = site('raftkvs.tla', 1786, 57, 'DOMAIN known');
+const $1786_57b = site('raftkvs.tla', 1786, 57, 'DOMAIN known \\cup greeted');
+const $1789_48 = site('raftkvs.tla', 1789, 48, 'greeted \\cup {j}');
+const $1793_39 = site('raftkvs.tla', 1793, 39, 'greeted # {}');
+const $1793_55 = site('raftkvs.tla', 1793, 55, 'joinTimeout');
+const $1815_23 = site('raftkvs.tla', 1815, 23, 'config.index');
+const $1815_23b = site('raftkvs.tla', 1815, 23, 'config.index > 0');
+const $1819_34 = site('raftkvs.tla', 1819, 34, 'state[srvId] = Leader');
+const $1819_61 = site('raftkvs.tla', 1819, 61, 'matchIndex[srvId][srvId]');
+const $1826_27 = site('raftkvs.tla', 1826, 27, 'start > xlog.index');
+const $1826_35 = site('raftkvs.tla', 1826, 35, 'xlog.index');
+const $1826_49 = site('raftkvs.tla', 1826, 49, 'written >= committed');
+const $1826_73 = site('raftkvs.tla', 1826, 73, 'config.index');
+const $1826_73b = site('raftkvs.tla', 1826, 73, 'config.index <= committed');
+const $1832_62 = site('raftkvs.tla', 1832, 62, 'start - xlog.index');
+const $1832_70 = site('raftkvs.tla', 1832, 70, 'xlog.index');
+const $1833_25 = site('raftkvs.tla', 1833, 25, 'state[srvId] = Leader');
+const $1833_50 = site('raftkvs.tla', 1833, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1833_50b = site('raftkvs.tla', 1833, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1833_62 = site('raftkvs.tla', 1833, 62, 'DOMAIN now.sessions');
+const $1833_69 = site('raftkvs.tla', 1833, 69, 'now.sessions');
+const $1836_94 = site('raftkvs.tla', 1836, 94, 'before.sm');
+const $1866_23 = site('raftkvs.tla', 1866, 23, 'reqIdx + 1');
+const $1869_17 = site('raftkvs.tla', 1869, 17, 'leader = Nil');
+const $1870_29 = site('raftkvs.tla', 1870, 29, 'servers');
+const $1872_37 = site('raftkvs.tla', 1872, 37, 'fd[i]');
+const $1872_57 = site('raftkvs.tla', 1872, 57, 'timeout');
+const $1876_17 = site('raftkvs.tla', 1876, 17, 'session = Nil');
+const $1877_21 = site('raftkvs.tla', 1877, 21, 'leader \\in versions.old');
+const $1877_32 = site('raftkvs.tla', 1877, 32, 'versions.old');
+const $1877_59 = site('raftkvs.tla', 1877, 59, 'req.session');
+const $1879_17 = site('raftkvs.tla', 1879, 17, 'session # Nil');
+const $1884_25 = site('raftkvs.tla', 1884, 25, 'session = Nil');
+const $1884_88 = site('raftkvs.tla', 1884, 88, 'req.nonce');
+const $1889_23 = site('raftkvs.tla', 1889, 23, 'timeout');
+const $1898_48 = site('raftkvs.tla', 1898, 48, 'message.mresponse');
+const $1900_25 = site('raftkvs.tla', 1900, 25, 'result.session');
+const $1900_25b = site('raftkvs.tla', 1900, 25, 'result.session # session');
+const $1900_53 = site('raftkvs.tla', 1900, 53, 'result.idx');
+const $1900_53b = site('raftkvs.tla', 1900, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $1900_70 = site('raftkvs.tla', 1900, 70, 'session = Nil');
+const $1900_89 = site('raftkvs.tla', 1900, 89, 'req.nonce');
+const $1904_35 = site('raftkvs.tla', 1904, 35, 'message.mleaderHint');
+const $1905_29 = site('raftkvs.tla', 1905, 29, '"mservers" \\in DOMAIN message');
+const $1905_44 = site('raftkvs.tla', 1905, 44, 'DOMAIN message');
+const $1906_40 = site('raftkvs.tla', 1906, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
+const $1906_53 = site('raftkvs.tla', 1906, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
+const $1906_60 = site('raftkvs.tla', 1906, 60, 'DOMAIN message.mservers');
+const $1906_67 = site('raftkvs.tla', 1906, 67, 'message.mservers');
+const $1906_86 = site('raftkvs.tla', 1906, 86, 'message.mservers');
+const $1906_86b = site('raftkvs.tla', 1906, 86, 'message.mservers[j]');
+const $1906_86c = site('raftkvs.tla', 1906, 86, 'message.mservers[j] # Removed');
+const $1908_30 = site('raftkvs.tla', 1908, 30, 'message.msuccess');
+const $1908_50 = site('raftkvs.tla', 1908, 50, 'leader # Nil');
+const $1910_36 = site('raftkvs.tla', 1910, 36, 'session = Nil');
+const $1911_43 = site('raftkvs.tla', 1911, 43, 'result.opened');
+const $1911_43b = site('raftkvs.tla', 1911, 43, 'result.opened = Nil');
+const $1911_68 = site('raftkvs.tla', 1911, 68, 'req.session');
+const $1911_85 = site('raftkvs.tla', 1911, 85, 'result.opened');
+const $1915_34 = site('raftkvs.tla', 1915, 34, 'message.msuccess');
+const $1921_23 = site('raftkvs.tla', 1921, 23, 'fd[leader]');
+const $1922_23 = site('raftkvs.tla', 1922, 23, 'netLen[self] = 0');
+const $1926_23 = site('raftkvs.tla', 1926, 23, 'timeout');
+const $2396_40 = site('raftkvs.tla', 2396, 40, '6 * NumServers');
+const $2396_40b = site('raftkvs.tla', 2396, 40, '6 * NumServers + 1');
+const $2398_33 = site('raftkvs.tla', 2398, 33, '"old" \\o ToString(number)');
+const $2399_8 = site('raftkvs.tla', 2399, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2400_13 = site('raftkvs.tla', 2400, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2400_45 = site('raftkvs.tla', 2400, 45, 'i = 1');
+const $2401_50 = site('raftkvs.tla', 2401, 50, 'i = 2');
+const $2406_5 = site('raftkvs.tla', 2406, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2407_9 = site('raftkvs.tla', 2407, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2408_13 = site('raftkvs.tla', 2408, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2408_34 = site('raftkvs.tla', 2408, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2408_67 = site('raftkvs.tla', 2408, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2409_46 = site('raftkvs.tla', 2409, 46, '6 * NumServers');
+const $2409_46b = site('raftkvs.tla', 2409, 46, '6 * NumServers + 1');
+const $2411_26 = site('raftkvs.tla', 2411, 26, 'i = 1');
+const $2411_47 = site('raftkvs.tla', 2411, 47, 'i = 2');
 //# sourceMappingURL=raftkvs.ts.map

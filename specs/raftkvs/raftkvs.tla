@@ -1451,7 +1451,8 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref bulkTimeout, ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_], ref spare[_]
+        ref bulkTimeout, ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_], ref spare[_],
+        ref isAnswering[_]
     )
     variables
         idx,                 \* the next server to send to
@@ -1537,6 +1538,8 @@ ModelRequest(type, key, n) ==
             if (state[srvId] = Leader) {
                 with (xlog = log[srvId], matched = matchIndex[srvId]) {
                     if (matched[srvId] < LastIndex(xlog)) {
+                        \* Answers that come after this write would wait for it.
+                        await ~isAnswering[srvId];
                         plog[srvId] := [cmd     |-> LogConcat,
                                         entries |-> EntriesFrom(xlog, matched[srvId] + 1, LastIndex(xlog))];
                         matchIndex[srvId] := [matched EXCEPT ![srvId] = LastIndex(xlog)];
@@ -1557,7 +1560,8 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref leaderTimeout,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_], ref spare[_]
+        ref members[_], ref joining[_], ref spare[_],
+        ref isAnswering[_]
     )
     variables
         newCommitIndex = 0;
@@ -1577,7 +1581,10 @@ ModelRequest(type, key, n) ==
                     \* Section 5.4.2: only entries of the leader's term are committed by counting.
                     await TermAt(xlog, agreed) = currentTerm[srvId];
                     newCommitIndex := agreed;
-                    if (Thrifty) { spare[srvId] := {k \in DOMAIN matched : matched[k] < agreed}; };
+                    if (Thrifty) {
+                        spare[srvId] := {k \in DOMAIN matched : matched[k] < agreed};
+                        isAnswering[srvId] := agreed - committed <= MaxAppendEntries;
+                    };
                 };
             };
 
@@ -1611,6 +1618,7 @@ ModelRequest(type, key, n) ==
                     };
                 };
             };
+            isAnswering[srvId] := FALSE;
             \* Thesis, section 4.2.2: a leader that does not belong to the cluster any more leads until that
             \* is committed.
             if (/\ state[srvId] = Leader
@@ -1955,6 +1963,7 @@ ModelRequest(type, key, n) ==
         heard          = [i \in ServerSet |-> {}];  \* who has answered a pulse since the leader last counted
         reachable      = [i \in ServerSet |-> Founders];  \* who had when it did
         spare          = [i \in ServerSet |-> {}];  \* the voters that the leader's last commit did not need
+        isAnswering    = [i \in ServerSet |-> FALSE];
         changesCh      = [i \in ServerSet |-> <<>>];
         learnerVotes   = [i \in ServerSet |-> {}];
         preVotes       = [i \in ServerSet |-> {}];
@@ -2031,7 +2040,8 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref bulkTimeout, ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_], ref spare[_]
+        ref bulkTimeout, ref cluster[_], ref members[_], ref snapshot[_], ref transfers[_], ref spare[_],
+        ref isAnswering[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -2054,7 +2064,8 @@ ModelRequest(type, key, n) ==
         ref sm[_], ref smDomain[_],
         ref elections,
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
-        ref members[_], ref joining[_], ref spare[_]
+        ref members[_], ref joining[_], ref spare[_],
+        ref isAnswering[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength

@@ -36,7 +36,7 @@ export class RequestPool<Request, Answer> {
   private readonly newLane: NewLane<Request, Answer>;
   private queue: Waiting<Request, Answer>[] = [];
   private queueHead = 0;
-  private readonly underWay = new Set<Waiting<Request, Answer>>();
+  private readonly underWay = new Map<Lane<Request, Answer>, Waiting<Request, Answer> | undefined>();
   private readonly options: RequestPoolOptions;
   private readonly longestQueue: number;
   private closedBy: RaftkvsError | undefined = undefined;
@@ -75,7 +75,9 @@ export class RequestPool<Request, Answer> {
   close(error = new RaftkvsError('RAFTKVS_CLOSED', 'the connection was closed')): void {
     if (this.closedBy !== undefined) return;
     this.closedBy = error;
-    for (const waiting of [...this.queue.slice(this.queueHead), ...this.underWay]) this.fail(waiting, error);
+    for (const waiting of [...this.queue.slice(this.queueHead), ...this.underWay.values()]) {
+      if (waiting !== undefined) this.fail(waiting, error);
+    }
     this.queue = [];
     this.queueHead = 0;
     this.underWay.clear();
@@ -99,10 +101,10 @@ export class RequestPool<Request, Answer> {
 
   private start(lane: Lane<Request, Answer>, waiting: Waiting<Request, Answer>): void {
     waiting.sent = true;
-    this.underWay.add(waiting);
+    this.underWay.set(lane, waiting);
     lane.send(waiting.request).then(
       (answer) => {
-        this.underWay.delete(waiting);
+        this.underWay.set(lane, undefined);
         if (!waiting.settled) {
           waiting.settled = true;
           waiting.timer?.cancel();
@@ -111,7 +113,7 @@ export class RequestPool<Request, Answer> {
         this.serveNext(lane);
       },
       (error: unknown) => {
-        this.underWay.delete(waiting);
+        this.underWay.set(lane, undefined);
         this.fail(waiting, error);
       },
     );

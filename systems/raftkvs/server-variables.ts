@@ -32,6 +32,7 @@ type VariableName =
   | 'joining'
   | 'origins'
   | 'spare'
+  | 'isAnswering'
   | 'heard'
   | 'reachable'
   | 'transfers';
@@ -75,6 +76,7 @@ export function newServerVariables(
     joining: emptyTuple,
     origins: emptyTuple,
     spare: emptySet,
+    isAnswering: false,
     heard: emptySet,
     reachable: fieldOf(members, 'voters'),
     transfers: emptyTuple,

@@ -8,14 +8,14 @@ import {
   interval,
   isFunctionLike,
   makeFunction,
+  makeFunctionFromEntries,
   makeRecordFromObject,
   makeTuple,
   mergeFunctions,
   singletonFunction,
   toTlaString,
-  makeFunctionFromEntries,
 } from '../../../runtime/tla/index.ts';
-import type { Value, makeFunctionFromEntries } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 
 /** So small that a copy takes many batches. */
 const sizes = { fullRecordBytes: 200, copyAfterBytes: 500, deletedPerBatch: 3 };

@@ -25,14 +25,12 @@ export const mutants: readonly Mutant[] = [
       ['if (agreed < last) {', 'if (agreed < last \\/ agreed < LastIndex(xlog)) {'],
     ],
     caughtBy: ['CommittedOnQuorum', 'LeaderStateOK', 'ApplyLogOK'],
-    from: 2,
   },
   {
     name: 'no-sessions',
     defect: 'every entry of the log is applied',
     edits: [['ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)', 'ELSE IF FALSE']],
     caughtBy: ['ApplyLogOK', 'Linearizability'],
-    from: 2,
   },
   {
     name: 'merge-order',
@@ -63,7 +61,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'the vote is not remembered',
     edits: [['votedFor[srvId] := m.msource;', 'skip;']],
     caughtBy: ['ElectionSafety'],
-    from: 9,
+    from: 6,
   },
   {
     name: 'stale-log-vote',
@@ -111,7 +109,6 @@ export const mutants: readonly Mutant[] = [
       ],
     ],
     caughtBy: ['StateMachineSafety', 'CommittedOnQuorum', 'ApplyLogOK'],
-    from: 12,
   },
   {
     name: 'hint-as-match',
@@ -123,7 +120,7 @@ export const mutants: readonly Mutant[] = [
       ],
     ],
     caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'],
-    from: 20,
+    from: 47,
   },
   {
     name: 'match-shrinks',
@@ -171,7 +168,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await asked # <<>> /\\ HasQuorum(members[srvId], confirmed);', 'await asked # <<>>;']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
-    from: 49,
+    from: 76,
   },
   {
     name: 'read-too-early',
@@ -196,7 +193,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'the question who leads is lost for ever',
     edits: [['} else if (asked # <<>> /\\ j \\notin confirmed) {', '} else if (FALSE) {']],
     caughtBy: ['Progress'],
-    from: 12,
+    from: 10,
   },
   {
     name: 'leader-not-written',
@@ -214,7 +211,7 @@ export const mutants: readonly Mutant[] = [
     defect: 'a leader that steps down leaves its persistent log behind',
     edits: [['if (written < LastIndex(xlog)) {', 'if (FALSE) {']],
     caughtBy: ['plogOK'],
-    from: 10,
+    from: 23,
   },
   {
     name: 'heartbeat-silent',
@@ -234,7 +231,6 @@ export const mutants: readonly Mutant[] = [
     edits: [['HasQuorum(members, granted \\ learners)', 'HasQuorum(members, granted)']],
     caughtBy: lostWrites,
     under: 'dataLosses',
-    from: 2,
   },
   {
     name: 'learner-counts-early',
@@ -244,7 +240,6 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: lostWrites,
     under: 'dataLosses',
-    from: 2,
   },
   {
     name: 'learner-founds-anew',
@@ -277,7 +272,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['Progress'],
     under: 'dataLosses',
-    from: 9,
+    from: 12,
   },
   {
     name: 'changes-overlap',
@@ -300,7 +295,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'HasMembers(new)']],
     caughtBy: ['MembersOK'],
     under: 'everything',
-    from: 3,
+    from: 13,
   },
   {
     name: 'snapshot-loses-parts',
