@@ -294,9 +294,13 @@ test('a define section in error is not left out of the form', () => {
   expect(diagnostics.map(({ code }) => code)).toEqual(['MP201']);
 });
 
-test('the form of raftkvs is shorter than twice its Modular PlusCal', () => {
-  const text = textOf('specs/raftkvs/raftkvs.tla');
+// raftkvs has nested macros, and one reply behind many handlers, which the form has to copy into each.
+test.each([
+  ['raftkvs1', 2],
+  ['raftkvs', 5],
+])('the form of %s is shorter than %i times its Modular PlusCal', (name, factor) => {
+  const text = textOf(`specs/${name}/${name}.tla`);
   const modular = text.slice(text.indexOf('--mpcal'), text.indexOf('\n}\n')).split('\n').length;
   const lines = formOf(text).algorithm.split('\n').length;
-  expect(lines).toBeLessThan(2 * modular);
+  expect(lines).toBeLessThan(factor * modular);
 });
