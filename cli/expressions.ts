@@ -10,7 +10,6 @@ import type {
   Span,
 } from '../compiler/index.ts';
 import type { Site, TlaEvaluationError, Value } from '../runtime/tla/index.ts';
-import { processSurroundings } from '../checker/parallel/process-surroundings.ts';
 import { readText } from './files.ts';
 import { findModules, pathOf, shownPath } from './inputs.ts';
 import type { Terminal } from './terminal.ts';
@@ -71,6 +70,8 @@ export class ExpressionSession {
       import('../compiler/index.ts'),
       import('../runtime/tla/index.ts'),
     ]);
+    const { processSurroundings } = await import('../checker/parallel/process-surroundings.ts');
+    runtime.setSurroundings(processSurroundings());
     return new ExpressionSession(options, terminal, compiler, runtime);
   }
 
@@ -173,7 +174,6 @@ export class ExpressionSession {
 
   private attempt(compiled: ScopedExpression<Value>): Outcome {
     const { runtime } = this;
-    runtime.setSurroundings(processSurroundings());
     runtime.setOutputHook((line) => {
       this.terminal.out(`${line}\n`);
     });
