@@ -49,6 +49,12 @@ export class Scheduler {
     this.requestSlice();
   }
 
+  /** Like `onceAtSliceEnd`, but before the other actions. Logs must be written before the disk writes that they describe. */
+  firstAtSliceEnd(action: () => void): void {
+    this.atSliceEnd.unshift(action);
+    this.requestSlice();
+  }
+
   private requestSlice(): void {
     if (this.sliceIsDue) return;
     this.sliceIsDue = true;

@@ -6,7 +6,7 @@ import type { TracingOptions } from './options.ts';
 /** The part of a scheduler that recording uses. */
 export interface TraceHost {
   readonly environment: { readonly warn?: ((problem: Error) => void) | undefined };
-  onceAtSliceEnd(action: () => void): void;
+  firstAtSliceEnd(action: () => void): void;
 }
 
 const mostPendingBytes = 1 << 18;
@@ -91,7 +91,7 @@ export class TraceFiles {
     const flushAll = (): void => {
       for (const files of queue.splice(0)) files.flush();
     };
-    this.host.onceAtSliceEnd(flushAll);
+    this.host.firstAtSliceEnd(flushAll);
     // An asynchronous commit happens outside a slice.
     void Promise.resolve().then(flushAll);
   }

@@ -34,8 +34,8 @@ const dqueueDefects: Readonly<Record<string, Bindings>> = {
   inventing: { firstItem: 2 },
 };
 
-const simulatedSteps = 6000;
-const mostSeeds = 30;
+const simulatedSteps = 12_000;
+const mostSeeds = 100;
 
 export const systems: readonly System[] = [
   {
@@ -73,10 +73,12 @@ export const systems: readonly System[] = [
     },
     async *defectiveRuns(mutant, text) {
       const module = (await loadCompiled('raftkvs', text)) as RaftkvsModule;
-      const trial = mutants.find(({ name }) => name.replaceAll('-', '_') === mutant)?.under ?? 'partitions';
-      for (let seed = 1; seed <= mostSeeds; seed += 1)
-        yield await recordSimulation(module, trial, seed, simulatedSteps);
+      // Recording does not change a simulation, so the seeds of the mutant's own test show its defect.
+      const { under = 'partitions', from = 1 } =
+        mutants.find(({ name }) => name.replaceAll('-', '_') === mutant) ?? {};
+      for (let seed = from; seed < from + mostSeeds; seed += 1)
+        yield await recordSimulation(module, under, seed, simulatedSteps);
     },
-    undetected: { members_not_undone: 'The defect did not show in 30 runs.' },
+    undetected: {},
   },
 ];
