@@ -41,7 +41,7 @@ function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'e
   given.set(part, pieces);
   const { done, value } = pieces.next();
   if (done === true) say({ kind: 'piece', piece: undefined });
-  else say({ kind: 'piece', piece: value }, [value.buffer]);
+  else say({ kind: 'piece', piece: value });
 }
 
 /** Does its part of a search, and then answers questions. */

@@ -22,10 +22,13 @@ import { TlaSet } from './set.ts';
 import { TlaTuple } from './tuple.ts';
 import type { TlaObject, Value } from './value.ts';
 
-/** Small values are encoded one behind the other into a block of this size, so that none is copied. */
-const BLOCK_BYTES = 1 << 14;
+/**
+ * Small values are encoded one behind the other into a block of this size, so that none is copied. Such a block comes from Node's pool, which a caller
+ * cannot transfer to another thread. A larger buffer holds one value only.
+ */
+const BLOCK_BYTES = 4088;
 /** A block with less room is left to the values in it. */
-const LEAST_ROOM_BYTES = 1 << 9;
+const LEAST_ROOM_BYTES = 1 << 8;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 const encodedNames = new WeakMap<RecordShape, Uint8Array>();
@@ -40,7 +43,7 @@ function namesOf(shape: RecordShape): Uint8Array | undefined {
 }
 
 class Encoder {
-  #buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+  #buffer = Buffer.allocUnsafe(BLOCK_BYTES);
   /** The buffer's memory: asking the buffer for it is a call out of JavaScript. */
   #memory = this.#buffer.buffer;
   /** The bytes before this position belong to earlier values. */
@@ -55,7 +58,11 @@ class Encoder {
     while (this.#shapes.length > 0) this.#shapes.pop();
     this.#byte(FORMAT_VERSION);
     this.#value(v);
-    const result = Buffer.from(this.#memory, this.#start, this.#position - this.#start);
+    const result = Buffer.from(
+      this.#memory,
+      this.#buffer.byteOffset + this.#start,
+      this.#position - this.#start,
+    );
     this.#start = this.#position;
     if (this.#buffer.length > BLOCK_BYTES || this.#start + LEAST_ROOM_BYTES > BLOCK_BYTES)
       this.#moveTo(BLOCK_BYTES);
@@ -64,7 +71,7 @@ class Encoder {
 
   /** Continues the present value in a new buffer. */
   #moveTo(bytes: number): void {
-    const buffer = Buffer.allocUnsafeSlow(bytes);
+    const buffer = Buffer.allocUnsafe(bytes);
     this.#position = this.#buffer.copy(buffer, 0, this.#start, this.#position);
     this.#start = 0;
     this.#buffer = buffer;
