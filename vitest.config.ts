@@ -3,10 +3,12 @@ import { defineConfig } from 'vitest/config';
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/**
- * Tests of functions without state. Loading the sources takes as long as most of them, so each worker loads them once for all these files.
- */
-const together = ['test/compiler/*/**/*.test.ts', 'test/runtime/tla/**/*.test.ts', 'test/naive/**/*.test.ts'];
+/** Loading the sources takes as long as most tests, so each worker loads them once for all files of one of these groups. */
+const groups = {
+  compiler: ['test/compiler/*/**/*.test.ts', 'test/runtime/tla/**/*.test.ts', 'test/naive/**/*.test.ts'],
+  checker: ['test/{language,checker,specs}/**/*.test.ts'],
+  resources: ['test/runtime/{net,resources}/**/*.test.ts'],
+};
 
 export default defineConfig({
   resolve: {
@@ -22,8 +24,14 @@ export default defineConfig({
     testTimeout: 30_000,
     hookTimeout: 30_000,
     projects: [
-      { extends: true, test: { name: 'together', include: together, isolate: false } },
-      { extends: true, test: { name: 'apart', include: ['test/**/*.test.ts'], exclude: together } },
+      ...Object.entries(groups).map(([name, include]) => ({
+        extends: true as const,
+        test: { name, include, isolate: false, setupFiles: ['test/fresh-registers.ts'] },
+      })),
+      {
+        extends: true,
+        test: { name: 'apart', include: ['test/**/*.test.ts'], exclude: Object.values(groups).flat() },
+      },
     ],
   },
 });
