@@ -66,7 +66,7 @@ class SourceMaps {
   /** The place itself if no map is beside its file. */
   placeOf(url: string, line: number, column: number): { readonly file: string; readonly line: number } {
     const entry = this.mapOf(url)?.findEntry(line, column);
-    return entry !== undefined && 'originalSource' in entry
+    return entry !== undefined && 'originalSource' in entry && entry.originalSource !== undefined
       ? { file: entry.originalSource, line: entry.originalLine }
       : { file: url, line };
   }

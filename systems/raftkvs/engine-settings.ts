@@ -10,4 +10,5 @@ export function tuneEngine(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
   // Young objects are few here: waking other threads to collect them costs more than it saves.
   setFlagsFromString('--no-parallel-scavenge');
+  setFlagsFromString('--semi-space-growth-factor=16');
 }

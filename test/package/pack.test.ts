@@ -122,6 +122,9 @@ describe('the npm package, in an empty folder', () => {
       'README.md',
       'models',
       'raftkvs.tla',
+      'recorded.cfg',
+      'recorded.json',
+      'recorded.tla',
     ]);
   });
 
