@@ -22,8 +22,7 @@ function failureOf(error: unknown): WorkerMessage {
   return { kind: 'failed', name, message, stack: stack ?? message, isForeseen };
 }
 
-const say = (message: WorkerMessage, transferred: readonly ArrayBuffer[] = []): void =>
-  parentPort?.postMessage(message, transferred);
+const say = (message: WorkerMessage): void => parentPort?.postMessage(message);
 
 setSurroundings(processSurroundings());
 setHeapLimit(getHeapStatistics().heap_size_limit);

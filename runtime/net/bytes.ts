@@ -1,3 +1,5 @@
+import { ByteView } from '../tla/byte-view.ts';
+
 /** Thrown by ByteReader, caught where frames arrive: the bytes do not follow the protocol. */
 export class MalformedBytes extends Error {}
 
@@ -42,7 +44,7 @@ export class ByteReader {
     const start = this.position;
     this.position += length;
     this.memory ??= this.bytes.buffer;
-    return Buffer.from(this.memory, this.bytes.byteOffset + start, length);
+    return new ByteView(this.memory, this.bytes.byteOffset + start, length);
   }
 
   /** Text in UTF-8 with its length in bytes before it. */

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import { ByteView } from '../tla/byte-view.ts';
 import { integerSize, writeInteger } from './bytes.ts';
 import { checksum } from './checksum.ts';
 
@@ -154,7 +155,7 @@ export class FrameBuilder {
 
   private closePart(): void {
     if (this.position === this.start) return;
-    this.parts.push(Buffer.from(this.memory, this.start, this.position - this.start));
+    this.parts.push(new ByteView(this.memory, this.start, this.position - this.start));
     this.partsBytes += this.position - this.start;
     this.start = this.position;
   }

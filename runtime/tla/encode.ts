@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { ByteView } from './byte-view.ts';
 import {
   FORMAT_VERSION,
   MAX_DEPTH,
@@ -58,7 +59,7 @@ class Encoder {
     while (this.#shapes.length > 0) this.#shapes.pop();
     this.#byte(FORMAT_VERSION);
     this.#value(v);
-    const result = Buffer.from(
+    const result = new ByteView(
       this.#memory,
       this.#buffer.byteOffset + this.#start,
       this.#position - this.#start,
