@@ -103,8 +103,10 @@ export class ClientLane implements Lane<Request, Answer> {
     });
   }
 
-  stop(): Promise<void> {
-    return this.context.stop();
+  async stop(): Promise<void> {
+    await this.context.stop();
+    // A running timer would keep the process alive.
+    await this.timer.close();
   }
 
   private ask(pending: Pending): void {
