@@ -2265,7 +2265,7 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2393
+ * DivergedTerm, raftkvs.tla:2395
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2273,18 +2273,18 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2394 */
+/** DivergedLogs, raftkvs.tla:2396 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2396_40), 1, $2396_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2398_40), 1, $2398_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2398_33)
+      /* value: */ concat('old', toStringOf(number_), $2400_33)
     )
   );
   return (iface.memo[25] ??= makeFunction(
@@ -2292,17 +2292,17 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2400_45)
+      () => equals(i, 1, $2402_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2401_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2400_13
+        : equals(i, 2, $2403_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2402_13
     ),
-    $2399_8
+    $2401_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2405
+ * LogsAfterLoss, raftkvs.tla:2407
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
@@ -2318,13 +2318,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2408_67)),
-              $2408_34
+              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2410_67)),
+              $2410_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2409_46), 1, $2409_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2411_46), 1, $2411_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2335,12 +2335,12 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2411_26) ? 2 : equals(i, 2, $2411_47) ? 0 : 1,
-        $2408_13
+        equals(i, 1, $2413_26) ? 2 : equals(i, 2, $2413_47) ? 0 : 1,
+        $2410_13
       ),
-      $2407_9
+      $2409_9
     ),
-    $2406_5
+    $2408_5
   ));
 }
 
@@ -2663,21 +2663,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1212
-  frame.idx = 1;
   // raftkvs.tla:1214
-  frame.reply = emptyTuple;
-  // raftkvs.tla:1215
-  frame.waiting = emptySet;
+  frame.idx = 1;
   // raftkvs.tla:1216
-  frame.reads = emptyTuple;
+  frame.reply = emptyTuple;
   // raftkvs.tla:1217
-  frame.asked = emptyTuple;
+  frame.waiting = emptySet;
   // raftkvs.tla:1218
-  frame.round = 0;
+  frame.reads = emptyTuple;
   // raftkvs.tla:1219
-  frame.confirmed = emptySet;
+  frame.asked = emptyTuple;
+  // raftkvs.tla:1220
+  frame.round = 0;
   // raftkvs.tla:1221
+  frame.confirmed = emptySet;
+  // raftkvs.tla:1223
   frame.incoming = nothingOf(iface, 0, 0);
 }
 
@@ -2700,15 +2700,15 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1227
+  // raftkvs.tla:1229
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1228
+      // raftkvs.tla:1230
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1230
-      if (memberOf(fieldOf(m, 'mtype', $1230_21), clientRequests(iface), $1230_21b)) {
+      // raftkvs.tla:1232
+      if (memberOf(fieldOf(m, 'mtype', $1232_21), clientRequests(iface), $1232_21b)) {
         // raftkvs.tla:751
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
@@ -2810,16 +2810,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1232
+        // raftkvs.tla:1234
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (!isForeign(iface, m, cluster)) {
-          // raftkvs.tla:1233
-          if (notEquals(fieldOf(m, 'mtype', $1233_25), preVoteRequest(iface), $1233_25b)) {
+          // raftkvs.tla:1235
+          if (notEquals(fieldOf(m, 'mtype', $1235_25), preVoteRequest(iface), $1235_25b)) {
             // raftkvs.tla:694
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1233_64), currentTerm, $694_13)) {
+            if (greaterThan(fieldOf(m, 'mterm', $1235_64), currentTerm, $694_13)) {
               // raftkvs.tla:695
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -2881,11 +2881,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:646
                 if (asBoolean(debug(iface), $646_13)) {
                   // raftkvs.tla:646
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1233_64)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1235_64)));
                 }
               }
               // raftkvs.tla:713
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1233_64))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1235_64))) return BLOCKED;
               // raftkvs.tla:714
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:715
@@ -2894,24 +2894,24 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1235
-          if (memberOf(fieldOf(m, 'mtype', $1235_25), leaderResponses(iface), $1235_25b)) {
-            // raftkvs.tla:1236
+          // raftkvs.tla:1237
+          if (memberOf(fieldOf(m, 'mtype', $1237_25), leaderResponses(iface), $1237_25b)) {
+            // raftkvs.tla:1238
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1236_32), currentTerm, $1236_32b) &&
-              equals(state, leader(iface), $1237_32) &&
-              inDomain(fieldOf(m, 'msource', $1238_32), matchIndex, $1238_46, $1238_32b)) {
-              // raftkvs.tla:1239
-              if (equals(fieldOf(m, 'mtype', $1239_33), appendEntriesResponse(iface), $1239_33b)) {
-                // raftkvs.tla:1240
+            if (equals(fieldOf(m, 'mterm', $1238_32), currentTerm, $1238_32b) &&
+              equals(state, leader(iface), $1239_32) &&
+              inDomain(fieldOf(m, 'msource', $1240_32), matchIndex, $1240_46, $1240_32b)) {
+              // raftkvs.tla:1241
+              if (equals(fieldOf(m, 'mtype', $1241_33), appendEntriesResponse(iface), $1241_33b)) {
+                // raftkvs.tla:1242
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1240_37), lastIndex(iface, log), $1240_37b)) {
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1242_37), lastIndex(iface, log), $1242_37b)) {
                   // raftkvs.tla:838
                   {
                     const name = lazy(() => learnerOf(iface, m));
@@ -3134,123 +3134,125 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1241_40), installSnapshotResponse(iface), $1241_40b)) {
-                // raftkvs.tla:1241
-                // raftkvs.tla:995
-                const j = lazy(() => fieldOf(m, 'msource', $996_17));
+              } else if (equals(fieldOf(m, 'mtype', $1243_40), installSnapshotResponse(iface), $1243_40b)) {
+                // raftkvs.tla:1243
+                // raftkvs.tla:997
+                const j = lazy(() => fieldOf(m, 'msource', $998_17));
                 const under = iface.readAt(frame.transfers, srvId);
                 if (under === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), under, $999_28, $999_22) ? applyFunction(under, j(), $999_46) : fresh()
+                  () => inDomain(j(), under, $1001_28, $1001_22)
+                    ? applyFunction(under, j(), $1001_46)
+                    : fresh()
                 );
-                // raftkvs.tla:1001
+                // raftkvs.tla:1003
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $1001_17),
-                  fieldOf(log, 'index', $1001_40),
-                  $1001_17b
+                  applyFunction(nextIndex, j(), $1003_17),
+                  fieldOf(log, 'index', $1003_40),
+                  $1003_17b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $1001_60),
-                    fieldOf(fieldOf(was(), 'snapshot', $1001_71), 'index', $1001_71b),
-                    $1001_60b
+                    fieldOf(m, 'mindex', $1003_60),
+                    fieldOf(fieldOf(was(), 'snapshot', $1003_71), 'index', $1003_71b),
+                    $1003_60b
                   ) &&
-                  equals(fieldOf(m, 'masked', $1001_93), fieldOf(was(), 'part', $1001_104), $1001_93b)) {
-                  // raftkvs.tla:1002
+                  equals(fieldOf(m, 'masked', $1003_93), fieldOf(was(), 'part', $1003_104), $1003_93b)) {
+                  // raftkvs.tla:1004
                   const arrived = greaterOrEqual(
-                    fieldOf(m, 'mpart', $1004_34),
-                    fieldOf(was(), 'part', $1004_45),
-                    $1004_34b
+                    fieldOf(m, 'mpart', $1006_34),
+                    fieldOf(was(), 'part', $1006_45),
+                    $1006_34b
                   ) &&
-                    !asBoolean(fieldOf(was(), 'isLast', $1004_58), $1004_58)
+                    !asBoolean(fieldOf(was(), 'isLast', $1006_58), $1006_58)
                     ? was()
                     : equals(
-                      fieldOf(m, 'mpart', $1005_39),
-                      subtract(fieldOf(was(), 'part', $1005_49), 1, $1005_49b),
-                      $1005_39b
+                      fieldOf(m, 'mpart', $1007_39),
+                      subtract(fieldOf(was(), 'part', $1007_49), 1, $1007_49b),
+                      $1007_39b
                     ) &&
-                      greaterThan(fieldOf(m, 'mpart', $1005_65), 0, $1005_65b)
+                      greaterThan(fieldOf(m, 'mpart', $1007_65), 0, $1007_65b)
                       ? except(
-                        except(was(), 'part', () => fieldOf(m, 'mpart', $1006_57), $1006_36),
+                        except(was(), 'part', () => fieldOf(m, 'mpart', $1008_57), $1008_36),
                         'to',
-                        () => fieldOf(was(), 'from', $1006_73),
-                        $1006_36
+                        () => fieldOf(was(), 'from', $1008_73),
+                        $1008_36
                       )
                       : fresh();
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(arrived, 'snapshot', $1008_44), 'sm', $1008_44b),
-                      fieldOf(arrived, 'to', $1008_65)
+                      fieldOf(fieldOf(arrived, 'snapshot', $1010_44), 'sm', $1010_44b),
+                      fieldOf(arrived, 'to', $1010_65)
                     )
                   );
                   const sent = except(
                     except(
                       except(
-                        except(arrived, 'part', (old) => add(old, 1, $1009_53), $1009_28),
+                        except(arrived, 'part', (old) => add(old, 1, $1011_53), $1011_28),
                         'from',
-                        () => fieldOf(arrived, 'to', $1009_69),
-                        $1009_28
+                        () => fieldOf(arrived, 'to', $1011_69),
+                        $1011_28
                       ),
                       'to',
-                      () => fieldOf(content(), 'last', $1010_51),
-                      $1009_28
+                      () => fieldOf(content(), 'last', $1012_51),
+                      $1011_28
                     ),
                     'isLast',
-                    () => fieldOf(content(), 'isLast', $1010_76),
-                    $1009_28
+                    () => fieldOf(content(), 'isLast', $1012_76),
+                    $1011_28
                   );
-                  // raftkvs.tla:1012
+                  // raftkvs.tla:1014
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent), under, $1012_41)
+                    mergeFunctions(singletonFunction(j(), sent), under, $1014_41)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:1013
+                  // raftkvs.tla:1015
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $1013_48),
-                      fieldOf(sent, 'snapshot', $1013_57),
-                      fieldOf(sent, 'part', $1013_72),
+                      fieldOf(m, 'mterm', $1015_48),
+                      fieldOf(sent, 'snapshot', $1015_57),
+                      fieldOf(sent, 'part', $1015_72),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1243_40), 0, $1243_40b)) {
-                // raftkvs.tla:1243
-                // raftkvs.tla:1244
+              } else if (equals(fieldOf(m, 'mround', $1245_40), 0, $1245_40b)) {
+                // raftkvs.tla:1245
+                // raftkvs.tla:1246
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1244_68), $1244_49)
+                  unionWith(heard, fieldOf(m, 'msource', $1246_68), $1246_49)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1245_40), round, $1245_40b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1245_60)) {
-                // raftkvs.tla:1245
-                // raftkvs.tla:1246
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1246_62), $1246_46);
+              } else if (equals(fieldOf(m, 'mround', $1247_40), round, $1247_40b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1247_60)) {
+                // raftkvs.tla:1247
+                // raftkvs.tla:1248
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1248_62), $1248_46);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1249_32), leaderRequests(iface), $1249_32b)) {
-            // raftkvs.tla:1249
-            // raftkvs.tla:1250
+          } else if (memberOf(fieldOf(m, 'mtype', $1251_32), leaderRequests(iface), $1251_32b)) {
+            // raftkvs.tla:1251
+            // raftkvs.tla:1252
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1250_29), currentTerm, $1250_29b)) {
-              // raftkvs.tla:1252
+            if (lessThan(fieldOf(m, 'mterm', $1252_29), currentTerm, $1252_29b)) {
+              // raftkvs.tla:1254
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
@@ -3261,7 +3263,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   0,
                   0,
                   srvId,
-                  fieldOf(m, 'msource', $1252_100)
+                  fieldOf(m, 'msource', $1254_100)
                 )
               );
             } else {
@@ -3280,16 +3282,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:724
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1254_39), $724_13)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1256_39), $724_13)) {
                 // raftkvs.tla:724
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1254_39))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1256_39))) return BLOCKED;
               }
               // raftkvs.tla:725
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:726
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1255
-              if (equals(fieldOf(m, 'mtype', $1255_33), appendEntriesRequest(iface), $1255_33b)) {
+              // raftkvs.tla:1257
+              if (equals(fieldOf(m, 'mtype', $1257_33), appendEntriesRequest(iface), $1257_33b)) {
                 // raftkvs.tla:789
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -3420,124 +3422,124 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1257_40), readIndexRequest(iface), $1257_40b)) {
-                // raftkvs.tla:1257
-                // raftkvs.tla:1258
+              } else if (equals(fieldOf(m, 'mtype', $1259_40), readIndexRequest(iface), $1259_40b)) {
+                // raftkvs.tla:1259
+                // raftkvs.tla:1260
                 reply = makeTuple(
                   readIndexAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $1258_60),
-                    fieldOf(m, 'mround', $1258_69),
+                    fieldOf(m, 'mterm', $1260_60),
+                    fieldOf(m, 'mround', $1260_69),
                     srvId,
-                    fieldOf(m, 'msource', $1258_86)
+                    fieldOf(m, 'msource', $1260_86)
                   )
                 );
               } else {
-                // raftkvs.tla:957
+                // raftkvs.tla:959
                 const incoming_2 = incoming;
                 const had = lazy(
-                  () => equals(fieldOf(incoming_2, 'index', $958_22), fieldOf(m, 'mindex', $958_39), $958_22b) &&
-                    equals(fieldOf(incoming_2, 'term', $958_51), fieldOf(m, 'mterm', $958_67), $958_51b)
+                  () => equals(fieldOf(incoming_2, 'index', $960_22), fieldOf(m, 'mindex', $960_39), $960_22b) &&
+                    equals(fieldOf(incoming_2, 'term', $960_51), fieldOf(m, 'mterm', $960_67), $960_51b)
                     ? incoming_2
-                    : nothingOf(iface, fieldOf(m, 'mindex', $959_34), fieldOf(m, 'mterm', $959_44))
+                    : nothingOf(iface, fieldOf(m, 'mindex', $961_34), fieldOf(m, 'mterm', $961_44))
                 );
                 const done = lazy(
                   () => appendEntriesAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $960_40),
+                    fieldOf(m, 'mterm', $962_40),
                     true,
-                    fieldOf(m, 'mindex', $960_55),
-                    fieldOf(m, 'mindex', $960_65),
+                    fieldOf(m, 'mindex', $962_55),
+                    fieldOf(m, 'mindex', $962_65),
                     srvId,
-                    fieldOf(m, 'msource', $960_82)
+                    fieldOf(m, 'msource', $962_82)
                   )
                 );
-                // raftkvs.tla:962
+                // raftkvs.tla:964
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (agrees$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $962_36),
-                  lazy(() => fieldOf(m, 'mindexTerm', $962_46))
+                  fieldOf(m, 'mindex', $964_36),
+                  lazy(() => fieldOf(m, 'mindexTerm', $964_46))
                 )) {
-                  // raftkvs.tla:963
-                  reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $964_24), emptyTuple, $964_24b) ||
-                  notEquals(
-                    fieldOf(m, 'mpart', $964_45),
-                    add(fieldOf(had(), 'part', $964_55), 1, $964_55b),
-                    $964_45b
-                  )) {
-                  // raftkvs.tla:964
                   // raftkvs.tla:965
+                  reply = makeTuple(done());
+                } else if (equals(fieldOf(m, 'mcontent', $966_24), emptyTuple, $966_24b) ||
+                  notEquals(
+                    fieldOf(m, 'mpart', $966_45),
+                    add(fieldOf(had(), 'part', $966_55), 1, $966_55b),
+                    $966_45b
+                  )) {
+                  // raftkvs.tla:966
+                  // raftkvs.tla:967
                   reply = makeTuple(
                     installSnapshotAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $965_50),
+                      fieldOf(m, 'mterm', $967_50),
                       m,
-                      fieldOf(had(), 'part', $965_62)
+                      fieldOf(had(), 'part', $967_62)
                     )
                   );
                 } else {
-                  // raftkvs.tla:967
-                  const content = applyFunction(fieldOf(m, 'mcontent', $968_31), 1, $968_31b);
+                  // raftkvs.tla:969
+                  const content = applyFunction(fieldOf(m, 'mcontent', $970_31), 1, $970_31b);
                   const new_ = lazy(
                     () => record$6(
                       /* data: */ mergeFunctions(
-                        fieldOf(had(), 'data', $969_37),
-                        fieldOf(content, 'data', $969_49),
-                        $969_37b
+                        fieldOf(had(), 'data', $971_37),
+                        fieldOf(content, 'data', $971_49),
+                        $971_37b
                       ),
                       /* sessions: */ mergeFunctions(
-                        fieldOf(had(), 'sessions', $969_76),
-                        fieldOf(content, 'sessions', $969_92),
-                        $969_76b
+                        fieldOf(had(), 'sessions', $971_76),
+                        fieldOf(content, 'sessions', $971_92),
+                        $971_76b
                       ),
-                      /* opened: */ fieldOf(m, 'mopened', $970_39)
+                      /* opened: */ fieldOf(m, 'mopened', $972_39)
                     )
                   );
                   const start = lazy(
                     () => record$38(
-                      /* index: */ fieldOf(m, 'mindex', $971_40),
-                      /* term: */ fieldOf(m, 'mindexTerm', $971_59)
+                      /* index: */ fieldOf(m, 'mindex', $973_40),
+                      /* term: */ fieldOf(m, 'mindexTerm', $973_59)
                     )
                   );
-                  // raftkvs.tla:973
-                  if (!asBoolean(fieldOf(content, 'isLast', $973_26), $973_26)) {
-                    // raftkvs.tla:974
+                  // raftkvs.tla:975
+                  if (!asBoolean(fieldOf(content, 'isLast', $975_26), $975_26)) {
+                    // raftkvs.tla:976
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $974_58), $974_37),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $976_58), $976_37),
                         'data',
-                        () => fieldOf(new_(), 'data', $974_76),
-                        $974_37
+                        () => fieldOf(new_(), 'data', $976_76),
+                        $976_37
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $974_99),
-                      $974_37
+                      () => fieldOf(new_(), 'sessions', $976_99),
+                      $976_37
                     );
-                    // raftkvs.tla:975
+                    // raftkvs.tla:977
                     reply = makeTuple(
                       installSnapshotAnswer(
                         iface,
-                        fieldOf(m, 'mterm', $975_58),
+                        fieldOf(m, 'mterm', $977_58),
                         m,
-                        fieldOf(m, 'mpart', $975_70)
+                        fieldOf(m, 'mpart', $977_70)
                       )
                     );
                   } else {
-                    // raftkvs.tla:977
+                    // raftkvs.tla:979
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $977_71))
+                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $979_71))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:978
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $978_39)))
+                    // raftkvs.tla:980
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $980_39)))
                       return BLOCKED;
-                    // raftkvs.tla:979
+                    // raftkvs.tla:981
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -3545,39 +3547,39 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         start(),
                         record$40(
                           /* start: */ start(),
-                          /* members: */ fieldOf(m, 'mmembers', $979_83),
+                          /* members: */ fieldOf(m, 'mmembers', $981_83),
                           /* sm: */ new_()
                         ),
-                        $979_44
+                        $981_44
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:980
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $980_43))) return BLOCKED;
-                    // raftkvs.tla:981
-                    if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
                     // raftkvs.tla:982
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $982_43))) return BLOCKED;
+                    // raftkvs.tla:983
+                    if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
+                    // raftkvs.tla:984
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $982_51), $982_44)
+                      domain(fieldOf(new_(), 'data', $984_51), $984_44)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:983
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $983_47)))
-                      return BLOCKED;
-                    // raftkvs.tla:984
-                    idx = 1;
                     // raftkvs.tla:985
-                    incoming = nothingOf(iface, 0, 0);
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $985_47)))
+                      return BLOCKED;
                     // raftkvs.tla:986
+                    idx = 1;
+                    // raftkvs.tla:987
+                    incoming = nothingOf(iface, 0, 0);
+                    // raftkvs.tla:988
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1263_32), requestVoteRequest(iface), $1263_32b)) {
-            // raftkvs.tla:1263
+          } else if (equals(fieldOf(m, 'mtype', $1265_32), requestVoteRequest(iface), $1265_32b)) {
+            // raftkvs.tla:1265
             // raftkvs.tla:902
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -3639,8 +3641,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1265_32), requestVoteResponse(iface), $1265_32b)) {
-            // raftkvs.tla:1265
+          } else if (equals(fieldOf(m, 'mtype', $1267_32), requestVoteResponse(iface), $1267_32b)) {
+            // raftkvs.tla:1267
             // raftkvs.tla:924
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -3688,8 +3690,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1267_32), preVoteRequest(iface), $1267_32b)) {
-            // raftkvs.tla:1267
+          } else if (equals(fieldOf(m, 'mtype', $1269_32), preVoteRequest(iface), $1269_32b)) {
+            // raftkvs.tla:1269
             // raftkvs.tla:940
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
@@ -3705,33 +3707,36 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            const grant = lazy(
-              () => isFree() && greaterThan(fieldOf(m, 'mterm', $942_31), currentTerm, $942_31b) &&
-                isUpToDate(iface, m, log)
-            );
-            // raftkvs.tla:944
+            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $942_31), currentTerm, $942_31b) &&
+              isUpToDate(iface, m, log);
+            // raftkvs.tla:945
+            if (grant && lessThan(fieldOf(m, 'msource', $945_26), srvId, $945_26b)) {
+              // raftkvs.tla:945
+              if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+            }
+            // raftkvs.tla:946
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteAnswer(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $944_58),
-                grant(),
+                fieldOf(m, 'mterm', $946_58),
+                grant,
                 srvId,
-                fieldOf(m, 'msource', $944_81)
+                fieldOf(m, 'msource', $946_81)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1269_32), preVoteResponse(iface), $1269_32b)) {
-            // raftkvs.tla:1269
-            // raftkvs.tla:949
+          } else if (equals(fieldOf(m, 'mtype', $1271_32), preVoteResponse(iface), $1271_32b)) {
+            // raftkvs.tla:1271
+            // raftkvs.tla:951
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $949_13), $949_13) &&
-              equals(fieldOf(m, 'masked', $949_31), add(currentTerm, 1, $949_42), $949_31b) &&
-              notEquals(preVotes, emptySet, $949_68)) {
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $951_13), $951_13) &&
+              equals(fieldOf(m, 'masked', $951_31), add(currentTerm, 1, $951_42), $951_31b) &&
+              notEquals(preVotes, emptySet, $951_68)) {
               // raftkvs.tla:920
               if (notEquals(learnerOf(iface, m), unknown_(iface), $920_13)) {
                 // raftkvs.tla:920
@@ -3744,19 +3749,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:951
+              // raftkvs.tla:953
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $951_54), $951_32)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $953_54), $953_32)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1271_32), joinRequest(iface), $1271_32b)) {
-            // raftkvs.tla:1271
-            // raftkvs.tla:1272
+          } else if (equals(fieldOf(m, 'mtype', $1273_32), joinRequest(iface), $1273_32b)) {
+            // raftkvs.tla:1273
+            // raftkvs.tla:1274
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -3766,27 +3771,27 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1272_81),
+                equals(lastIndex(iface, log), 0, $1274_81),
                 srvId,
-                fieldOf(m, 'msource', $1273_54)
+                fieldOf(m, 'msource', $1275_54)
               )
             );
           } else {
-            // raftkvs.tla:1020
+            // raftkvs.tla:1022
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $1020_13) &&
-              equals(fieldOf(m, 'mincarnation', $1020_33), incarnation, $1020_33b)) {
+            if (asBoolean(isLearner, $1022_13) &&
+              equals(fieldOf(m, 'mincarnation', $1022_33), incarnation, $1022_33b)) {
               // raftkvs.tla:895
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               if (!inDomain(fieldOf(m, 'msource', $895_13), origins, $895_30, $895_13b) ||
                 equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1021_28), $1021_28)
+                  !asBoolean(fieldOf(m, 'misEmpty', $1023_28), $1023_28)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1021_59) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $1023_59) ? 'empty' : 'new',
                   'data',
                   $895_55
                 )) {
@@ -3799,9 +3804,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   mergeFunctions(
                     singletonFunction(
                       fieldOf(m, 'msource', $896_32),
-                      !asBoolean(fieldOf(m, 'misEmpty', $1021_28), $1021_28)
+                      !asBoolean(fieldOf(m, 'misEmpty', $1023_28), $1023_28)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $1021_59) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $1023_59) ? 'empty' : 'new'
                     ),
                     origins_2,
                     $896_31
@@ -3813,11 +3818,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
           }
-          // raftkvs.tla:1278
-          if (greaterThan(len(reply, $1278_25), 0, $1278_25b)) {
+          // raftkvs.tla:1280
+          if (greaterThan(len(reply, $1280_25), 0, $1280_25b)) {
             // raftkvs.tla:666
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1279_30));
+              const plain = lazy(() => applyFunction(reply, 1, $1281_30));
               const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
               // raftkvs.tla:667
               const isLearner = iface.readAt(frame.isLearner, srvId);
@@ -3916,12 +3921,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:1280
+            // raftkvs.tla:1282
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1285
+      // raftkvs.tla:1287
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -3934,33 +3939,33 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1289
-      if (!notEquals(waiting, emptySet, $1289_23)) return BLOCKED;
-      // raftkvs.tla:1290
+      // raftkvs.tla:1291
+      if (!notEquals(waiting, emptySet, $1291_23)) return BLOCKED;
+      // raftkvs.tla:1292
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
         const hint_set = hints(iface, srvId, leader_2, config);
-        const hint_count = elementCount(hint_set, $1290_57);
+        const hint_count = elementCount(hint_set, $1292_57);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1290_57);
-        // raftkvs.tla:1291
-        if (notEquals(hint, srvId, $1291_25)) {
-          // raftkvs.tla:1291
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1292_57);
+        // raftkvs.tla:1293
+        if (notEquals(hint, srvId, $1293_25)) {
+          // raftkvs.tla:1293
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1291_48)) return BLOCKED;
+          if (!!asBoolean(fd, $1293_48)) return BLOCKED;
         }
-        // raftkvs.tla:1292
-        const request = choose(waiting, () => true, $1292_37);
-        // raftkvs.tla:1293
-        waiting = differenceWith(waiting, request, $1293_36);
         // raftkvs.tla:1294
+        const request = choose(waiting, () => true, $1294_37);
+        // raftkvs.tla:1295
+        waiting = differenceWith(waiting, request, $1295_36);
+        // raftkvs.tla:1296
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1294_29),
+          fieldOf(request, 'msource', $1296_29),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -3969,26 +3974,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1301
-      if (!(notEquals(reads, emptyTuple, $1301_23) && equals(asked, emptyTuple, $1301_39))) return BLOCKED;
-      // raftkvs.tla:1302
+      // raftkvs.tla:1303
+      if (!(notEquals(reads, emptyTuple, $1303_23) && equals(asked, emptyTuple, $1303_39))) return BLOCKED;
+      // raftkvs.tla:1304
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1303
-        if (!(equals(arrived, 0, $1303_27) ||
-          greaterOrEqual(len(reads, $1303_42), maxAppendEntries(iface), $1303_42b)))
+        // raftkvs.tla:1305
+        if (!(equals(arrived, 0, $1305_27) ||
+          greaterOrEqual(len(reads, $1305_42), maxAppendEntries(iface), $1305_42b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1305
-      asked = reads;
-      // raftkvs.tla:1306
-      reads = emptyTuple;
       // raftkvs.tla:1307
-      round = add(round, 1, $1307_26);
+      asked = reads;
       // raftkvs.tla:1308
-      confirmed = makeSet([srvId], $1308_30);
+      reads = emptyTuple;
       // raftkvs.tla:1309
+      round = add(round, 1, $1309_26);
+      // raftkvs.tla:1310
+      confirmed = makeSet([srvId], $1310_30);
+      // raftkvs.tla:1311
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -3998,40 +4003,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1322
+      // raftkvs.tla:1324
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
-      if (!(notEquals(asked, emptyTuple, $1322_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
+      if (!(notEquals(asked, emptyTuple, $1324_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1337
-      if (!greaterThan(idx, 1, $1337_23)) return BLOCKED;
-      // raftkvs.tla:1338
+      // raftkvs.tla:1339
+      if (!greaterThan(idx, 1, $1339_23)) return BLOCKED;
+      // raftkvs.tla:1340
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1338_62), add(from_, maxApply(iface), $1338_71));
-        // raftkvs.tla:1339
-        if (lessThan(from_, to, $1339_25)) {
-          // raftkvs.tla:1340
+        const to = lesser(iface, subtract(idx, 1, $1340_62), add(from_, maxApply(iface), $1340_71));
+        // raftkvs.tla:1341
+        if (lessThan(from_, to, $1341_25)) {
+          // raftkvs.tla:1342
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1340_62), to, sm, smDomain);
-          // raftkvs.tla:1341
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1341_42))) return BLOCKED;
-          // raftkvs.tla:1342
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1342_48))) return BLOCKED;
+          const applied = applyLog(iface, log, add(from_, 1, $1342_62), to, sm, smDomain);
           // raftkvs.tla:1343
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1343_42))) return BLOCKED;
+          // raftkvs.tla:1344
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1344_48))) return BLOCKED;
+          // raftkvs.tla:1345
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1346
-        if (equals(to, subtract(idx, 1, $1346_30), $1346_25)) {
-          // raftkvs.tla:1346
+        // raftkvs.tla:1348
+        if (equals(to, subtract(idx, 1, $1348_30), $1348_25)) {
+          // raftkvs.tla:1348
           idx = 1;
         }
       }
@@ -4045,10 +4050,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1312
+  // raftkvs.tla:1314
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1312_32), $1312_24)) {
+  if (lessOrEqual(next, len(matchIndex, $1314_32), $1314_24)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -4056,10 +4061,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1314
+    // raftkvs.tla:1316
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1314_25) && memberOf(next, fieldOf(members_2, 'voters', $1314_50), $1314_41)) {
+    if (notEquals(next, srvId, $1316_25) && memberOf(next, fieldOf(members_2, 'voters', $1316_50), $1316_41)) {
       // raftkvs.tla:656
       if (asBoolean(exploreFail(iface), $656_13)) {
         // raftkvs.tla:657
@@ -4099,8 +4104,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1318
-    next = add(next, 1, $1318_29);
+    // raftkvs.tla:1320
+    next = add(next, 1, $1320_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4110,8 +4115,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1325
-  if (notEquals(asked, emptyTuple, $1325_24)) {
+  // raftkvs.tla:1327
+  if (notEquals(asked, emptyTuple, $1327_24)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -4119,30 +4124,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1327
+    // raftkvs.tla:1329
     {
-      const request = lazy(() => head(asked, $1327_37));
-      // raftkvs.tla:1328
+      const request = lazy(() => head(asked, $1329_37));
+      // raftkvs.tla:1330
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1328_29),
+        fieldOf(request(), 'msource', $1330_29),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1328_62),
+          fieldOf(request(), 'mcmd', $1330_62),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1329_69)
+          fieldOf(request(), 'msource', $1331_69)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1331
-    asked = tail(asked, $1331_30);
+    // raftkvs.tla:1333
+    asked = tail(asked, $1333_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -4189,11 +4194,11 @@ class AServerRequestVoteFrame extends Frame {
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1368
-  frame.idx = 1;
-  // raftkvs.tla:1369
-  frame.term = 0;
   // raftkvs.tla:1370
+  frame.idx = 1;
+  // raftkvs.tla:1371
+  frame.term = 0;
+  // raftkvs.tla:1372
   frame.isPreVote = false;
 }
 
@@ -4209,150 +4214,150 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1376
+  // raftkvs.tla:1378
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1376_17)) {
-    // raftkvs.tla:1379
+  if (equals(state, leader(iface), $1378_17)) {
+    // raftkvs.tla:1381
     const quorumTimeout = iface.read(frame.quorumTimeout);
     if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $1379_23) && asBoolean(quorumTimeout, $1379_37))) return BLOCKED;
-    // raftkvs.tla:1380
+    if (!(asBoolean(sendPulses(iface), $1381_23) && asBoolean(quorumTimeout, $1381_37))) return BLOCKED;
+    // raftkvs.tla:1382
     const netLen = iface.readAt(frame.netLen, srvId);
     if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $1380_23)) return BLOCKED;
-    // raftkvs.tla:1381
+    if (!equals(netLen, 0, $1382_23)) return BLOCKED;
+    // raftkvs.tla:1383
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
     const heard = iface.readAt(frame.heard, srvId);
     if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1381_48)))) {
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1383_48)))) {
       // raftkvs.tla:689
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $689_28), false, srvId, srvId)))
         return BLOCKED;
     }
-    // raftkvs.tla:1382
+    // raftkvs.tla:1384
     const heard_2 = iface.readAt(frame.heard, srvId);
     if (heard_2 === undefined) return BLOCKED;
     if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:1383
-    if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:1384
-    if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
     // raftkvs.tla:1385
+    if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+    // raftkvs.tla:1386
+    if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+    // raftkvs.tla:1387
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:1387
+    // raftkvs.tla:1389
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:1388
+      // raftkvs.tla:1390
       switch (iface.choose(0, 2)) {
         case 0: {
-          // raftkvs.tla:1390
+          // raftkvs.tla:1392
           if (!isMember(iface, config, srvId)) {
-            // raftkvs.tla:1391
+            // raftkvs.tla:1393
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1391_45), $1391_35) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $1391_84), $1391_63)))
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1393_45), $1393_35) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $1393_84), $1393_63)))
               return BLOCKED;
           }
-          // raftkvs.tla:1393
-          if (asBoolean(learns, $1393_29)) {
-            // raftkvs.tla:1393
+          // raftkvs.tla:1395
+          if (asBoolean(learns, $1395_29)) {
+            // raftkvs.tla:1395
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $1393_45)) return BLOCKED;
+            if (!greaterThan(lastIndex(iface, log), 0, $1395_45)) return BLOCKED;
           }
-          // raftkvs.tla:1394
+          // raftkvs.tla:1396
           const leaderTimeout = iface.read(frame.leaderTimeout);
           if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $1394_31)) return BLOCKED;
-          // raftkvs.tla:1396
+          if (!asBoolean(leaderTimeout, $1396_31)) return BLOCKED;
+          // raftkvs.tla:1398
           const netLen = iface.readAt(frame.netLen, srvId);
           if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $1396_31)) return BLOCKED;
-          // raftkvs.tla:1397
+          if (!equals(netLen, 0, $1398_31)) return BLOCKED;
+          // raftkvs.tla:1399
           const versions = iface.read(frame.versions);
           if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $1397_38), 0, $1397_38b) ||
-            asBoolean(learns, $1397_58) ||
-            equals(fieldOf(versions, 'new', $1397_68), founders(iface), $1397_68b);
+          isPreVote = greaterThan(fieldOf(config, 'index', $1399_38), 0, $1399_38b) ||
+            asBoolean(learns, $1399_58) ||
+            equals(fieldOf(versions, 'new', $1399_68), founders(iface), $1399_68b);
           break;
         }
         default: {
-          // raftkvs.tla:1399
+          // raftkvs.tla:1401
           const preVotes = iface.readAt(frame.preVotes, srvId);
           if (preVotes === undefined) return BLOCKED;
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $1399_31) && equals(leader_2, nil(iface), $1399_55) &&
-            equals(term, add(currentTerm, 1, $1399_85), $1399_78)))
+          if (!(notEquals(preVotes, emptySet, $1401_31) && equals(leader_2, nil(iface), $1401_55) &&
+            equals(term, add(currentTerm, 1, $1401_85), $1401_78)))
             return BLOCKED;
-          // raftkvs.tla:1400
+          // raftkvs.tla:1402
           const preVotes_2 = iface.readAt(frame.preVotes, srvId);
           if (preVotes_2 === undefined) return BLOCKED;
           const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
           if (learnerVotes === undefined) return BLOCKED;
           if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:1401
+          // raftkvs.tla:1403
           isPreVote = false;
         }
       }
-      // raftkvs.tla:1404
+      // raftkvs.tla:1406
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $1404_29);
-      // raftkvs.tla:1405
-      idx = 1;
-      // raftkvs.tla:1406
-      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      term = add(currentTerm, 1, $1406_29);
       // raftkvs.tla:1407
-      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+      idx = 1;
+      // raftkvs.tla:1408
+      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
       // raftkvs.tla:1409
+      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+      // raftkvs.tla:1411
       if (!iface.writeAt(
         frame.learnerVotes,
         srvId,
         notMemberOf(
           srvId,
-          union(fieldOf(config, 'voters', $1409_60), fieldOf(config, 'leaving', $1409_79), $1409_60b),
-          $1409_47
+          union(fieldOf(config, 'voters', $1411_60), fieldOf(config, 'leaving', $1411_79), $1411_60b),
+          $1411_47
         )
-          ? fieldOf(config, 'voters', $1409_99)
-          : asBoolean(learns, $1410_52) ? makeSet([srvId], $1410_64) : emptySet
+          ? fieldOf(config, 'voters', $1411_99)
+          : asBoolean(learns, $1412_52) ? makeSet([srvId], $1412_64) : emptySet
       ))
         return BLOCKED;
-      // raftkvs.tla:1411
-      if (asBoolean(isPreVote, $1411_25)) {
-        // raftkvs.tla:1412
+      // raftkvs.tla:1413
+      if (asBoolean(isPreVote, $1413_25)) {
+        // raftkvs.tla:1414
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:1413
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1413_44))) return BLOCKED;
+        // raftkvs.tla:1415
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1415_44))) return BLOCKED;
       } else {
-        // raftkvs.tla:1416
-        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:1417
-        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         // raftkvs.tla:1418
-        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
+        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
         // raftkvs.tla:1419
-        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         // raftkvs.tla:1420
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1420_50))) return BLOCKED;
+        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
         // raftkvs.tla:1421
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1421_48))) return BLOCKED;
+        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
         // raftkvs.tla:1422
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1422_50))) return BLOCKED;
+        // raftkvs.tla:1423
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1423_48))) return BLOCKED;
+        // raftkvs.tla:1424
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1422_50)), () => learnerVotes)) {
-          // raftkvs.tla:1422
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1424_50)), () => learnerVotes)) {
+          // raftkvs.tla:1424
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
         // raftkvs.tla:646
@@ -4374,10 +4379,10 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:1429
+  // raftkvs.tla:1431
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1429_20)) {
+  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1431_20)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -4385,12 +4390,12 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1431
+    // raftkvs.tla:1433
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1431_21) && memberOf(idx, everybody(iface, members_3), $1431_36)) {
-      // raftkvs.tla:1432
-      if (asBoolean(isPreVote, $1432_25)) {
+    if (notEquals(idx, srvId, $1433_21) && memberOf(idx, everybody(iface, members_3), $1433_36)) {
+      // raftkvs.tla:1434
+      if (asBoolean(isPreVote, $1434_25)) {
         // raftkvs.tla:666
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
@@ -4493,12 +4498,12 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
           }
         }
       } else {
-        // raftkvs.tla:1434
+        // raftkvs.tla:1436
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1434_32) && equals(currentTerm, term, $1434_60)) {
+        if (equals(state, candidate(iface), $1436_32) && equals(currentTerm, term, $1436_60)) {
           // raftkvs.tla:666
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
@@ -4603,8 +4608,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:1438
-    idx = add(idx, 1, $1438_24);
+    // raftkvs.tla:1440
+    idx = add(idx, 1, $1440_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -4649,11 +4654,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1459
-  frame.isOwing = false;
-  // raftkvs.tla:1460
-  frame.inBulk = false;
   // raftkvs.tla:1461
+  frame.isOwing = false;
+  // raftkvs.tla:1462
+  frame.inBulk = false;
+  // raftkvs.tla:1463
   frame.heartbeat = false;
 }
 
@@ -4673,46 +4678,46 @@ function AServerAppendEntries_serverAppendEntriesLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1466
+  // raftkvs.tla:1468
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1466_19)) return BLOCKED;
-  // raftkvs.tla:1467
-  if (asBoolean(isOwing, $1467_17)) {
-    // raftkvs.tla:1467
+  if (!equals(state, leader(iface), $1468_19)) return BLOCKED;
+  // raftkvs.tla:1469
+  if (asBoolean(isOwing, $1469_17)) {
+    // raftkvs.tla:1469
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:1468
-  if (asBoolean(inBulk, $1468_17)) {
-    // raftkvs.tla:1468
+  // raftkvs.tla:1470
+  if (asBoolean(inBulk, $1470_17)) {
+    // raftkvs.tla:1470
     isOwing = false;
   } else {
-    // raftkvs.tla:1468
+    // raftkvs.tla:1470
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:1469
-  if (!asBoolean(heartbeat, $1469_18) && !asBoolean(inBulk, $1469_32)) {
-    // raftkvs.tla:1472
+  // raftkvs.tla:1471
+  if (!asBoolean(heartbeat, $1471_18) && !asBoolean(inBulk, $1471_32)) {
+    // raftkvs.tla:1474
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1473
+    // raftkvs.tla:1475
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1473_27) ||
+    if (!(equals(arrived, 0, $1475_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1473_42),
+        subtract(lastIndex(iface, log), commitIndex, $1475_42),
         maxAppendEntries(iface),
-        $1473_42b
+        $1475_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1476
+  // raftkvs.tla:1478
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -4727,10 +4732,10 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1479
+  // raftkvs.tla:1481
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1479_27), $1479_20)) {
+  if (lessOrEqual(idx, len(matchIndex, $1481_27), $1481_20)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -4738,23 +4743,23 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1481
+    // raftkvs.tla:1483
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $1481_21) || notEquals(state, leader(iface), $1481_36))) {
-      // raftkvs.tla:1483
+    if (!(equals(idx, srvId, $1483_21) || notEquals(state, leader(iface), $1483_36))) {
+      // raftkvs.tla:1485
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $1483_28) && !asBoolean(heartbeat, $1483_53) && !asBoolean(inBulk, $1483_67)) {
-        // raftkvs.tla:1485
-        if (!asBoolean(isOwing, $1485_26)) {
-          // raftkvs.tla:1486
+      if (memberOf(idx, spare, $1485_28) && !asBoolean(heartbeat, $1485_53) && !asBoolean(inBulk, $1485_67)) {
+        // raftkvs.tla:1487
+        if (!asBoolean(isOwing, $1487_26)) {
+          // raftkvs.tla:1488
           isOwing = true;
-          // raftkvs.tla:1487
+          // raftkvs.tla:1489
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1490
+        // raftkvs.tla:1492
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -4765,16 +4770,16 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $1495_33));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $1497_33));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $1497_32), 1, $1497_32b));
-        // raftkvs.tla:1500
+        const prev = lazy(() => subtract(applyFunction(next, idx, $1499_32), 1, $1499_32b));
+        // raftkvs.tla:1502
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $1500_63), $1500_55) &&
-            lessThan(match(), fieldOf(config, 'index', $1500_89), $1500_81))) {
-          // raftkvs.tla:1501
-          if (asBoolean(heartbeat, $1501_33) && asBoolean(sendPulses(iface), $1501_46)) {
+          (memberOf(idx, fieldOf(config, 'leaving', $1502_63), $1502_55) &&
+            lessThan(match(), fieldOf(config, 'index', $1502_89), $1502_81))) {
+          // raftkvs.tla:1503
+          if (asBoolean(heartbeat, $1503_33) && asBoolean(sendPulses(iface), $1503_46)) {
             // raftkvs.tla:656
             if (asBoolean(exploreFail(iface), $656_13)) {
               // raftkvs.tla:657
@@ -4806,27 +4811,27 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:1504
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1504_41), $1504_33)) {
-            // raftkvs.tla:1509
-            const entries = equals(match(), prev(), $1509_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:1510
-            if (notEquals(entries, emptyTuple, $1510_41)) {
-              // raftkvs.tla:1511
+          // raftkvs.tla:1506
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1506_41), $1506_33)) {
+            // raftkvs.tla:1511
+            const entries = equals(match(), prev(), $1511_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:1512
+            if (notEquals(entries, emptyTuple, $1512_41)) {
+              // raftkvs.tla:1513
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $1511_90), $1511_83), 1, $1511_83b),
-                  $1511_61
+                  () => add(add(prev(), len(entries, $1513_90), $1513_83), 1, $1513_83b),
+                  $1513_61
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:1513
-            if (asBoolean(heartbeat, $1513_41) || notEquals(entries, emptyTuple, $1513_54)) {
+            // raftkvs.tla:1515
+            if (asBoolean(heartbeat, $1515_41) || notEquals(entries, emptyTuple, $1515_54)) {
               // raftkvs.tla:656
               if (asBoolean(exploreFail(iface), $656_13)) {
                 // raftkvs.tla:657
@@ -4872,16 +4877,16 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $1519_40)) {
-            // raftkvs.tla:1519
+          } else if (asBoolean(heartbeat, $1521_40)) {
             // raftkvs.tla:1521
+            // raftkvs.tla:1523
             const under = iface.readAt(frame.transfers, srvId);
             if (under === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent = lazy(
-              () => inDomain(idx, under, $1523_55, $1523_47)
-                ? applyFunction(under, idx, $1523_73)
+              () => inDomain(idx, under, $1525_55, $1525_47)
+                ? applyFunction(under, idx, $1525_73)
                 : newTransfer(iface, snapshot)
             );
             // raftkvs.tla:656
@@ -4898,8 +4903,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent(), 'snapshot', $1526_71),
-                        fieldOf(sent(), 'part', $1526_86),
+                        fieldOf(sent(), 'snapshot', $1528_71),
+                        fieldOf(sent(), 'part', $1528_86),
                         emptyTuple,
                         srvId,
                         idx
@@ -4928,8 +4933,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent(), 'snapshot', $1526_71),
-                    fieldOf(sent(), 'part', $1526_86),
+                    fieldOf(sent(), 'snapshot', $1528_71),
+                    fieldOf(sent(), 'part', $1528_86),
                     emptyTuple,
                     srvId,
                     idx
@@ -4944,32 +4949,32 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:1533
-    idx = add(idx, 1, $1533_24);
+    // raftkvs.tla:1535
+    idx = add(idx, 1, $1535_24);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1535
+  // raftkvs.tla:1537
   heartbeat = false;
-  // raftkvs.tla:1536
-  inBulk = false;
   // raftkvs.tla:1538
+  inBulk = false;
+  // raftkvs.tla:1540
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1538_17)) {
-    // raftkvs.tla:1539
+  if (equals(state, leader(iface), $1540_17)) {
+    // raftkvs.tla:1541
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1540
-    if (lessThan(applyFunction(matched, srvId, $1540_25), lastIndex(iface, xlog), $1540_25b)) {
-      // raftkvs.tla:1542
+    // raftkvs.tla:1542
+    if (lessThan(applyFunction(matched, srvId, $1542_25), lastIndex(iface, xlog), $1542_25b)) {
+      // raftkvs.tla:1544
       const isAnswering = iface.readAt(frame.isAnswering, srvId);
       if (isAnswering === undefined) return BLOCKED;
-      if (!!asBoolean(isAnswering, $1542_32)) return BLOCKED;
-      // raftkvs.tla:1543
+      if (!!asBoolean(isAnswering, $1544_32)) return BLOCKED;
+      // raftkvs.tla:1545
       if (!iface.writeAt(
         frame.plog,
         srvId,
@@ -4978,17 +4983,17 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1544_71), 1, $1544_71b),
+            add(applyFunction(matched, srvId, $1546_71), 1, $1546_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1545
+      // raftkvs.tla:1547
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1545_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1547_46)
       ))
         return BLOCKED;
     }
@@ -5030,7 +5035,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1567
+  // raftkvs.tla:1569
   frame.newCommitIndex = 0;
 }
 
@@ -5047,11 +5052,11 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1572
+  // raftkvs.tla:1574
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1572_19)) return BLOCKED;
-  // raftkvs.tla:1573
+  if (!equals(state, leader(iface), $1574_19)) return BLOCKED;
+  // raftkvs.tla:1575
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -5061,53 +5066,53 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1575_35), matchIndex, joining);
-    // raftkvs.tla:1578
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1577_35), matchIndex, joining);
+    // raftkvs.tla:1580
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $1578_42),
-          (k) => greaterThan(applyFunction(matched, k, $1578_59), committed, $1578_59b),
-          $1578_35,
-          $1578_23
+          domain(matched, $1580_42),
+          (k) => greaterThan(applyFunction(matched, k, $1580_59), committed, $1580_59b),
+          $1580_35,
+          $1580_23
         ),
         2,
-        $1578_23b
+        $1580_23b
       ),
-      cardinality(domain(matched, $1578_103), $1578_91),
-      $1578_23c
+      cardinality(domain(matched, $1580_103), $1580_91),
+      $1580_23c
     ))
       return BLOCKED;
-    // raftkvs.tla:1579
+    // raftkvs.tla:1581
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:1580
-    if (!greaterThan(agreed, committed, $1580_27)) return BLOCKED;
     // raftkvs.tla:1582
+    if (!greaterThan(agreed, committed, $1582_27)) return BLOCKED;
+    // raftkvs.tla:1584
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1582_27)) return BLOCKED;
-    // raftkvs.tla:1583
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1584_27)) return BLOCKED;
+    // raftkvs.tla:1585
     newCommitIndex = agreed;
-    // raftkvs.tla:1584
-    if (asBoolean(thrifty(iface), $1584_25)) {
-      // raftkvs.tla:1585
+    // raftkvs.tla:1586
+    if (asBoolean(thrifty(iface), $1586_25)) {
+      // raftkvs.tla:1587
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $1585_48),
-          (k) => lessThan(applyFunction(matched, k, $1585_65), agreed, $1585_65b),
-          $1585_41
+          domain(matched, $1587_48),
+          (k) => lessThan(applyFunction(matched, k, $1587_65), agreed, $1587_65b),
+          $1587_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1586
+      // raftkvs.tla:1588
       if (!iface.writeAt(
         frame.isAnswering,
         srvId,
-        lessOrEqual(subtract(agreed, committed, $1586_47), maxAppendEntries(iface), $1586_47b)
+        lessOrEqual(subtract(agreed, committed, $1588_47), maxAppendEntries(iface), $1588_47b)
       ))
         return BLOCKED;
     }
@@ -5119,10 +5124,10 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1594
+  // raftkvs.tla:1596
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1594_20)) {
+  if (lessThan(commitIndex, newCommitIndex, $1596_20)) {
     // raftkvs.tla:651
     if (asBoolean(exploreFail(iface), $651_13)) {
       // raftkvs.tla:651
@@ -5130,67 +5135,67 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
     }
-    // raftkvs.tla:1596
+    // raftkvs.tla:1598
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1600_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1602_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1601_29) ? far() : add(from_, 1, $1601_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1603_29) ? far() : add(from_, 1, $1603_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1602_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1604_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1605
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1605_34))) return BLOCKED;
-      // raftkvs.tla:1606
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1606_40))) return BLOCKED;
       // raftkvs.tla:1607
-      if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1607_34))) return BLOCKED;
       // raftkvs.tla:1608
-      if (equals(fieldOf(entry(), 'term', $1608_25), ownTerm(), $1608_25b)) {
-        // raftkvs.tla:1609
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1608_40))) return BLOCKED;
+      // raftkvs.tla:1609
+      if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
+      // raftkvs.tla:1610
+      if (equals(fieldOf(entry(), 'term', $1610_25), ownTerm(), $1610_25b)) {
+        // raftkvs.tla:1611
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1609_63)),
-          lazy(() => applyFunction(applied, 2, $1609_75)),
+          lazy(() => applyFunction(applied, 1, $1611_63)),
+          lazy(() => applyFunction(applied, 2, $1611_75)),
           () => srvId
         );
-        // raftkvs.tla:1610
-        if (greaterThan(len(answer_2, $1610_33), 0, $1610_33b)) {
-          // raftkvs.tla:1611
+        // raftkvs.tla:1612
+        if (greaterThan(len(answer_2, $1612_33), 0, $1612_33b)) {
+          // raftkvs.tla:1613
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1611_37), 'type', $1611_37b),
+            fieldOf(fieldOf(entry(), 'cmd', $1613_37), 'type', $1613_37b),
             openSession(iface),
-            $1611_37c
+            $1613_37c
           ) ||
             equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1611_69), 'type', $1611_69b),
+              fieldOf(fieldOf(entry(), 'cmd', $1613_69), 'type', $1613_69b),
               changeServer(iface),
-              $1611_69c
+              $1613_69c
             )) {
-            // raftkvs.tla:1612
+            // raftkvs.tla:1614
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1612_41),
-              withServers(iface, applyFunction(answer_2, 1, $1612_70), members_2)
+              fieldOf(entry(), 'client', $1614_41),
+              withServers(iface, applyFunction(answer_2, 1, $1614_70), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:1614
+            // raftkvs.tla:1616
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1614_41),
-              applyFunction(answer_2, 1, $1614_58)
+              fieldOf(entry(), 'client', $1616_41),
+              applyFunction(answer_2, 1, $1616_58)
             ))
               return BLOCKED;
           }
@@ -5199,9 +5204,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1621
+  // raftkvs.tla:1623
   if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
-  // raftkvs.tla:1624
+  // raftkvs.tla:1626
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5210,9 +5215,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1624_20) &&
+  if (equals(state, leader(iface), $1626_20) &&
     isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1626_20), commitIndex_2, $1626_20b)) {
+    lessOrEqual(fieldOf(members_3, 'index', $1628_20), commitIndex_2, $1628_20b)) {
     // raftkvs.tla:689
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
@@ -5267,7 +5272,7 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1650
+  // raftkvs.tla:1652
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5275,55 +5280,55 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1652
+    // raftkvs.tla:1654
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1652_24) &&
-      equals(state, candidate(iface), $1653_24) &&
+    if (asBoolean(signal, $1654_24) &&
+      equals(state, candidate(iface), $1655_24) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1655
+      // raftkvs.tla:1657
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1655_55), $1655_48),
-          () => add(lastIndex(iface, xlog), 1, $1655_74),
-          $1655_41
+          domain(fieldOf(config, 'servers', $1657_55), $1657_48),
+          () => add(lastIndex(iface, xlog), 1, $1657_74),
+          $1657_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1656
+      // raftkvs.tla:1658
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1656_56), $1656_49),
-          (j) => equals(j, srvId, $1656_78) ? lastIndex(iface, xlog) : 0,
-          $1656_42
+          domain(fieldOf(config, 'servers', $1658_56), $1658_49),
+          (j) => equals(j, srvId, $1658_78) ? lastIndex(iface, xlog) : 0,
+          $1658_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1657
+      // raftkvs.tla:1659
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1658
-      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
       // raftkvs.tla:1660
-      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1661
-      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
+      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
       // raftkvs.tla:1662
-      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
       // raftkvs.tla:1663
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1663_41))) return BLOCKED;
+      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
       // raftkvs.tla:1664
-      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
       // raftkvs.tla:1665
-      if (greaterThan(fieldOf(config, 'index', $1665_25), 0, $1665_25b)) {
-        // raftkvs.tla:1667
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1665_41))) return BLOCKED;
+      // raftkvs.tla:1666
+      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:1667
+      if (greaterThan(fieldOf(config, 'index', $1667_25), 0, $1667_25b)) {
+        // raftkvs.tla:1669
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5333,7 +5338,7 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1669
+      // raftkvs.tla:1671
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
       // raftkvs.tla:646
       if (asBoolean(debug(iface), $646_13)) {
@@ -5378,33 +5383,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1689
+  // raftkvs.tla:1691
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1689_28));
-    // raftkvs.tla:1690
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1691_28));
+    // raftkvs.tla:1692
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1690_21)) {
-      // raftkvs.tla:1692
+    if (notEquals(state, leader(iface), $1692_21)) {
+      // raftkvs.tla:1694
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1692_27), nil(iface), $1692_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1693_28), 0, $1693_28b)) {
-      // raftkvs.tla:1693
-      // raftkvs.tla:1696
+      if (!notEquals(fieldOf(changesCh, 'msource', $1694_27), nil(iface), $1694_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1695_28), 0, $1695_28b)) {
+      // raftkvs.tla:1695
+      // raftkvs.tla:1698
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1697
-        if (!equals(fieldOf(known, 'old', $1697_31), emptySet, $1697_31b)) return BLOCKED;
-        // raftkvs.tla:1698
-        if (notEquals(fieldOf(known, 'new', $1698_29), founders(iface), $1698_29b)) {
-          // raftkvs.tla:1698
+        // raftkvs.tla:1699
+        if (!equals(fieldOf(known, 'old', $1699_31), emptySet, $1699_31b)) return BLOCKED;
+        // raftkvs.tla:1700
+        if (notEquals(fieldOf(known, 'new', $1700_29), founders(iface), $1700_29b)) {
+          // raftkvs.tla:1700
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1698_59)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1700_59)) return BLOCKED;
         }
       }
       // raftkvs.tla:738
@@ -5414,7 +5419,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $1700_35),
+          except(config(), 'cluster', incarnation, $1702_35),
           'index',
           () => add(lastIndex(iface, xlog), 1, $738_69),
           $738_44
@@ -5466,13 +5471,13 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
       // raftkvs.tla:745
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1702
+      // raftkvs.tla:1704
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:1703
+          // raftkvs.tla:1705
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1703_65));
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1705_65));
           // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -5487,7 +5492,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1705
+          // raftkvs.tla:1707
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -5496,38 +5501,38 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (heard === undefined) return BLOCKED;
           const working = lazy(
             () => setFilter(
-              unionWith(union(reachable, heard, $1707_50), srvId, $1707_50b),
-              (j) => !inDomain(j, learners, $1708_54, $1708_48) ||
+              unionWith(union(reachable, heard, $1709_50), srvId, $1709_50b),
+              (j) => !inDomain(j, learners, $1710_54, $1710_48) ||
                 equals(
-                  fieldOf(applyFunction(learners, j, $1708_73), 'name', $1708_73b),
+                  fieldOf(applyFunction(learners, j, $1710_73), 'name', $1710_73b),
                   fieldOf(
-                    applyFunction(fieldOf(config(), 'incarnations', $1708_92), j, $1708_92b),
+                    applyFunction(fieldOf(config(), 'incarnations', $1710_92), j, $1710_92b),
                     'name',
-                    $1708_92c
+                    $1710_92c
                   ),
-                  $1708_73c
+                  $1710_73c
                 ),
-              $1707_43
+              $1709_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1709_59),
-              lazy(() => fieldOf(cmd(), 'value', $1709_71)),
+              fieldOf(cmd(), 'server', $1711_59),
+              lazy(() => fieldOf(cmd(), 'value', $1711_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1710_41) &&
+            () => equals(refusal_2(), noValue(iface), $1712_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1710_80),
-                fieldOf(sm, 'sessions', $1710_97)
+                fieldOf(request, 'msource', $1712_80),
+                fieldOf(sm, 'sessions', $1712_97)
               )
           );
           // raftkvs.tla:738
@@ -5539,8 +5544,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1712_80)),
-                  fieldOf(cmd(), 'value', $1712_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1714_80)),
+                  fieldOf(cmd(), 'value', $1714_92)
                 )
                 : config(),
               'index',
@@ -5561,9 +5566,9 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1713_47),
+                    /* client: */ fieldOf(request, 'msource', $1715_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1713_64),
+                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1715_64),
                       record$34(/* members: */ indexed),
                       $741_49
                     )
@@ -5596,26 +5601,26 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         case 1: {
-          // raftkvs.tla:1718
+          // raftkvs.tla:1720
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1718_37);
-          const j_count = elementCount(j_set, $1718_37);
+          const j_set = domain(joining, $1720_37);
+          const j_count = elementCount(j_set, $1720_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1718_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1720_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1718_67), 'name', $1718_67b));
-          // raftkvs.tla:1719
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1720_67), 'name', $1720_67b));
+          // raftkvs.tla:1721
           if (!(isMember(iface, config(), j) &&
             notEquals(
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1719_58), j, $1719_58b),
+                applyFunction(fieldOf(config(), 'incarnations', $1721_58), j, $1721_58b),
                 'name',
-                $1719_58c
+                $1721_58c
               ),
               name(),
-              $1719_58d
+              $1721_58d
             )))
             return BLOCKED;
           // raftkvs.tla:732
@@ -5632,18 +5637,18 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1721
+          // raftkvs.tla:1723
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1721_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1723_72))
           );
           // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1722_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1724_47),
               'index',
               () => add(lastIndex(iface, xlog), 1, $738_69),
               $738_44
@@ -5697,19 +5702,19 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         default: {
-          // raftkvs.tla:1727
+          // raftkvs.tla:1729
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1727_51), $1727_44),
-              fieldOf(config(), 'voters', $1727_68),
-              $1727_44b
+              domain(fieldOf(config(), 'servers', $1729_51), $1729_44),
+              fieldOf(config(), 'voters', $1729_68),
+              $1729_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1727_37
+            $1729_37
           );
-          const j_count = elementCount(j_set, $1727_37);
+          const j_count = elementCount(j_set, $1729_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1727_37);
+          const j = elementAt(j_set, iface.choose(2, j_count), $1729_37);
           // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -5724,47 +5729,47 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1729
+          // raftkvs.tla:1731
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          if (!(!inDomain(j, joining, $1729_41, $1729_35) ||
+          if (!(!inDomain(j, joining, $1731_41, $1731_35) ||
             equals(
-              fieldOf(applyFunction(joining_2, j, $1729_66), 'name', $1729_66b),
+              fieldOf(applyFunction(joining_2, j, $1731_66), 'name', $1731_66b),
               fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1729_91), j, $1729_91b),
+                applyFunction(fieldOf(config(), 'incarnations', $1731_91), j, $1731_91b),
                 'name',
-                $1729_91c
+                $1731_91c
               ),
-              $1729_66c
+              $1731_66c
             )))
             return BLOCKED;
-          // raftkvs.tla:1730
+          // raftkvs.tla:1732
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1730_35),
+            applyFunction(matchIndex, j, $1732_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1730_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1730_81)
+              fieldOf(config(), 'index', $1732_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1732_81)
             ),
-            $1730_35b
+            $1732_35b
           ))
             return BLOCKED;
-          // raftkvs.tla:1731
+          // raftkvs.tla:1733
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1731_45))) return BLOCKED;
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1733_45))) return BLOCKED;
           // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1732_69), $1732_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1734_69), $1734_43),
               'index',
               () => add(lastIndex(iface, xlog), 1, $738_69),
               $738_44
@@ -5846,7 +5851,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1748
+  // raftkvs.tla:1750
   frame.greeted = emptySet;
 }
 
@@ -5860,58 +5865,58 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1753
+  // raftkvs.tla:1755
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1754
+    // raftkvs.tla:1756
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1756
+        // raftkvs.tla:1758
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1756_27) &&
-          notEquals(fieldOf(config, 'cluster', $1756_55), unknown_(iface), $1756_55b)))
+        if (!(equals(cluster, unknown_(iface), $1758_27) &&
+          notEquals(fieldOf(config, 'cluster', $1758_55), unknown_(iface), $1758_55b)))
           return BLOCKED;
-        // raftkvs.tla:1757
+        // raftkvs.tla:1759
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1757_49), $1757_27)) return BLOCKED;
-        // raftkvs.tla:1758
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1758_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1759_49), $1759_27)) return BLOCKED;
+        // raftkvs.tla:1760
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1760_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1761
+        // raftkvs.tla:1763
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1761_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1761_64), $1761_57, $1761_47)))
+        if (!(asBoolean(isLearner, $1763_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1763_64), $1763_57, $1763_47)))
           return BLOCKED;
-        // raftkvs.tla:1762
+        // raftkvs.tla:1764
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1762_27), srvId, $1762_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1764_27), srvId, $1764_27b),
             'name',
-            $1762_27c
+            $1764_27c
           ),
           incarnation,
-          $1762_27d
+          $1764_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1763
+        // raftkvs.tla:1765
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1763_49), srvId, $1763_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1765_49), srvId, $1765_49b),
             'index',
-            $1763_49c
+            $1765_49c
           ),
-          $1763_27
+          $1765_27
         ))
           return BLOCKED;
         // raftkvs.tla:683
@@ -5921,12 +5926,12 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:1767
+        // raftkvs.tla:1769
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1767_27) && asBoolean(isVouchedFor, $1767_47))) return BLOCKED;
+        if (!(asBoolean(isLearner, $1769_27) && asBoolean(isVouchedFor, $1769_47))) return BLOCKED;
         // raftkvs.tla:683
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
         // raftkvs.tla:684
@@ -5934,73 +5939,73 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:1772
+        // raftkvs.tla:1774
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1772_27) && memberOf(srvId, founders(iface), $1772_47))) return BLOCKED;
-        // raftkvs.tla:1773
+        if (!(asBoolean(isLearner, $1774_27) && memberOf(srvId, founders(iface), $1774_47))) return BLOCKED;
+        // raftkvs.tla:1775
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1773_27)) return BLOCKED;
-        // raftkvs.tla:1774
+        if (!equals(lastIndex(iface, log), 0, $1775_27)) return BLOCKED;
+        // raftkvs.tla:1776
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1774_35);
-        // raftkvs.tla:1775
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1776_35);
+        // raftkvs.tla:1777
         if (!forAll(
-          domain(known, $1775_40),
-          (j) => notEquals(applyFunction(known, j, $1775_55), 'data', $1775_55b),
-          $1775_31
+          domain(known, $1777_40),
+          (j) => notEquals(applyFunction(known, j, $1777_55), 'data', $1777_55b),
+          $1777_31
         ))
           return BLOCKED;
-        // raftkvs.tla:1776
-        if (subsetOf(contacts(iface), domain(known, $1776_48), $1776_29)) {
+        // raftkvs.tla:1778
+        if (subsetOf(contacts(iface), domain(known, $1778_48), $1778_29)) {
           // raftkvs.tla:683
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:684
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1778
+          // raftkvs.tla:1780
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1780
+          // raftkvs.tla:1782
           switch (iface.choose(1, 3)) {
             case 0: {
-              // raftkvs.tla:1781
+              // raftkvs.tla:1783
               if (!hasQuorum$lazy(
                 iface,
                 config,
                 lazy(
                   () => setFilter(
-                    domain(known, $1781_64),
-                    (j) => equals(applyFunction(known, j, $1781_79), 'new', $1781_79b),
-                    $1781_57
+                    domain(known, $1783_64),
+                    (j) => equals(applyFunction(known, j, $1783_79), 'new', $1783_79b),
+                    $1783_57
                   )
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1782
+              // raftkvs.tla:1784
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1782_39)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1784_39)) return BLOCKED;
               // raftkvs.tla:683
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:684
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1784
+              // raftkvs.tla:1786
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             case 1: {
-              // raftkvs.tla:1786
+              // raftkvs.tla:1788
               const j_set = difference(
                 contacts(iface),
-                union(domain(known, $1786_57), greeted, $1786_57b),
-                $1786_45
+                union(domain(known, $1788_57), greeted, $1788_57b),
+                $1788_45
               );
-              const j_count = elementCount(j_set, $1786_45);
+              const j_count = elementCount(j_set, $1788_45);
               if (j_count === 0) return BLOCKED;
-              const j = elementAt(j_set, iface.choose(2, j_count), $1786_45);
-              // raftkvs.tla:1787
+              const j = elementAt(j_set, iface.choose(2, j_count), $1788_45);
+              // raftkvs.tla:1789
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
               if (!isNew(iface, versions, j)) return BLOCKED;
@@ -6105,19 +6110,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   }
                 }
               }
-              // raftkvs.tla:1789
-              greeted = unionWith(greeted, j, $1789_48);
-              // raftkvs.tla:1790
+              // raftkvs.tla:1791
+              greeted = unionWith(greeted, j, $1791_48);
+              // raftkvs.tla:1792
               if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1793
+              // raftkvs.tla:1795
               const joinTimeout = iface.read(frame.joinTimeout);
               if (joinTimeout === undefined) return BLOCKED;
-              if (!(notEquals(greeted, emptySet, $1793_39) && asBoolean(joinTimeout, $1793_55)))
+              if (!(notEquals(greeted, emptySet, $1795_39) && asBoolean(joinTimeout, $1795_55)))
                 return BLOCKED;
-              // raftkvs.tla:1794
+              // raftkvs.tla:1796
               greeted = emptySet;
             }
           }
@@ -6159,15 +6164,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
   }
-  // raftkvs.tla:1813
+  // raftkvs.tla:1815
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1815
-    if (!greaterThan(fieldOf(config, 'index', $1815_23), 0, $1815_23b)) return BLOCKED;
-    // raftkvs.tla:1816
+    // raftkvs.tla:1817
+    if (!greaterThan(fieldOf(config, 'index', $1817_23), 0, $1817_23b)) return BLOCKED;
+    // raftkvs.tla:1818
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6175,7 +6180,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1819_34) ? applyFunction(matchIndex, srvId, $1819_61) : committed
+      () => equals(state, leader(iface), $1821_34) ? applyFunction(matchIndex, srvId, $1821_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6184,12 +6189,12 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1826
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1826_35), $1826_27) &&
-      greaterOrEqual(written(), committed, $1826_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1826_73), committed, $1826_73b)))
+    // raftkvs.tla:1828
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1828_35), $1828_27) &&
+      greaterOrEqual(written(), committed, $1828_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1828_73), committed, $1828_73b)))
       return BLOCKED;
-    // raftkvs.tla:1827
+    // raftkvs.tla:1829
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
@@ -6202,26 +6207,26 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1832
+    // raftkvs.tla:1834
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$37(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1832_70), $1832_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1834_70), $1834_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1833
+    // raftkvs.tla:1835
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1833_25) &&
+    if (equals(state_2, leader(iface), $1835_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1833_69), $1833_62), $1833_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1835_69), $1835_62), $1835_50),
         maxSessions(iface),
-        $1833_50b
+        $1835_50b
       )) {
-      // raftkvs.tla:1835
+      // raftkvs.tla:1837
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6234,16 +6239,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1836_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1838_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1837
+      // raftkvs.tla:1839
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1839
+      // raftkvs.tla:1841
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6260,14 +6265,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1849
+  // raftkvs.tla:1851
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1851
+  // raftkvs.tla:1853
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6291,25 +6296,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1856
+  // raftkvs.tla:1858
   frame.servers = contacts(iface);
-  // raftkvs.tla:1857
+  // raftkvs.tla:1859
   frame.leader = nil(iface);
-  // raftkvs.tla:1860
+  // raftkvs.tla:1862
   frame.reqIdx = 0;
-  // raftkvs.tla:1861
+  // raftkvs.tla:1863
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1865
+  // raftkvs.tla:1867
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1866
-  reqIdx = add(reqIdx, 1, $1866_23);
+  // raftkvs.tla:1868
+  reqIdx = add(reqIdx, 1, $1868_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6321,44 +6326,44 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const req = frame.req;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1869
-  if (equals(leader_2, nil(iface), $1869_17)) {
-    // raftkvs.tla:1870
-    const i_set = servers;
-    const i_count = elementCount(i_set, $1870_29);
-    if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1870_29);
+  // raftkvs.tla:1871
+  if (equals(leader_2, nil(iface), $1871_17)) {
     // raftkvs.tla:1872
+    const i_set = servers;
+    const i_count = elementCount(i_set, $1872_29);
+    if (i_count === 0) return BLOCKED;
+    const i = elementAt(i_set, iface.choose(0, i_count), $1872_29);
+    // raftkvs.tla:1874
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs.tla:1872
+        // raftkvs.tla:1874
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1872_37)) return BLOCKED;
+        if (!!asBoolean(fd, $1874_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs.tla:1872
+        // raftkvs.tla:1874
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1872_57)) return BLOCKED;
+        if (!asBoolean(timeout, $1874_57)) return BLOCKED;
       }
     }
-    // raftkvs.tla:1873
+    // raftkvs.tla:1875
     leader_2 = i;
   }
-  // raftkvs.tla:1876
-  if (equals(session, nil(iface), $1876_17)) {
-    // raftkvs.tla:1877
+  // raftkvs.tla:1878
+  if (equals(session, nil(iface), $1878_17)) {
+    // raftkvs.tla:1879
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
-    if (memberOf(leader_2, fieldOf(versions, 'old', $1877_32), $1877_21)) {
-      // raftkvs.tla:1877
-      session = fieldOf(req, 'session', $1877_59);
+    if (memberOf(leader_2, fieldOf(versions, 'old', $1879_32), $1879_21)) {
+      // raftkvs.tla:1879
+      session = fieldOf(req, 'session', $1879_59);
     }
   }
-  // raftkvs.tla:1879
-  if (notEquals(session, nil(iface), $1879_17) && isOfFirstVersion(iface, req)) {
+  // raftkvs.tla:1881
+  if (notEquals(session, nil(iface), $1881_17) && isOfFirstVersion(iface, req)) {
     // raftkvs.tla:656
     if (asBoolean(exploreFail(iface), $656_13)) {
       // raftkvs.tla:657
@@ -6389,13 +6394,13 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1881
+    // raftkvs.tla:1883
     if (!iface.write(frame.timeout, true)) return BLOCKED;
     frame.leader = leader_2;
     frame.session = session;
     return label$AClient_receiveResponse;
   } else {
-    // raftkvs.tla:1882
+    // raftkvs.tla:1884
     const versions = iface.read(frame.versions);
     if (versions === undefined) return BLOCKED;
     if (isNew(iface, versions, leader_2)) {
@@ -6408,12 +6413,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             if (!iface.writeAt(
               frame.net,
               leader_2,
-              equals(session, nil(iface), $1884_25)
+              equals(session, nil(iface), $1886_25)
                 ? clientRequest(
                   iface,
                   openSessionCommand(iface, req),
                   nil(iface),
-                  fieldOf(req, 'nonce', $1884_88),
+                  fieldOf(req, 'nonce', $1886_88),
                   iface.self,
                   leader_2
                 )
@@ -6434,12 +6439,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         if (!iface.writeAt(
           frame.net,
           leader_2,
-          equals(session, nil(iface), $1884_25)
+          equals(session, nil(iface), $1886_25)
             ? clientRequest(
               iface,
               openSessionCommand(iface, req),
               nil(iface),
-              fieldOf(req, 'nonce', $1884_88),
+              fieldOf(req, 'nonce', $1886_88),
               iface.self,
               leader_2
             )
@@ -6447,21 +6452,21 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1886
+      // raftkvs.tla:1888
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:1889
+      // raftkvs.tla:1891
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1889_23)) return BLOCKED;
-      // raftkvs.tla:1890
-      if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:1891
-      leader_2 = nil(iface);
+      if (!asBoolean(timeout, $1891_23)) return BLOCKED;
       // raftkvs.tla:1892
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      // raftkvs.tla:1893
+      leader_2 = nil(iface);
+      // raftkvs.tla:1894
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6476,77 +6481,77 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
   let session = frame.session;
-  // raftkvs.tla:1896
+  // raftkvs.tla:1898
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1897
+      // raftkvs.tla:1899
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1898
-      const message = resp;
-      const result = fieldOf(message, 'mresponse', $1898_48);
-      // raftkvs.tla:1899
-      resp = nil(iface);
       // raftkvs.tla:1900
-      if (notEquals(fieldOf(result, 'session', $1900_25), session, $1900_25b) ||
+      const message = resp;
+      const result = fieldOf(message, 'mresponse', $1900_48);
+      // raftkvs.tla:1901
+      resp = nil(iface);
+      // raftkvs.tla:1902
+      if (notEquals(fieldOf(result, 'session', $1902_25), session, $1902_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $1900_53),
-          equals(session, nil(iface), $1900_70) ? fieldOf(req, 'nonce', $1900_89) : reqIdx,
-          $1900_53b
+          fieldOf(result, 'idx', $1902_53),
+          equals(session, nil(iface), $1902_70) ? fieldOf(req, 'nonce', $1902_89) : reqIdx,
+          $1902_53b
         )) {
-        // raftkvs.tla:1902
+        // raftkvs.tla:1904
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs.tla:1904
-        leader_2 = fieldOf(message, 'mleaderHint', $1904_35);
-        // raftkvs.tla:1905
-        if (inDomain('mservers', message, $1905_44, $1905_29)) {
-          // raftkvs.tla:1906
+        // raftkvs.tla:1906
+        leader_2 = fieldOf(message, 'mleaderHint', $1906_35);
+        // raftkvs.tla:1907
+        if (inDomain('mservers', message, $1907_44, $1907_29)) {
+          // raftkvs.tla:1908
           servers = union(
             servers,
             setFilter(
-              domain(fieldOf(message, 'mservers', $1906_67), $1906_60),
+              domain(fieldOf(message, 'mservers', $1908_67), $1908_60),
               (j) => notEquals(
-                applyFunction(fieldOf(message, 'mservers', $1906_86), j, $1906_86b),
+                applyFunction(fieldOf(message, 'mservers', $1908_86), j, $1908_86b),
                 removed(iface),
-                $1906_86c
+                $1908_86c
               ),
-              $1906_53
+              $1908_53
             ),
-            $1906_40
+            $1908_40
           );
         }
-        // raftkvs.tla:1908
-        if (!asBoolean(fieldOf(message, 'msuccess', $1908_30), $1908_30) &&
-          notEquals(leader_2, nil(iface), $1908_50)) {
-          // raftkvs.tla:1909
+        // raftkvs.tla:1910
+        if (!asBoolean(fieldOf(message, 'msuccess', $1910_30), $1910_30) &&
+          notEquals(leader_2, nil(iface), $1910_50)) {
+          // raftkvs.tla:1911
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $1910_36)) {
-          // raftkvs.tla:1910
-          // raftkvs.tla:1911
-          session = equals(fieldOf(result, 'opened', $1911_43), nil(iface), $1911_43b)
-            ? fieldOf(req, 'session', $1911_68)
-            : fieldOf(result, 'opened', $1911_85);
+        } else if (equals(session, nil(iface), $1912_36)) {
           // raftkvs.tla:1912
+          // raftkvs.tla:1913
+          session = equals(fieldOf(result, 'opened', $1913_43), nil(iface), $1913_43b)
+            ? fieldOf(req, 'session', $1913_68)
+            : fieldOf(result, 'opened', $1913_85);
+          // raftkvs.tla:1914
           frame.servers = servers;
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:1914
+          // raftkvs.tla:1916
           if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-          // raftkvs.tla:1915
-          if (!asBoolean(fieldOf(message, 'msuccess', $1915_34), $1915_34)) {
-            // raftkvs.tla:1915
+          // raftkvs.tla:1917
+          if (!asBoolean(fieldOf(message, 'msuccess', $1917_34), $1917_34)) {
+            // raftkvs.tla:1917
             session = nil(iface);
           }
-          // raftkvs.tla:1916
+          // raftkvs.tla:1918
           req = nil(iface);
           frame.servers = servers;
           frame.leader = leader_2;
@@ -6558,28 +6563,28 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     case 1: {
-      // raftkvs.tla:1921
+      // raftkvs.tla:1923
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1921_23)) return BLOCKED;
-      // raftkvs.tla:1922
+      if (!asBoolean(fd, $1923_23)) return BLOCKED;
+      // raftkvs.tla:1924
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1922_23)) return BLOCKED;
-      // raftkvs.tla:1923
+      if (!equals(netLen, 0, $1924_23)) return BLOCKED;
+      // raftkvs.tla:1925
       leader_2 = nil(iface);
-      // raftkvs.tla:1924
+      // raftkvs.tla:1926
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1926
+      // raftkvs.tla:1928
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1926_23)) return BLOCKED;
-      // raftkvs.tla:1927
+      if (!asBoolean(timeout, $1928_23)) return BLOCKED;
+      // raftkvs.tla:1929
       leader_2 = nil(iface);
-      // raftkvs.tla:1928
+      // raftkvs.tla:1930
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -7687,524 +7692,526 @@ const $941_48 = site('raftkvs.tla', 941, 48, 'leader[srvId] = Nil');
 const $941_71 = site('raftkvs.tla', 941, 71, 'leaseTimeout');
 const $942_31 = site('raftkvs.tla', 942, 31, 'm.mterm');
 const $942_31b = site('raftkvs.tla', 942, 31, 'm.mterm > currentTerm[srvId]');
-const $944_58 = site('raftkvs.tla', 944, 58, 'm.mterm');
-const $944_81 = site('raftkvs.tla', 944, 81, 'm.msource');
-const $949_13 = site('raftkvs.tla', 949, 13, 'm.mvoteGranted');
-const $949_31 = site('raftkvs.tla', 949, 31, 'm.masked');
-const $949_31b = site('raftkvs.tla', 949, 31, 'm.masked = currentTerm[srvId] + 1');
-const $949_42 = site('raftkvs.tla', 949, 42, 'currentTerm[srvId] + 1');
-const $949_68 = site('raftkvs.tla', 949, 68, 'preVotes[srvId] # {}');
-const $951_32 = site('raftkvs.tla', 951, 32, 'preVotes[srvId] \\cup {m.msource}');
-const $951_54 = site('raftkvs.tla', 951, 54, 'm.msource');
-const $958_22 = site('raftkvs.tla', 958, 22, 'incoming.index');
-const $958_22b = site('raftkvs.tla', 958, 22, 'incoming.index = m.mindex');
-const $958_39 = site('raftkvs.tla', 958, 39, 'm.mindex');
-const $958_51 = site('raftkvs.tla', 958, 51, 'incoming.term');
-const $958_51b = site('raftkvs.tla', 958, 51, 'incoming.term = m.mterm');
-const $958_67 = site('raftkvs.tla', 958, 67, 'm.mterm');
-const $959_34 = site('raftkvs.tla', 959, 34, 'm.mindex');
-const $959_44 = site('raftkvs.tla', 959, 44, 'm.mterm');
-const $960_40 = site('raftkvs.tla', 960, 40, 'm.mterm');
-const $960_55 = site('raftkvs.tla', 960, 55, 'm.mindex');
-const $960_65 = site('raftkvs.tla', 960, 65, 'm.mindex');
-const $960_82 = site('raftkvs.tla', 960, 82, 'm.msource');
-const $962_36 = site('raftkvs.tla', 962, 36, 'm.mindex');
-const $962_46 = site('raftkvs.tla', 962, 46, 'm.mindexTerm');
-const $964_24 = site('raftkvs.tla', 964, 24, 'm.mcontent');
-const $964_24b = site('raftkvs.tla', 964, 24, 'm.mcontent = <<>>');
-const $964_45 = site('raftkvs.tla', 964, 45, 'm.mpart');
-const $964_45b = site('raftkvs.tla', 964, 45, 'm.mpart # had.part + 1');
-const $964_55 = site('raftkvs.tla', 964, 55, 'had.part');
-const $964_55b = site('raftkvs.tla', 964, 55, 'had.part + 1');
-const $965_50 = site('raftkvs.tla', 965, 50, 'm.mterm');
-const $965_62 = site('raftkvs.tla', 965, 62, 'had.part');
-const $968_31 = site('raftkvs.tla', 968, 31, 'm.mcontent');
-const $968_31b = site('raftkvs.tla', 968, 31, 'm.mcontent[1]');
-const $969_37 = site('raftkvs.tla', 969, 37, 'had.data');
-const $969_37b = site('raftkvs.tla', 969, 37, 'had.data @@ content.data');
-const $969_49 = site('raftkvs.tla', 969, 49, 'content.data');
-const $969_76 = site('raftkvs.tla', 969, 76, 'had.sessions');
-const $969_76b = site('raftkvs.tla', 969, 76, 'had.sessions @@ content.sessions');
-const $969_92 = site('raftkvs.tla', 969, 92, 'content.sessions');
-const $970_39 = site('raftkvs.tla', 970, 39, 'm.mopened');
-const $971_40 = site('raftkvs.tla', 971, 40, 'm.mindex');
-const $971_59 = site('raftkvs.tla', 971, 59, 'm.mindexTerm');
-const $973_26 = site('raftkvs.tla', 973, 26, 'content.isLast');
-const $974_37 = site('raftkvs.tla', 974, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $974_58 = site('raftkvs.tla', 974, 58, 'm.mpart');
-const $974_76 = site('raftkvs.tla', 974, 76, 'new.data');
-const $974_99 = site('raftkvs.tla', 974, 99, 'new.sessions');
-const $975_58 = site('raftkvs.tla', 975, 58, 'm.mterm');
-const $975_70 = site('raftkvs.tla', 975, 70, 'm.mpart');
-const $977_71 = site('raftkvs.tla', 977, 71, 'm.mindex');
-const $978_39 = site('raftkvs.tla', 978, 39, 'start @@ [entries |-> <<>>]');
-const $979_44 = site('raftkvs.tla', 979, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
-const $979_83 = site('raftkvs.tla', 979, 83, 'm.mmembers');
-const $980_43 = site('raftkvs.tla', 980, 43, 'm.mmembers');
-const $982_44 = site('raftkvs.tla', 982, 44, 'DOMAIN new.data');
-const $982_51 = site('raftkvs.tla', 982, 51, 'new.data');
-const $983_47 = site('raftkvs.tla', 983, 47, 'm.mindex');
-const $996_17 = site('raftkvs.tla', 996, 17, 'm.msource');
-const $999_22 = site('raftkvs.tla', 999, 22, 'j \\in DOMAIN under');
-const $999_28 = site('raftkvs.tla', 999, 28, 'DOMAIN under');
-const $999_46 = site('raftkvs.tla', 999, 46, 'under[j]');
-const $1001_17 = site('raftkvs.tla', 1001, 17, 'nextIndex[srvId][j]');
-const $1001_17b = site('raftkvs.tla', 1001, 17, 'nextIndex[srvId][j] <= log[srvId].index');
-const $1001_40 = site('raftkvs.tla', 1001, 40, 'log[srvId].index');
-const $1001_60 = site('raftkvs.tla', 1001, 60, 'm.mindex');
-const $1001_60b = site('raftkvs.tla', 1001, 60, 'm.mindex = was.snapshot.index');
-const $1001_71 = site('raftkvs.tla', 1001, 71, 'was.snapshot');
-const $1001_71b = site('raftkvs.tla', 1001, 71, 'was.snapshot.index');
-const $1001_93 = site('raftkvs.tla', 1001, 93, 'm.masked');
-const $1001_93b = site('raftkvs.tla', 1001, 93, 'm.masked = was.part');
-const $1001_104 = site('raftkvs.tla', 1001, 104, 'was.part');
-const $1004_34 = site('raftkvs.tla', 1004, 34, 'm.mpart');
-const $1004_34b = site('raftkvs.tla', 1004, 34, 'm.mpart >= was.part');
-const $1004_45 = site('raftkvs.tla', 1004, 45, 'was.part');
-const $1004_58 = site('raftkvs.tla', 1004, 58, 'was.isLast');
-const $1005_39 = site('raftkvs.tla', 1005, 39, 'm.mpart');
-const $1005_39b = site('raftkvs.tla', 1005, 39, 'm.mpart = was.part - 1');
-const $1005_49 = site('raftkvs.tla', 1005, 49, 'was.part');
-const $1005_49b = site('raftkvs.tla', 1005, 49, 'was.part - 1');
-const $1005_65 = site('raftkvs.tla', 1005, 65, 'm.mpart');
-const $1005_65b = site('raftkvs.tla', 1005, 65, 'm.mpart > 0');
-const $1006_36 = site('raftkvs.tla', 1006, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
-const $1006_57 = site('raftkvs.tla', 1006, 57, 'm.mpart');
-const $1006_73 = site('raftkvs.tla', 1006, 73, 'was.from');
-const $1008_44 = site('raftkvs.tla', 1008, 44, 'arrived.snapshot');
-const $1008_44b = site('raftkvs.tla', 1008, 44, 'arrived.snapshot.sm');
-const $1008_65 = site('raftkvs.tla', 1008, 65, 'arrived.to');
-const $1009_28 = site('raftkvs.tla', 1009, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
-const $1009_53 = site('raftkvs.tla', 1009, 53, '@ + 1');
-const $1009_69 = site('raftkvs.tla', 1009, 69, 'arrived.to');
-const $1010_51 = site('raftkvs.tla', 1010, 51, 'content.last');
-const $1010_76 = site('raftkvs.tla', 1010, 76, 'content.isLast');
-const $1012_41 = site('raftkvs.tla', 1012, 41, '(j :> sent) @@ under');
-const $1013_48 = site('raftkvs.tla', 1013, 48, 'm.mterm');
-const $1013_57 = site('raftkvs.tla', 1013, 57, 'sent.snapshot');
-const $1013_72 = site('raftkvs.tla', 1013, 72, 'sent.part');
-const $1020_13 = site('raftkvs.tla', 1020, 13, 'isLearner[srvId]');
-const $1020_33 = site('raftkvs.tla', 1020, 33, 'm.mincarnation');
-const $1020_33b = site('raftkvs.tla', 1020, 33, 'm.mincarnation = incarnation[srvId]');
-const $1021_28 = site('raftkvs.tla', 1021, 28, 'm.misEmpty');
-const $1021_59 = site('raftkvs.tla', 1021, 59, 'LearnerOf(m) = Unknown');
-const $1230_21 = site('raftkvs.tla', 1230, 21, 'm.mtype');
-const $1230_21b = site('raftkvs.tla', 1230, 21, 'm.mtype \\in ClientRequests');
-const $1233_25 = site('raftkvs.tla', 1233, 25, 'm.mtype');
-const $1233_25b = site('raftkvs.tla', 1233, 25, 'm.mtype # PreVoteRequest');
-const $1233_64 = site('raftkvs.tla', 1233, 64, 'm.mterm');
+const $945_26 = site('raftkvs.tla', 945, 26, 'm.msource');
+const $945_26b = site('raftkvs.tla', 945, 26, 'm.msource < srvId');
+const $946_58 = site('raftkvs.tla', 946, 58, 'm.mterm');
+const $946_81 = site('raftkvs.tla', 946, 81, 'm.msource');
+const $951_13 = site('raftkvs.tla', 951, 13, 'm.mvoteGranted');
+const $951_31 = site('raftkvs.tla', 951, 31, 'm.masked');
+const $951_31b = site('raftkvs.tla', 951, 31, 'm.masked = currentTerm[srvId] + 1');
+const $951_42 = site('raftkvs.tla', 951, 42, 'currentTerm[srvId] + 1');
+const $951_68 = site('raftkvs.tla', 951, 68, 'preVotes[srvId] # {}');
+const $953_32 = site('raftkvs.tla', 953, 32, 'preVotes[srvId] \\cup {m.msource}');
+const $953_54 = site('raftkvs.tla', 953, 54, 'm.msource');
+const $960_22 = site('raftkvs.tla', 960, 22, 'incoming.index');
+const $960_22b = site('raftkvs.tla', 960, 22, 'incoming.index = m.mindex');
+const $960_39 = site('raftkvs.tla', 960, 39, 'm.mindex');
+const $960_51 = site('raftkvs.tla', 960, 51, 'incoming.term');
+const $960_51b = site('raftkvs.tla', 960, 51, 'incoming.term = m.mterm');
+const $960_67 = site('raftkvs.tla', 960, 67, 'm.mterm');
+const $961_34 = site('raftkvs.tla', 961, 34, 'm.mindex');
+const $961_44 = site('raftkvs.tla', 961, 44, 'm.mterm');
+const $962_40 = site('raftkvs.tla', 962, 40, 'm.mterm');
+const $962_55 = site('raftkvs.tla', 962, 55, 'm.mindex');
+const $962_65 = site('raftkvs.tla', 962, 65, 'm.mindex');
+const $962_82 = site('raftkvs.tla', 962, 82, 'm.msource');
+const $964_36 = site('raftkvs.tla', 964, 36, 'm.mindex');
+const $964_46 = site('raftkvs.tla', 964, 46, 'm.mindexTerm');
+const $966_24 = site('raftkvs.tla', 966, 24, 'm.mcontent');
+const $966_24b = site('raftkvs.tla', 966, 24, 'm.mcontent = <<>>');
+const $966_45 = site('raftkvs.tla', 966, 45, 'm.mpart');
+const $966_45b = site('raftkvs.tla', 966, 45, 'm.mpart # had.part + 1');
+const $966_55 = site('raftkvs.tla', 966, 55, 'had.part');
+const $966_55b = site('raftkvs.tla', 966, 55, 'had.part + 1');
+const $967_50 = site('raftkvs.tla', 967, 50, 'm.mterm');
+const $967_62 = site('raftkvs.tla', 967, 62, 'had.part');
+const $970_31 = site('raftkvs.tla', 970, 31, 'm.mcontent');
+const $970_31b = site('raftkvs.tla', 970, 31, 'm.mcontent[1]');
+const $971_37 = site('raftkvs.tla', 971, 37, 'had.data');
+const $971_37b = site('raftkvs.tla', 971, 37, 'had.data @@ content.data');
+const $971_49 = site('raftkvs.tla', 971, 49, 'content.data');
+const $971_76 = site('raftkvs.tla', 971, 76, 'had.sessions');
+const $971_76b = site('raftkvs.tla', 971, 76, 'had.sessions @@ content.sessions');
+const $971_92 = site('raftkvs.tla', 971, 92, 'content.sessions');
+const $972_39 = site('raftkvs.tla', 972, 39, 'm.mopened');
+const $973_40 = site('raftkvs.tla', 973, 40, 'm.mindex');
+const $973_59 = site('raftkvs.tla', 973, 59, 'm.mindexTerm');
+const $975_26 = site('raftkvs.tla', 975, 26, 'content.isLast');
+const $976_37 = site('raftkvs.tla', 976, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $976_58 = site('raftkvs.tla', 976, 58, 'm.mpart');
+const $976_76 = site('raftkvs.tla', 976, 76, 'new.data');
+const $976_99 = site('raftkvs.tla', 976, 99, 'new.sessions');
+const $977_58 = site('raftkvs.tla', 977, 58, 'm.mterm');
+const $977_70 = site('raftkvs.tla', 977, 70, 'm.mpart');
+const $979_71 = site('raftkvs.tla', 979, 71, 'm.mindex');
+const $980_39 = site('raftkvs.tla', 980, 39, 'start @@ [entries |-> <<>>]');
+const $981_44 = site('raftkvs.tla', 981, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
+const $981_83 = site('raftkvs.tla', 981, 83, 'm.mmembers');
+const $982_43 = site('raftkvs.tla', 982, 43, 'm.mmembers');
+const $984_44 = site('raftkvs.tla', 984, 44, 'DOMAIN new.data');
+const $984_51 = site('raftkvs.tla', 984, 51, 'new.data');
+const $985_47 = site('raftkvs.tla', 985, 47, 'm.mindex');
+const $998_17 = site('raftkvs.tla', 998, 17, 'm.msource');
+const $1001_22 = site('raftkvs.tla', 1001, 22, 'j \\in DOMAIN under');
+const $1001_28 = site('raftkvs.tla', 1001, 28, 'DOMAIN under');
+const $1001_46 = site('raftkvs.tla', 1001, 46, 'under[j]');
+const $1003_17 = site('raftkvs.tla', 1003, 17, 'nextIndex[srvId][j]');
+const $1003_17b = site('raftkvs.tla', 1003, 17, 'nextIndex[srvId][j] <= log[srvId].index');
+const $1003_40 = site('raftkvs.tla', 1003, 40, 'log[srvId].index');
+const $1003_60 = site('raftkvs.tla', 1003, 60, 'm.mindex');
+const $1003_60b = site('raftkvs.tla', 1003, 60, 'm.mindex = was.snapshot.index');
+const $1003_71 = site('raftkvs.tla', 1003, 71, 'was.snapshot');
+const $1003_71b = site('raftkvs.tla', 1003, 71, 'was.snapshot.index');
+const $1003_93 = site('raftkvs.tla', 1003, 93, 'm.masked');
+const $1003_93b = site('raftkvs.tla', 1003, 93, 'm.masked = was.part');
+const $1003_104 = site('raftkvs.tla', 1003, 104, 'was.part');
+const $1006_34 = site('raftkvs.tla', 1006, 34, 'm.mpart');
+const $1006_34b = site('raftkvs.tla', 1006, 34, 'm.mpart >= was.part');
+const $1006_45 = site('raftkvs.tla', 1006, 45, 'was.part');
+const $1006_58 = site('raftkvs.tla', 1006, 58, 'was.isLast');
+const $1007_39 = site('raftkvs.tla', 1007, 39, 'm.mpart');
+const $1007_39b = site('raftkvs.tla', 1007, 39, 'm.mpart = was.part - 1');
+const $1007_49 = site('raftkvs.tla', 1007, 49, 'was.part');
+const $1007_49b = site('raftkvs.tla', 1007, 49, 'was.part - 1');
+const $1007_65 = site('raftkvs.tla', 1007, 65, 'm.mpart');
+const $1007_65b = site('raftkvs.tla', 1007, 65, 'm.mpart > 0');
+const $1008_36 = site('raftkvs.tla', 1008, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
+const $1008_57 = site('raftkvs.tla', 1008, 57, 'm.mpart');
+const $1008_73 = site('raftkvs.tla', 1008, 73, 'was.from');
+const $1010_44 = site('raftkvs.tla', 1010, 44, 'arrived.snapshot');
+const $1010_44b = site('raftkvs.tla', 1010, 44, 'arrived.snapshot.sm');
+const $1010_65 = site('raftkvs.tla', 1010, 65, 'arrived.to');
+const $1011_28 = site('raftkvs.tla', 1011, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
+const $1011_53 = site('raftkvs.tla', 1011, 53, '@ + 1');
+const $1011_69 = site('raftkvs.tla', 1011, 69, 'arrived.to');
+const $1012_51 = site('raftkvs.tla', 1012, 51, 'content.last');
+const $1012_76 = site('raftkvs.tla', 1012, 76, 'content.isLast');
+const $1014_41 = site('raftkvs.tla', 1014, 41, '(j :> sent) @@ under');
+const $1015_48 = site('raftkvs.tla', 1015, 48, 'm.mterm');
+const $1015_57 = site('raftkvs.tla', 1015, 57, 'sent.snapshot');
+const $1015_72 = site('raftkvs.tla', 1015, 72, 'sent.part');
+const $1022_13 = site('raftkvs.tla', 1022, 13, 'isLearner[srvId]');
+const $1022_33 = site('raftkvs.tla', 1022, 33, 'm.mincarnation');
+const $1022_33b = site('raftkvs.tla', 1022, 33, 'm.mincarnation = incarnation[srvId]');
+const $1023_28 = site('raftkvs.tla', 1023, 28, 'm.misEmpty');
+const $1023_59 = site('raftkvs.tla', 1023, 59, 'LearnerOf(m) = Unknown');
+const $1232_21 = site('raftkvs.tla', 1232, 21, 'm.mtype');
+const $1232_21b = site('raftkvs.tla', 1232, 21, 'm.mtype \\in ClientRequests');
 const $1235_25 = site('raftkvs.tla', 1235, 25, 'm.mtype');
-const $1235_25b = site('raftkvs.tla', 1235, 25, 'm.mtype \\in LeaderResponses');
-const $1236_32 = site('raftkvs.tla', 1236, 32, 'm.mterm');
-const $1236_32b = site('raftkvs.tla', 1236, 32, 'm.mterm = currentTerm[srvId]');
-const $1237_32 = site('raftkvs.tla', 1237, 32, 'state[srvId] = Leader');
-const $1238_32 = site('raftkvs.tla', 1238, 32, 'm.msource');
-const $1238_32b = site('raftkvs.tla', 1238, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1238_46 = site('raftkvs.tla', 1238, 46, 'DOMAIN matchIndex[srvId]');
-const $1239_33 = site('raftkvs.tla', 1239, 33, 'm.mtype');
-const $1239_33b = site('raftkvs.tla', 1239, 33, 'm.mtype = AppendEntriesResponse');
-const $1240_37 = site('raftkvs.tla', 1240, 37, 'm.mmatchIndex');
-const $1240_37b = site('raftkvs.tla', 1240, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1241_40 = site('raftkvs.tla', 1241, 40, 'm.mtype');
-const $1241_40b = site('raftkvs.tla', 1241, 40, 'm.mtype = InstallSnapshotResponse');
-const $1243_40 = site('raftkvs.tla', 1243, 40, 'm.mround');
-const $1243_40b = site('raftkvs.tla', 1243, 40, 'm.mround = 0');
-const $1244_49 = site('raftkvs.tla', 1244, 49, 'heard[srvId] \\cup {m.msource}');
-const $1244_68 = site('raftkvs.tla', 1244, 68, 'm.msource');
+const $1235_25b = site('raftkvs.tla', 1235, 25, 'm.mtype # PreVoteRequest');
+const $1235_64 = site('raftkvs.tla', 1235, 64, 'm.mterm');
+const $1237_25 = site('raftkvs.tla', 1237, 25, 'm.mtype');
+const $1237_25b = site('raftkvs.tla', 1237, 25, 'm.mtype \\in LeaderResponses');
+const $1238_32 = site('raftkvs.tla', 1238, 32, 'm.mterm');
+const $1238_32b = site('raftkvs.tla', 1238, 32, 'm.mterm = currentTerm[srvId]');
+const $1239_32 = site('raftkvs.tla', 1239, 32, 'state[srvId] = Leader');
+const $1240_32 = site('raftkvs.tla', 1240, 32, 'm.msource');
+const $1240_32b = site('raftkvs.tla', 1240, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1240_46 = site('raftkvs.tla', 1240, 46, 'DOMAIN matchIndex[srvId]');
+const $1241_33 = site('raftkvs.tla', 1241, 33, 'm.mtype');
+const $1241_33b = site('raftkvs.tla', 1241, 33, 'm.mtype = AppendEntriesResponse');
+const $1242_37 = site('raftkvs.tla', 1242, 37, 'm.mmatchIndex');
+const $1242_37b = site('raftkvs.tla', 1242, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1243_40 = site('raftkvs.tla', 1243, 40, 'm.mtype');
+const $1243_40b = site('raftkvs.tla', 1243, 40, 'm.mtype = InstallSnapshotResponse');
 const $1245_40 = site('raftkvs.tla', 1245, 40, 'm.mround');
-const $1245_40b = site('raftkvs.tla', 1245, 40, 'm.mround = round');
-const $1245_60 = site('raftkvs.tla', 1245, 60, 'LearnerOf(m) = Unknown');
-const $1246_46 = site('raftkvs.tla', 1246, 46, 'confirmed \\cup {m.msource}');
-const $1246_62 = site('raftkvs.tla', 1246, 62, 'm.msource');
-const $1249_32 = site('raftkvs.tla', 1249, 32, 'm.mtype');
-const $1249_32b = site('raftkvs.tla', 1249, 32, 'm.mtype \\in LeaderRequests');
-const $1250_29 = site('raftkvs.tla', 1250, 29, 'm.mterm');
-const $1250_29b = site('raftkvs.tla', 1250, 29, 'm.mterm < currentTerm[srvId]');
-const $1252_100 = site('raftkvs.tla', 1252, 100, 'm.msource');
-const $1254_39 = site('raftkvs.tla', 1254, 39, 'm.msource');
-const $1255_33 = site('raftkvs.tla', 1255, 33, 'm.mtype');
-const $1255_33b = site('raftkvs.tla', 1255, 33, 'm.mtype = AppendEntriesRequest');
-const $1257_40 = site('raftkvs.tla', 1257, 40, 'm.mtype');
-const $1257_40b = site('raftkvs.tla', 1257, 40, 'm.mtype = ReadIndexRequest');
-const $1258_60 = site('raftkvs.tla', 1258, 60, 'm.mterm');
-const $1258_69 = site('raftkvs.tla', 1258, 69, 'm.mround');
-const $1258_86 = site('raftkvs.tla', 1258, 86, 'm.msource');
-const $1263_32 = site('raftkvs.tla', 1263, 32, 'm.mtype');
-const $1263_32b = site('raftkvs.tla', 1263, 32, 'm.mtype = RequestVoteRequest');
+const $1245_40b = site('raftkvs.tla', 1245, 40, 'm.mround = 0');
+const $1246_49 = site('raftkvs.tla', 1246, 49, 'heard[srvId] \\cup {m.msource}');
+const $1246_68 = site('raftkvs.tla', 1246, 68, 'm.msource');
+const $1247_40 = site('raftkvs.tla', 1247, 40, 'm.mround');
+const $1247_40b = site('raftkvs.tla', 1247, 40, 'm.mround = round');
+const $1247_60 = site('raftkvs.tla', 1247, 60, 'LearnerOf(m) = Unknown');
+const $1248_46 = site('raftkvs.tla', 1248, 46, 'confirmed \\cup {m.msource}');
+const $1248_62 = site('raftkvs.tla', 1248, 62, 'm.msource');
+const $1251_32 = site('raftkvs.tla', 1251, 32, 'm.mtype');
+const $1251_32b = site('raftkvs.tla', 1251, 32, 'm.mtype \\in LeaderRequests');
+const $1252_29 = site('raftkvs.tla', 1252, 29, 'm.mterm');
+const $1252_29b = site('raftkvs.tla', 1252, 29, 'm.mterm < currentTerm[srvId]');
+const $1254_100 = site('raftkvs.tla', 1254, 100, 'm.msource');
+const $1256_39 = site('raftkvs.tla', 1256, 39, 'm.msource');
+const $1257_33 = site('raftkvs.tla', 1257, 33, 'm.mtype');
+const $1257_33b = site('raftkvs.tla', 1257, 33, 'm.mtype = AppendEntriesRequest');
+const $1259_40 = site('raftkvs.tla', 1259, 40, 'm.mtype');
+const $1259_40b = site('raftkvs.tla', 1259, 40, 'm.mtype = ReadIndexRequest');
+const $1260_60 = site('raftkvs.tla', 1260, 60, 'm.mterm');
+const $1260_69 = site('raftkvs.tla', 1260, 69, 'm.mround');
+const $1260_86 = site('raftkvs.tla', 1260, 86, 'm.msource');
 const $1265_32 = site('raftkvs.tla', 1265, 32, 'm.mtype');
-const $1265_32b = site('raftkvs.tla', 1265, 32, 'm.mtype = RequestVoteResponse');
+const $1265_32b = site('raftkvs.tla', 1265, 32, 'm.mtype = RequestVoteRequest');
 const $1267_32 = site('raftkvs.tla', 1267, 32, 'm.mtype');
-const $1267_32b = site('raftkvs.tla', 1267, 32, 'm.mtype = PreVoteRequest');
+const $1267_32b = site('raftkvs.tla', 1267, 32, 'm.mtype = RequestVoteResponse');
 const $1269_32 = site('raftkvs.tla', 1269, 32, 'm.mtype');
-const $1269_32b = site('raftkvs.tla', 1269, 32, 'm.mtype = PreVoteResponse');
+const $1269_32b = site('raftkvs.tla', 1269, 32, 'm.mtype = PreVoteRequest');
 const $1271_32 = site('raftkvs.tla', 1271, 32, 'm.mtype');
-const $1271_32b = site('raftkvs.tla', 1271, 32, 'm.mtype = JoinRequest');
-const $1272_81 = site('raftkvs.tla', 1272, 81, 'LastIndex(log[srvId]) = 0');
-const $1273_54 = site('raftkvs.tla', 1273, 54, 'm.msource');
-const $1278_25 = site('raftkvs.tla', 1278, 25, 'Len(reply)');
-const $1278_25b = site('raftkvs.tla', 1278, 25, 'Len(reply) > 0');
-const $1279_30 = site('raftkvs.tla', 1279, 30, 'reply[1]');
-const $1289_23 = site('raftkvs.tla', 1289, 23, 'waiting # {}');
-const $1290_57 = site('raftkvs.tla', 1290, 57, 'Hints(srvId, leader[srvId], config)');
-const $1291_25 = site('raftkvs.tla', 1291, 25, 'hint # srvId');
-const $1291_48 = site('raftkvs.tla', 1291, 48, 'fd[hint]');
-const $1292_37 = site('raftkvs.tla', 1292, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1293_36 = site('raftkvs.tla', 1293, 36, 'waiting \\ {request}');
-const $1294_29 = site('raftkvs.tla', 1294, 29, 'request.msource');
-const $1301_23 = site('raftkvs.tla', 1301, 23, 'reads # <<>>');
-const $1301_39 = site('raftkvs.tla', 1301, 39, 'asked = <<>>');
-const $1303_27 = site('raftkvs.tla', 1303, 27, 'arrived = 0');
-const $1303_42 = site('raftkvs.tla', 1303, 42, 'Len(reads)');
-const $1303_42b = site('raftkvs.tla', 1303, 42, 'Len(reads) >= MaxAppendEntries');
-const $1307_26 = site('raftkvs.tla', 1307, 26, 'round + 1');
-const $1308_30 = site('raftkvs.tla', 1308, 30, '{srvId}');
-const $1312_24 = site('raftkvs.tla', 1312, 24, 'next <= Len(matchIndex[srvId])');
-const $1312_32 = site('raftkvs.tla', 1312, 32, 'Len(matchIndex[srvId])');
-const $1314_25 = site('raftkvs.tla', 1314, 25, 'next # srvId');
-const $1314_41 = site('raftkvs.tla', 1314, 41, 'next \\in members[srvId].voters');
-const $1314_50 = site('raftkvs.tla', 1314, 50, 'members[srvId].voters');
-const $1318_29 = site('raftkvs.tla', 1318, 29, 'next + 1');
-const $1322_23 = site('raftkvs.tla', 1322, 23, 'asked # <<>>');
-const $1325_24 = site('raftkvs.tla', 1325, 24, 'asked # <<>>');
-const $1327_37 = site('raftkvs.tla', 1327, 37, 'Head(asked)');
-const $1328_29 = site('raftkvs.tla', 1328, 29, 'request.msource');
-const $1328_62 = site('raftkvs.tla', 1328, 62, 'request.mcmd');
-const $1329_69 = site('raftkvs.tla', 1329, 69, 'request.msource');
-const $1331_30 = site('raftkvs.tla', 1331, 30, 'Tail(asked)');
-const $1337_23 = site('raftkvs.tla', 1337, 23, 'idx > 1');
-const $1338_62 = site('raftkvs.tla', 1338, 62, 'idx - 1');
-const $1338_71 = site('raftkvs.tla', 1338, 71, 'from + MaxApply');
-const $1339_25 = site('raftkvs.tla', 1339, 25, 'from < to');
-const $1340_62 = site('raftkvs.tla', 1340, 62, 'from + 1');
-const $1341_42 = site('raftkvs.tla', 1341, 42, 'applied[1]');
-const $1342_48 = site('raftkvs.tla', 1342, 48, 'applied[2]');
-const $1346_25 = site('raftkvs.tla', 1346, 25, 'to = idx - 1');
-const $1346_30 = site('raftkvs.tla', 1346, 30, 'idx - 1');
-const $1376_17 = site('raftkvs.tla', 1376, 17, 'state[srvId] = Leader');
-const $1379_23 = site('raftkvs.tla', 1379, 23, 'SendPulses');
-const $1379_37 = site('raftkvs.tla', 1379, 37, 'quorumTimeout');
-const $1380_23 = site('raftkvs.tla', 1380, 23, 'netLen[srvId] = 0');
-const $1381_48 = site('raftkvs.tla', 1381, 48, 'heard[srvId] \\cup {srvId}');
-const $1391_35 = site('raftkvs.tla', 1391, 35, 'srvId \\in config.leaving');
-const $1391_45 = site('raftkvs.tla', 1391, 45, 'config.leaving');
-const $1391_63 = site('raftkvs.tla', 1391, 63, 'commitIndex[srvId] < config.index');
-const $1391_84 = site('raftkvs.tla', 1391, 84, 'config.index');
-const $1393_29 = site('raftkvs.tla', 1393, 29, 'learns');
-const $1393_45 = site('raftkvs.tla', 1393, 45, 'LastIndex(log[srvId]) > 0');
-const $1394_31 = site('raftkvs.tla', 1394, 31, 'leaderTimeout');
-const $1396_31 = site('raftkvs.tla', 1396, 31, 'netLen[srvId] = 0');
-const $1397_38 = site('raftkvs.tla', 1397, 38, 'config.index');
-const $1397_38b = site('raftkvs.tla', 1397, 38, 'config.index > 0');
-const $1397_58 = site('raftkvs.tla', 1397, 58, 'learns');
-const $1397_68 = site('raftkvs.tla', 1397, 68, 'versions.new');
-const $1397_68b = site('raftkvs.tla', 1397, 68, 'versions.new = Founders');
-const $1399_31 = site('raftkvs.tla', 1399, 31, 'preVotes[srvId] # {}');
-const $1399_55 = site('raftkvs.tla', 1399, 55, 'leader[srvId] = Nil');
-const $1399_78 = site('raftkvs.tla', 1399, 78, 'term = currentTerm[srvId] + 1');
-const $1399_85 = site('raftkvs.tla', 1399, 85, 'currentTerm[srvId] + 1');
-const $1404_29 = site('raftkvs.tla', 1404, 29, 'currentTerm[srvId] + 1');
-const $1409_47 = site('raftkvs.tla', 1409, 47, 'srvId \\notin config.voters \\cup config.leaving');
-const $1409_60 = site('raftkvs.tla', 1409, 60, 'config.voters');
-const $1409_60b = site('raftkvs.tla', 1409, 60, 'config.voters \\cup config.leaving');
-const $1409_79 = site('raftkvs.tla', 1409, 79, 'config.leaving');
-const $1409_99 = site('raftkvs.tla', 1409, 99, 'config.voters');
-const $1410_52 = site('raftkvs.tla', 1410, 52, 'learns');
-const $1410_64 = site('raftkvs.tla', 1410, 64, '{srvId}');
-const $1411_25 = site('raftkvs.tla', 1411, 25, 'isPreVote');
-const $1413_44 = site('raftkvs.tla', 1413, 44, '{srvId}');
-const $1420_50 = site('raftkvs.tla', 1420, 50, '{srvId}');
-const $1421_48 = site('raftkvs.tla', 1421, 48, '{srvId}');
+const $1271_32b = site('raftkvs.tla', 1271, 32, 'm.mtype = PreVoteResponse');
+const $1273_32 = site('raftkvs.tla', 1273, 32, 'm.mtype');
+const $1273_32b = site('raftkvs.tla', 1273, 32, 'm.mtype = JoinRequest');
+const $1274_81 = site('raftkvs.tla', 1274, 81, 'LastIndex(log[srvId]) = 0');
+const $1275_54 = site('raftkvs.tla', 1275, 54, 'm.msource');
+const $1280_25 = site('raftkvs.tla', 1280, 25, 'Len(reply)');
+const $1280_25b = site('raftkvs.tla', 1280, 25, 'Len(reply) > 0');
+const $1281_30 = site('raftkvs.tla', 1281, 30, 'reply[1]');
+const $1291_23 = site('raftkvs.tla', 1291, 23, 'waiting # {}');
+const $1292_57 = site('raftkvs.tla', 1292, 57, 'Hints(srvId, leader[srvId], config)');
+const $1293_25 = site('raftkvs.tla', 1293, 25, 'hint # srvId');
+const $1293_48 = site('raftkvs.tla', 1293, 48, 'fd[hint]');
+const $1294_37 = site('raftkvs.tla', 1294, 37, 'CHOOSE r \\in waiting : TRUE');
+const $1295_36 = site('raftkvs.tla', 1295, 36, 'waiting \\ {request}');
+const $1296_29 = site('raftkvs.tla', 1296, 29, 'request.msource');
+const $1303_23 = site('raftkvs.tla', 1303, 23, 'reads # <<>>');
+const $1303_39 = site('raftkvs.tla', 1303, 39, 'asked = <<>>');
+const $1305_27 = site('raftkvs.tla', 1305, 27, 'arrived = 0');
+const $1305_42 = site('raftkvs.tla', 1305, 42, 'Len(reads)');
+const $1305_42b = site('raftkvs.tla', 1305, 42, 'Len(reads) >= MaxAppendEntries');
+const $1309_26 = site('raftkvs.tla', 1309, 26, 'round + 1');
+const $1310_30 = site('raftkvs.tla', 1310, 30, '{srvId}');
+const $1314_24 = site('raftkvs.tla', 1314, 24, 'next <= Len(matchIndex[srvId])');
+const $1314_32 = site('raftkvs.tla', 1314, 32, 'Len(matchIndex[srvId])');
+const $1316_25 = site('raftkvs.tla', 1316, 25, 'next # srvId');
+const $1316_41 = site('raftkvs.tla', 1316, 41, 'next \\in members[srvId].voters');
+const $1316_50 = site('raftkvs.tla', 1316, 50, 'members[srvId].voters');
+const $1320_29 = site('raftkvs.tla', 1320, 29, 'next + 1');
+const $1324_23 = site('raftkvs.tla', 1324, 23, 'asked # <<>>');
+const $1327_24 = site('raftkvs.tla', 1327, 24, 'asked # <<>>');
+const $1329_37 = site('raftkvs.tla', 1329, 37, 'Head(asked)');
+const $1330_29 = site('raftkvs.tla', 1330, 29, 'request.msource');
+const $1330_62 = site('raftkvs.tla', 1330, 62, 'request.mcmd');
+const $1331_69 = site('raftkvs.tla', 1331, 69, 'request.msource');
+const $1333_30 = site('raftkvs.tla', 1333, 30, 'Tail(asked)');
+const $1339_23 = site('raftkvs.tla', 1339, 23, 'idx > 1');
+const $1340_62 = site('raftkvs.tla', 1340, 62, 'idx - 1');
+const $1340_71 = site('raftkvs.tla', 1340, 71, 'from + MaxApply');
+const $1341_25 = site('raftkvs.tla', 1341, 25, 'from < to');
+const $1342_62 = site('raftkvs.tla', 1342, 62, 'from + 1');
+const $1343_42 = site('raftkvs.tla', 1343, 42, 'applied[1]');
+const $1344_48 = site('raftkvs.tla', 1344, 48, 'applied[2]');
+const $1348_25 = site('raftkvs.tla', 1348, 25, 'to = idx - 1');
+const $1348_30 = site('raftkvs.tla', 1348, 30, 'idx - 1');
+const $1378_17 = site('raftkvs.tla', 1378, 17, 'state[srvId] = Leader');
+const $1381_23 = site('raftkvs.tla', 1381, 23, 'SendPulses');
+const $1381_37 = site('raftkvs.tla', 1381, 37, 'quorumTimeout');
+const $1382_23 = site('raftkvs.tla', 1382, 23, 'netLen[srvId] = 0');
+const $1383_48 = site('raftkvs.tla', 1383, 48, 'heard[srvId] \\cup {srvId}');
+const $1393_35 = site('raftkvs.tla', 1393, 35, 'srvId \\in config.leaving');
+const $1393_45 = site('raftkvs.tla', 1393, 45, 'config.leaving');
+const $1393_63 = site('raftkvs.tla', 1393, 63, 'commitIndex[srvId] < config.index');
+const $1393_84 = site('raftkvs.tla', 1393, 84, 'config.index');
+const $1395_29 = site('raftkvs.tla', 1395, 29, 'learns');
+const $1395_45 = site('raftkvs.tla', 1395, 45, 'LastIndex(log[srvId]) > 0');
+const $1396_31 = site('raftkvs.tla', 1396, 31, 'leaderTimeout');
+const $1398_31 = site('raftkvs.tla', 1398, 31, 'netLen[srvId] = 0');
+const $1399_38 = site('raftkvs.tla', 1399, 38, 'config.index');
+const $1399_38b = site('raftkvs.tla', 1399, 38, 'config.index > 0');
+const $1399_58 = site('raftkvs.tla', 1399, 58, 'learns');
+const $1399_68 = site('raftkvs.tla', 1399, 68, 'versions.new');
+const $1399_68b = site('raftkvs.tla', 1399, 68, 'versions.new = Founders');
+const $1401_31 = site('raftkvs.tla', 1401, 31, 'preVotes[srvId] # {}');
+const $1401_55 = site('raftkvs.tla', 1401, 55, 'leader[srvId] = Nil');
+const $1401_78 = site('raftkvs.tla', 1401, 78, 'term = currentTerm[srvId] + 1');
+const $1401_85 = site('raftkvs.tla', 1401, 85, 'currentTerm[srvId] + 1');
+const $1406_29 = site('raftkvs.tla', 1406, 29, 'currentTerm[srvId] + 1');
+const $1411_47 = site('raftkvs.tla', 1411, 47, 'srvId \\notin config.voters \\cup config.leaving');
+const $1411_60 = site('raftkvs.tla', 1411, 60, 'config.voters');
+const $1411_60b = site('raftkvs.tla', 1411, 60, 'config.voters \\cup config.leaving');
+const $1411_79 = site('raftkvs.tla', 1411, 79, 'config.leaving');
+const $1411_99 = site('raftkvs.tla', 1411, 99, 'config.voters');
+const $1412_52 = site('raftkvs.tla', 1412, 52, 'learns');
+const $1412_64 = site('raftkvs.tla', 1412, 64, '{srvId}');
+const $1413_25 = site('raftkvs.tla', 1413, 25, 'isPreVote');
+const $1415_44 = site('raftkvs.tla', 1415, 44, '{srvId}');
 const $1422_50 = site('raftkvs.tla', 1422, 50, '{srvId}');
-const $1429_20 = site('raftkvs.tla', 1429, 20, 'idx <= Max(Everybody(members[srvId]))');
-const $1431_21 = site('raftkvs.tla', 1431, 21, 'idx # srvId');
-const $1431_36 = site('raftkvs.tla', 1431, 36, 'idx \\in Everybody(members[srvId])');
-const $1432_25 = site('raftkvs.tla', 1432, 25, 'isPreVote');
-const $1434_32 = site('raftkvs.tla', 1434, 32, 'state[srvId] = Candidate');
-const $1434_60 = site('raftkvs.tla', 1434, 60, 'currentTerm[srvId] = term');
-const $1438_24 = site('raftkvs.tla', 1438, 24, 'idx + 1');
-const $1466_19 = site('raftkvs.tla', 1466, 19, 'state[srvId] = Leader');
-const $1467_17 = site('raftkvs.tla', 1467, 17, 'isOwing');
-const $1468_17 = site('raftkvs.tla', 1468, 17, 'inBulk');
-const $1469_18 = site('raftkvs.tla', 1469, 18, 'heartbeat');
-const $1469_32 = site('raftkvs.tla', 1469, 32, 'inBulk');
-const $1473_27 = site('raftkvs.tla', 1473, 27, 'arrived = 0');
-const $1473_42 = site('raftkvs.tla', 1473, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1473_42b = site('raftkvs.tla', 1473, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1479_20 = site('raftkvs.tla', 1479, 20, 'idx <= Len(matchIndex[srvId])');
-const $1479_27 = site('raftkvs.tla', 1479, 27, 'Len(matchIndex[srvId])');
-const $1481_21 = site('raftkvs.tla', 1481, 21, 'idx = srvId');
-const $1481_36 = site('raftkvs.tla', 1481, 36, 'state[srvId] # Leader');
-const $1483_28 = site('raftkvs.tla', 1483, 28, 'idx \\in spare[srvId]');
-const $1483_53 = site('raftkvs.tla', 1483, 53, 'heartbeat');
-const $1483_67 = site('raftkvs.tla', 1483, 67, 'inBulk');
-const $1485_26 = site('raftkvs.tla', 1485, 26, 'isOwing');
-const $1495_33 = site('raftkvs.tla', 1495, 33, 'matchIndex[srvId][idx]');
-const $1497_32 = site('raftkvs.tla', 1497, 32, 'next[idx]');
-const $1497_32b = site('raftkvs.tla', 1497, 32, 'next[idx] - 1');
-const $1500_55 = site('raftkvs.tla', 1500, 55, 'idx \\in config.leaving');
-const $1500_63 = site('raftkvs.tla', 1500, 63, 'config.leaving');
-const $1500_81 = site('raftkvs.tla', 1500, 81, 'match < config.index');
-const $1500_89 = site('raftkvs.tla', 1500, 89, 'config.index');
-const $1501_33 = site('raftkvs.tla', 1501, 33, 'heartbeat');
-const $1501_46 = site('raftkvs.tla', 1501, 46, 'SendPulses');
-const $1504_33 = site('raftkvs.tla', 1504, 33, 'prev >= xlog.index');
-const $1504_41 = site('raftkvs.tla', 1504, 41, 'xlog.index');
-const $1509_52 = site('raftkvs.tla', 1509, 52, 'match = prev');
-const $1510_41 = site('raftkvs.tla', 1510, 41, 'entries # <<>>');
-const $1511_61 = site('raftkvs.tla', 1511, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1511_83 = site('raftkvs.tla', 1511, 83, 'prev + Len(entries)');
-const $1511_83b = site('raftkvs.tla', 1511, 83, 'prev + Len(entries) + 1');
-const $1511_90 = site('raftkvs.tla', 1511, 90, 'Len(entries)');
-const $1513_41 = site('raftkvs.tla', 1513, 41, 'heartbeat');
-const $1513_54 = site('raftkvs.tla', 1513, 54, 'entries # <<>>');
-const $1519_40 = site('raftkvs.tla', 1519, 40, 'heartbeat');
-const $1523_47 = site('raftkvs.tla', 1523, 47, 'idx \\in DOMAIN under');
-const $1523_55 = site('raftkvs.tla', 1523, 55, 'DOMAIN under');
-const $1523_73 = site('raftkvs.tla', 1523, 73, 'under[idx]');
-const $1526_71 = site('raftkvs.tla', 1526, 71, 'sent.snapshot');
-const $1526_86 = site('raftkvs.tla', 1526, 86, 'sent.part');
-const $1533_24 = site('raftkvs.tla', 1533, 24, 'idx + 1');
-const $1538_17 = site('raftkvs.tla', 1538, 17, 'state[srvId] = Leader');
-const $1540_25 = site('raftkvs.tla', 1540, 25, 'matched[srvId]');
-const $1540_25b = site('raftkvs.tla', 1540, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1542_32 = site('raftkvs.tla', 1542, 32, 'isAnswering[srvId]');
-const $1544_71 = site('raftkvs.tla', 1544, 71, 'matched[srvId]');
-const $1544_71b = site('raftkvs.tla', 1544, 71, 'matched[srvId] + 1');
-const $1545_46 = site('raftkvs.tla', 1545, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1572_19 = site('raftkvs.tla', 1572, 19, 'state[srvId] = Leader');
-const $1575_35 = site('raftkvs.tla', 1575, 35, 'members[srvId].voters');
-const $1578_23 = site('raftkvs.tla', 1578, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $1578_23b = site('raftkvs.tla', 1578, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $1578_23c = site('raftkvs.tla', 1578, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $1578_35 = site('raftkvs.tla', 1578, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $1578_42 = site('raftkvs.tla', 1578, 42, 'DOMAIN matched');
-const $1578_59 = site('raftkvs.tla', 1578, 59, 'matched[k]');
-const $1578_59b = site('raftkvs.tla', 1578, 59, 'matched[k] > committed');
-const $1578_91 = site('raftkvs.tla', 1578, 91, 'Cardinality(DOMAIN matched)');
-const $1578_103 = site('raftkvs.tla', 1578, 103, 'DOMAIN matched');
-const $1580_27 = site('raftkvs.tla', 1580, 27, 'agreed > committed');
-const $1582_27 = site('raftkvs.tla', 1582, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1584_25 = site('raftkvs.tla', 1584, 25, 'Thrifty');
-const $1585_41 = site('raftkvs.tla', 1585, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $1585_48 = site('raftkvs.tla', 1585, 48, 'DOMAIN matched');
-const $1585_65 = site('raftkvs.tla', 1585, 65, 'matched[k]');
-const $1585_65b = site('raftkvs.tla', 1585, 65, 'matched[k] < agreed');
-const $1586_47 = site('raftkvs.tla', 1586, 47, 'agreed - committed');
-const $1586_47b = site('raftkvs.tla', 1586, 47, 'agreed - committed <= MaxAppendEntries');
-const $1594_20 = site('raftkvs.tla', 1594, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1600_50 = site('raftkvs.tla', 1600, 50, 'from + MaxApply');
-const $1601_29 = site('raftkvs.tla', 1601, 29, 'TermAt(xlog, far) < ownTerm');
-const $1601_71 = site('raftkvs.tla', 1601, 71, 'from + 1');
-const $1602_46 = site('raftkvs.tla', 1602, 46, 'from + 1');
-const $1605_34 = site('raftkvs.tla', 1605, 34, 'applied[1]');
-const $1606_40 = site('raftkvs.tla', 1606, 40, 'applied[2]');
-const $1608_25 = site('raftkvs.tla', 1608, 25, 'entry.term');
-const $1608_25b = site('raftkvs.tla', 1608, 25, 'entry.term = ownTerm');
-const $1609_63 = site('raftkvs.tla', 1609, 63, 'applied[1]');
-const $1609_75 = site('raftkvs.tla', 1609, 75, 'applied[2]');
-const $1610_33 = site('raftkvs.tla', 1610, 33, 'Len(answer)');
-const $1610_33b = site('raftkvs.tla', 1610, 33, 'Len(answer) > 0');
-const $1611_37 = site('raftkvs.tla', 1611, 37, 'entry.cmd');
-const $1611_37b = site('raftkvs.tla', 1611, 37, 'entry.cmd.type');
-const $1611_37c = site('raftkvs.tla', 1611, 37, 'entry.cmd.type = OpenSession');
-const $1611_69 = site('raftkvs.tla', 1611, 69, 'entry.cmd');
-const $1611_69b = site('raftkvs.tla', 1611, 69, 'entry.cmd.type');
-const $1611_69c = site('raftkvs.tla', 1611, 69, 'entry.cmd.type = ChangeServer');
-const $1612_41 = site('raftkvs.tla', 1612, 41, 'entry.client');
-const $1612_70 = site('raftkvs.tla', 1612, 70, 'answer[1]');
+const $1423_48 = site('raftkvs.tla', 1423, 48, '{srvId}');
+const $1424_50 = site('raftkvs.tla', 1424, 50, '{srvId}');
+const $1431_20 = site('raftkvs.tla', 1431, 20, 'idx <= Max(Everybody(members[srvId]))');
+const $1433_21 = site('raftkvs.tla', 1433, 21, 'idx # srvId');
+const $1433_36 = site('raftkvs.tla', 1433, 36, 'idx \\in Everybody(members[srvId])');
+const $1434_25 = site('raftkvs.tla', 1434, 25, 'isPreVote');
+const $1436_32 = site('raftkvs.tla', 1436, 32, 'state[srvId] = Candidate');
+const $1436_60 = site('raftkvs.tla', 1436, 60, 'currentTerm[srvId] = term');
+const $1440_24 = site('raftkvs.tla', 1440, 24, 'idx + 1');
+const $1468_19 = site('raftkvs.tla', 1468, 19, 'state[srvId] = Leader');
+const $1469_17 = site('raftkvs.tla', 1469, 17, 'isOwing');
+const $1470_17 = site('raftkvs.tla', 1470, 17, 'inBulk');
+const $1471_18 = site('raftkvs.tla', 1471, 18, 'heartbeat');
+const $1471_32 = site('raftkvs.tla', 1471, 32, 'inBulk');
+const $1475_27 = site('raftkvs.tla', 1475, 27, 'arrived = 0');
+const $1475_42 = site('raftkvs.tla', 1475, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1475_42b = site('raftkvs.tla', 1475, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1481_20 = site('raftkvs.tla', 1481, 20, 'idx <= Len(matchIndex[srvId])');
+const $1481_27 = site('raftkvs.tla', 1481, 27, 'Len(matchIndex[srvId])');
+const $1483_21 = site('raftkvs.tla', 1483, 21, 'idx = srvId');
+const $1483_36 = site('raftkvs.tla', 1483, 36, 'state[srvId] # Leader');
+const $1485_28 = site('raftkvs.tla', 1485, 28, 'idx \\in spare[srvId]');
+const $1485_53 = site('raftkvs.tla', 1485, 53, 'heartbeat');
+const $1485_67 = site('raftkvs.tla', 1485, 67, 'inBulk');
+const $1487_26 = site('raftkvs.tla', 1487, 26, 'isOwing');
+const $1497_33 = site('raftkvs.tla', 1497, 33, 'matchIndex[srvId][idx]');
+const $1499_32 = site('raftkvs.tla', 1499, 32, 'next[idx]');
+const $1499_32b = site('raftkvs.tla', 1499, 32, 'next[idx] - 1');
+const $1502_55 = site('raftkvs.tla', 1502, 55, 'idx \\in config.leaving');
+const $1502_63 = site('raftkvs.tla', 1502, 63, 'config.leaving');
+const $1502_81 = site('raftkvs.tla', 1502, 81, 'match < config.index');
+const $1502_89 = site('raftkvs.tla', 1502, 89, 'config.index');
+const $1503_33 = site('raftkvs.tla', 1503, 33, 'heartbeat');
+const $1503_46 = site('raftkvs.tla', 1503, 46, 'SendPulses');
+const $1506_33 = site('raftkvs.tla', 1506, 33, 'prev >= xlog.index');
+const $1506_41 = site('raftkvs.tla', 1506, 41, 'xlog.index');
+const $1511_52 = site('raftkvs.tla', 1511, 52, 'match = prev');
+const $1512_41 = site('raftkvs.tla', 1512, 41, 'entries # <<>>');
+const $1513_61 = site('raftkvs.tla', 1513, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1513_83 = site('raftkvs.tla', 1513, 83, 'prev + Len(entries)');
+const $1513_83b = site('raftkvs.tla', 1513, 83, 'prev + Len(entries) + 1');
+const $1513_90 = site('raftkvs.tla', 1513, 90, 'Len(entries)');
+const $1515_41 = site('raftkvs.tla', 1515, 41, 'heartbeat');
+const $1515_54 = site('raftkvs.tla', 1515, 54, 'entries # <<>>');
+const $1521_40 = site('raftkvs.tla', 1521, 40, 'heartbeat');
+const $1525_47 = site('raftkvs.tla', 1525, 47, 'idx \\in DOMAIN under');
+const $1525_55 = site('raftkvs.tla', 1525, 55, 'DOMAIN under');
+const $1525_73 = site('raftkvs.tla', 1525, 73, 'under[idx]');
+const $1528_71 = site('raftkvs.tla', 1528, 71, 'sent.snapshot');
+const $1528_86 = site('raftkvs.tla', 1528, 86, 'sent.part');
+const $1535_24 = site('raftkvs.tla', 1535, 24, 'idx + 1');
+const $1540_17 = site('raftkvs.tla', 1540, 17, 'state[srvId] = Leader');
+const $1542_25 = site('raftkvs.tla', 1542, 25, 'matched[srvId]');
+const $1542_25b = site('raftkvs.tla', 1542, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1544_32 = site('raftkvs.tla', 1544, 32, 'isAnswering[srvId]');
+const $1546_71 = site('raftkvs.tla', 1546, 71, 'matched[srvId]');
+const $1546_71b = site('raftkvs.tla', 1546, 71, 'matched[srvId] + 1');
+const $1547_46 = site('raftkvs.tla', 1547, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1574_19 = site('raftkvs.tla', 1574, 19, 'state[srvId] = Leader');
+const $1577_35 = site('raftkvs.tla', 1577, 35, 'members[srvId].voters');
+const $1580_23 = site('raftkvs.tla', 1580, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $1580_23b = site('raftkvs.tla', 1580, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $1580_23c = site('raftkvs.tla', 1580, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $1580_35 = site('raftkvs.tla', 1580, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $1580_42 = site('raftkvs.tla', 1580, 42, 'DOMAIN matched');
+const $1580_59 = site('raftkvs.tla', 1580, 59, 'matched[k]');
+const $1580_59b = site('raftkvs.tla', 1580, 59, 'matched[k] > committed');
+const $1580_91 = site('raftkvs.tla', 1580, 91, 'Cardinality(DOMAIN matched)');
+const $1580_103 = site('raftkvs.tla', 1580, 103, 'DOMAIN matched');
+const $1582_27 = site('raftkvs.tla', 1582, 27, 'agreed > committed');
+const $1584_27 = site('raftkvs.tla', 1584, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1586_25 = site('raftkvs.tla', 1586, 25, 'Thrifty');
+const $1587_41 = site('raftkvs.tla', 1587, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $1587_48 = site('raftkvs.tla', 1587, 48, 'DOMAIN matched');
+const $1587_65 = site('raftkvs.tla', 1587, 65, 'matched[k]');
+const $1587_65b = site('raftkvs.tla', 1587, 65, 'matched[k] < agreed');
+const $1588_47 = site('raftkvs.tla', 1588, 47, 'agreed - committed');
+const $1588_47b = site('raftkvs.tla', 1588, 47, 'agreed - committed <= MaxAppendEntries');
+const $1596_20 = site('raftkvs.tla', 1596, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1602_50 = site('raftkvs.tla', 1602, 50, 'from + MaxApply');
+const $1603_29 = site('raftkvs.tla', 1603, 29, 'TermAt(xlog, far) < ownTerm');
+const $1603_71 = site('raftkvs.tla', 1603, 71, 'from + 1');
+const $1604_46 = site('raftkvs.tla', 1604, 46, 'from + 1');
+const $1607_34 = site('raftkvs.tla', 1607, 34, 'applied[1]');
+const $1608_40 = site('raftkvs.tla', 1608, 40, 'applied[2]');
+const $1610_25 = site('raftkvs.tla', 1610, 25, 'entry.term');
+const $1610_25b = site('raftkvs.tla', 1610, 25, 'entry.term = ownTerm');
+const $1611_63 = site('raftkvs.tla', 1611, 63, 'applied[1]');
+const $1611_75 = site('raftkvs.tla', 1611, 75, 'applied[2]');
+const $1612_33 = site('raftkvs.tla', 1612, 33, 'Len(answer)');
+const $1612_33b = site('raftkvs.tla', 1612, 33, 'Len(answer) > 0');
+const $1613_37 = site('raftkvs.tla', 1613, 37, 'entry.cmd');
+const $1613_37b = site('raftkvs.tla', 1613, 37, 'entry.cmd.type');
+const $1613_37c = site('raftkvs.tla', 1613, 37, 'entry.cmd.type = OpenSession');
+const $1613_69 = site('raftkvs.tla', 1613, 69, 'entry.cmd');
+const $1613_69b = site('raftkvs.tla', 1613, 69, 'entry.cmd.type');
+const $1613_69c = site('raftkvs.tla', 1613, 69, 'entry.cmd.type = ChangeServer');
 const $1614_41 = site('raftkvs.tla', 1614, 41, 'entry.client');
-const $1614_58 = site('raftkvs.tla', 1614, 58, 'answer[1]');
-const $1624_20 = site('raftkvs.tla', 1624, 20, 'state[srvId] = Leader');
-const $1626_20 = site('raftkvs.tla', 1626, 20, 'members[srvId].index');
-const $1626_20b = site('raftkvs.tla', 1626, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1652_24 = site('raftkvs.tla', 1652, 24, 'signal');
-const $1653_24 = site('raftkvs.tla', 1653, 24, 'state[srvId] = Candidate');
-const $1655_41 = site('raftkvs.tla', 1655, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1655_48 = site('raftkvs.tla', 1655, 48, 'DOMAIN config.servers');
-const $1655_55 = site('raftkvs.tla', 1655, 55, 'config.servers');
-const $1655_74 = site('raftkvs.tla', 1655, 74, 'LastIndex(xlog) + 1');
-const $1656_42 = site('raftkvs.tla', 1656, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1656_49 = site('raftkvs.tla', 1656, 49, 'DOMAIN config.servers');
-const $1656_56 = site('raftkvs.tla', 1656, 56, 'config.servers');
-const $1656_78 = site('raftkvs.tla', 1656, 78, 'j = srvId');
-const $1663_41 = site('raftkvs.tla', 1663, 41, 'config.voters');
-const $1665_25 = site('raftkvs.tla', 1665, 25, 'config.index');
-const $1665_25b = site('raftkvs.tla', 1665, 25, 'config.index > 0');
-const $1689_28 = site('raftkvs.tla', 1689, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1690_21 = site('raftkvs.tla', 1690, 21, 'state[srvId] # Leader');
-const $1692_27 = site('raftkvs.tla', 1692, 27, 'changesCh[srvId].msource');
-const $1692_27b = site('raftkvs.tla', 1692, 27, 'changesCh[srvId].msource # Nil');
-const $1693_28 = site('raftkvs.tla', 1693, 28, 'config.index');
-const $1693_28b = site('raftkvs.tla', 1693, 28, 'config.index = 0');
-const $1697_31 = site('raftkvs.tla', 1697, 31, 'known.old');
-const $1697_31b = site('raftkvs.tla', 1697, 31, 'known.old = {}');
-const $1698_29 = site('raftkvs.tla', 1698, 29, 'known.new');
-const $1698_29b = site('raftkvs.tla', 1698, 29, 'known.new # Founders');
-const $1698_59 = site('raftkvs.tla', 1698, 59, 'LastIndex(log[srvId]) = 0');
-const $1700_35 = site('raftkvs.tla', 1700, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1703_65 = site('raftkvs.tla', 1703, 65, 'request.mcmd');
-const $1707_43 = site('raftkvs.tla', 1707, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
-const $1707_50 = site('raftkvs.tla', 1707, 50, 'reachable[srvId] \\cup heard[srvId]');
-const $1707_50b = site('raftkvs.tla', 1707, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1708_48 = site('raftkvs.tla', 1708, 48, 'j \\in DOMAIN learners');
-const $1708_54 = site('raftkvs.tla', 1708, 54, 'DOMAIN learners');
-const $1708_73 = site('raftkvs.tla', 1708, 73, 'learners[j]');
-const $1708_73b = site('raftkvs.tla', 1708, 73, 'learners[j].name');
-const $1708_73c = site('raftkvs.tla', 1708, 73, 'learners[j].name = config.incarnations[j].name');
-const $1708_92 = site('raftkvs.tla', 1708, 92, 'config.incarnations');
-const $1708_92b = site('raftkvs.tla', 1708, 92, 'config.incarnations[j]');
-const $1708_92c = site('raftkvs.tla', 1708, 92, 'config.incarnations[j].name');
-const $1709_59 = site('raftkvs.tla', 1709, 59, 'cmd.server');
-const $1709_71 = site('raftkvs.tla', 1709, 71, 'cmd.value');
-const $1710_41 = site('raftkvs.tla', 1710, 41, 'refusal = NoValue');
-const $1710_80 = site('raftkvs.tla', 1710, 80, 'request.msource');
-const $1710_97 = site('raftkvs.tla', 1710, 97, 'sm[srvId].sessions');
-const $1712_80 = site('raftkvs.tla', 1712, 80, 'cmd.server');
-const $1712_92 = site('raftkvs.tla', 1712, 92, 'cmd.value');
-const $1713_47 = site('raftkvs.tla', 1713, 47, 'request.msource');
-const $1713_64 = site('raftkvs.tla', 1713, 64, 'cmd @@ [refusal |-> refusal]');
-const $1718_37 = site('raftkvs.tla', 1718, 37, 'DOMAIN joining[srvId]');
-const $1718_67 = site('raftkvs.tla', 1718, 67, 'joining[srvId][j]');
-const $1718_67b = site('raftkvs.tla', 1718, 67, 'joining[srvId][j].name');
-const $1719_58 = site('raftkvs.tla', 1719, 58, 'config.incarnations');
-const $1719_58b = site('raftkvs.tla', 1719, 58, 'config.incarnations[j]');
-const $1719_58c = site('raftkvs.tla', 1719, 58, 'config.incarnations[j].name');
-const $1719_58d = site('raftkvs.tla', 1719, 58, 'config.incarnations[j].name # name');
-const $1721_72 = site('raftkvs.tla', 1721, 72, 'LastIndex(log[srvId]) + 1');
-const $1722_47 = site('raftkvs.tla', 1722, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1727_37 = site('raftkvs.tla', 1727, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1727_44 = site('raftkvs.tla', 1727, 44, 'DOMAIN config.servers');
-const $1727_44b = site('raftkvs.tla', 1727, 44, 'DOMAIN config.servers \\ config.voters');
-const $1727_51 = site('raftkvs.tla', 1727, 51, 'config.servers');
-const $1727_68 = site('raftkvs.tla', 1727, 68, 'config.voters');
-const $1729_35 = site('raftkvs.tla', 1729, 35, 'j \\in DOMAIN joining[srvId]');
-const $1729_41 = site('raftkvs.tla', 1729, 41, 'DOMAIN joining[srvId]');
-const $1729_66 = site('raftkvs.tla', 1729, 66, 'joining[srvId][j]');
-const $1729_66b = site('raftkvs.tla', 1729, 66, 'joining[srvId][j].name');
-const $1729_66c = site('raftkvs.tla', 1729, 66, 'joining[srvId][j].name = config.incarnations[j].name');
-const $1729_91 = site('raftkvs.tla', 1729, 91, 'config.incarnations');
-const $1729_91b = site('raftkvs.tla', 1729, 91, 'config.incarnations[j]');
-const $1729_91c = site('raftkvs.tla', 1729, 91, 'config.incarnations[j].name');
-const $1730_35 = site('raftkvs.tla', 1730, 35, 'matchIndex[srvId][j]');
-const $1730_35b = site('raftkvs.tla', 1730, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1730_67 = site('raftkvs.tla', 1730, 67, 'config.index');
-const $1730_81 = site('raftkvs.tla', 1730, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1731_45 = site('raftkvs.tla', 1731, 45, 'heard[srvId] \\cup {j}');
-const $1732_43 = site('raftkvs.tla', 1732, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1732_69 = site('raftkvs.tla', 1732, 69, '@ \\cup {j}');
-const $1756_27 = site('raftkvs.tla', 1756, 27, 'cluster[srvId] = Unknown');
-const $1756_55 = site('raftkvs.tla', 1756, 55, 'config.cluster');
-const $1756_55b = site('raftkvs.tla', 1756, 55, 'config.cluster # Unknown');
-const $1757_27 = site('raftkvs.tla', 1757, 27, 'commitIndex[srvId] >= config.index');
-const $1757_49 = site('raftkvs.tla', 1757, 49, 'config.index');
-const $1758_39 = site('raftkvs.tla', 1758, 39, 'config.cluster');
-const $1761_27 = site('raftkvs.tla', 1761, 27, 'isLearner[srvId]');
-const $1761_47 = site('raftkvs.tla', 1761, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1761_57 = site('raftkvs.tla', 1761, 57, 'DOMAIN config.incarnations');
-const $1761_64 = site('raftkvs.tla', 1761, 64, 'config.incarnations');
-const $1762_27 = site('raftkvs.tla', 1762, 27, 'config.incarnations');
-const $1762_27b = site('raftkvs.tla', 1762, 27, 'config.incarnations[srvId]');
-const $1762_27c = site('raftkvs.tla', 1762, 27, 'config.incarnations[srvId].name');
-const $1762_27d = site('raftkvs.tla', 1762, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1763_27 = site('raftkvs.tla', 1763, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1763_49 = site('raftkvs.tla', 1763, 49, 'config.incarnations');
-const $1763_49b = site('raftkvs.tla', 1763, 49, 'config.incarnations[srvId]');
-const $1763_49c = site('raftkvs.tla', 1763, 49, 'config.incarnations[srvId].index');
-const $1767_27 = site('raftkvs.tla', 1767, 27, 'isLearner[srvId]');
-const $1767_47 = site('raftkvs.tla', 1767, 47, 'isVouchedFor[srvId]');
-const $1772_27 = site('raftkvs.tla', 1772, 27, 'isLearner[srvId]');
-const $1772_47 = site('raftkvs.tla', 1772, 47, 'srvId \\in Founders');
-const $1773_27 = site('raftkvs.tla', 1773, 27, 'LastIndex(log[srvId]) = 0');
-const $1774_35 = site('raftkvs.tla', 1774, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1775_31 = site('raftkvs.tla', 1775, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1775_40 = site('raftkvs.tla', 1775, 40, 'DOMAIN known');
-const $1775_55 = site('raftkvs.tla', 1775, 55, 'known[j]');
-const $1775_55b = site('raftkvs.tla', 1775, 55, 'known[j] # "data"');
-const $1776_29 = site('raftkvs.tla', 1776, 29, 'Contacts \\subseteq DOMAIN known');
-const $1776_48 = site('raftkvs.tla', 1776, 48, 'DOMAIN known');
-const $1781_57 = site('raftkvs.tla', 1781, 57, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1781_64 = site('raftkvs.tla', 1781, 64, 'DOMAIN known');
-const $1781_79 = site('raftkvs.tla', 1781, 79, 'known[j]');
-const $1781_79b = site('raftkvs.tla', 1781, 79, 'known[j] = "new"');
-const $1782_39 = site('raftkvs.tla', 1782, 39, 'foundingTimeout');
-const $1786_45 = site('raftkvs.tla', 1786, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
-const $1786_57 = site('raftkvs.tla', 1786, 57, 'DOMAIN known');
-const $1786_57b = site('raftkvs.tla', 1786, 57, 'DOMAIN known \\cup greeted');
-const $1789_48 = site('raftkvs.tla', 1789, 48, 'greeted \\cup {j}');
-const $1793_39 = site('raftkvs.tla', 1793, 39, 'greeted # {}');
-const $1793_55 = site('raftkvs.tla', 1793, 55, 'joinTimeout');
-const $1815_23 = site('raftkvs.tla', 1815, 23, 'config.index');
-const $1815_23b = site('raftkvs.tla', 1815, 23, 'config.index > 0');
-const $1819_34 = site('raftkvs.tla', 1819, 34, 'state[srvId] = Leader');
-const $1819_61 = site('raftkvs.tla', 1819, 61, 'matchIndex[srvId][srvId]');
-const $1826_27 = site('raftkvs.tla', 1826, 27, 'start > xlog.index');
-const $1826_35 = site('raftkvs.tla', 1826, 35, 'xlog.index');
-const $1826_49 = site('raftkvs.tla', 1826, 49, 'written >= committed');
-const $1826_73 = site('raftkvs.tla', 1826, 73, 'config.index');
-const $1826_73b = site('raftkvs.tla', 1826, 73, 'config.index <= committed');
-const $1832_62 = site('raftkvs.tla', 1832, 62, 'start - xlog.index');
-const $1832_70 = site('raftkvs.tla', 1832, 70, 'xlog.index');
-const $1833_25 = site('raftkvs.tla', 1833, 25, 'state[srvId] = Leader');
-const $1833_50 = site('raftkvs.tla', 1833, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1833_50b = site('raftkvs.tla', 1833, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1833_62 = site('raftkvs.tla', 1833, 62, 'DOMAIN now.sessions');
-const $1833_69 = site('raftkvs.tla', 1833, 69, 'now.sessions');
-const $1836_94 = site('raftkvs.tla', 1836, 94, 'before.sm');
-const $1866_23 = site('raftkvs.tla', 1866, 23, 'reqIdx + 1');
-const $1869_17 = site('raftkvs.tla', 1869, 17, 'leader = Nil');
-const $1870_29 = site('raftkvs.tla', 1870, 29, 'servers');
-const $1872_37 = site('raftkvs.tla', 1872, 37, 'fd[i]');
-const $1872_57 = site('raftkvs.tla', 1872, 57, 'timeout');
-const $1876_17 = site('raftkvs.tla', 1876, 17, 'session = Nil');
-const $1877_21 = site('raftkvs.tla', 1877, 21, 'leader \\in versions.old');
-const $1877_32 = site('raftkvs.tla', 1877, 32, 'versions.old');
-const $1877_59 = site('raftkvs.tla', 1877, 59, 'req.session');
-const $1879_17 = site('raftkvs.tla', 1879, 17, 'session # Nil');
-const $1884_25 = site('raftkvs.tla', 1884, 25, 'session = Nil');
-const $1884_88 = site('raftkvs.tla', 1884, 88, 'req.nonce');
-const $1889_23 = site('raftkvs.tla', 1889, 23, 'timeout');
-const $1898_48 = site('raftkvs.tla', 1898, 48, 'message.mresponse');
-const $1900_25 = site('raftkvs.tla', 1900, 25, 'result.session');
-const $1900_25b = site('raftkvs.tla', 1900, 25, 'result.session # session');
-const $1900_53 = site('raftkvs.tla', 1900, 53, 'result.idx');
-const $1900_53b = site('raftkvs.tla', 1900, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $1900_70 = site('raftkvs.tla', 1900, 70, 'session = Nil');
-const $1900_89 = site('raftkvs.tla', 1900, 89, 'req.nonce');
-const $1904_35 = site('raftkvs.tla', 1904, 35, 'message.mleaderHint');
-const $1905_29 = site('raftkvs.tla', 1905, 29, '"mservers" \\in DOMAIN message');
-const $1905_44 = site('raftkvs.tla', 1905, 44, 'DOMAIN message');
-const $1906_40 = site('raftkvs.tla', 1906, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
-const $1906_53 = site('raftkvs.tla', 1906, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
-const $1906_60 = site('raftkvs.tla', 1906, 60, 'DOMAIN message.mservers');
-const $1906_67 = site('raftkvs.tla', 1906, 67, 'message.mservers');
-const $1906_86 = site('raftkvs.tla', 1906, 86, 'message.mservers');
-const $1906_86b = site('raftkvs.tla', 1906, 86, 'message.mservers[j]');
-const $1906_86c = site('raftkvs.tla', 1906, 86, 'message.mservers[j] # Removed');
-const $1908_30 = site('raftkvs.tla', 1908, 30, 'message.msuccess');
-const $1908_50 = site('raftkvs.tla', 1908, 50, 'leader # Nil');
-const $1910_36 = site('raftkvs.tla', 1910, 36, 'session = Nil');
-const $1911_43 = site('raftkvs.tla', 1911, 43, 'result.opened');
-const $1911_43b = site('raftkvs.tla', 1911, 43, 'result.opened = Nil');
-const $1911_68 = site('raftkvs.tla', 1911, 68, 'req.session');
-const $1911_85 = site('raftkvs.tla', 1911, 85, 'result.opened');
-const $1915_34 = site('raftkvs.tla', 1915, 34, 'message.msuccess');
-const $1921_23 = site('raftkvs.tla', 1921, 23, 'fd[leader]');
-const $1922_23 = site('raftkvs.tla', 1922, 23, 'netLen[self] = 0');
-const $1926_23 = site('raftkvs.tla', 1926, 23, 'timeout');
-const $2396_40 = site('raftkvs.tla', 2396, 40, '6 * NumServers');
-const $2396_40b = site('raftkvs.tla', 2396, 40, '6 * NumServers + 1');
-const $2398_33 = site('raftkvs.tla', 2398, 33, '"old" \\o ToString(number)');
-const $2399_8 = site('raftkvs.tla', 2399, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2400_13 = site('raftkvs.tla', 2400, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2400_45 = site('raftkvs.tla', 2400, 45, 'i = 1');
-const $2401_50 = site('raftkvs.tla', 2401, 50, 'i = 2');
-const $2406_5 = site('raftkvs.tla', 2406, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2407_9 = site('raftkvs.tla', 2407, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2408_13 = site('raftkvs.tla', 2408, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2408_34 = site('raftkvs.tla', 2408, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2408_67 = site('raftkvs.tla', 2408, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2409_46 = site('raftkvs.tla', 2409, 46, '6 * NumServers');
-const $2409_46b = site('raftkvs.tla', 2409, 46, '6 * NumServers + 1');
-const $2411_26 = site('raftkvs.tla', 2411, 26, 'i = 1');
-const $2411_47 = site('raftkvs.tla', 2411, 47, 'i = 2');
+const $1614_70 = site('raftkvs.tla', 1614, 70, 'answer[1]');
+const $1616_41 = site('raftkvs.tla', 1616, 41, 'entry.client');
+const $1616_58 = site('raftkvs.tla', 1616, 58, 'answer[1]');
+const $1626_20 = site('raftkvs.tla', 1626, 20, 'state[srvId] = Leader');
+const $1628_20 = site('raftkvs.tla', 1628, 20, 'members[srvId].index');
+const $1628_20b = site('raftkvs.tla', 1628, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1654_24 = site('raftkvs.tla', 1654, 24, 'signal');
+const $1655_24 = site('raftkvs.tla', 1655, 24, 'state[srvId] = Candidate');
+const $1657_41 = site('raftkvs.tla', 1657, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1657_48 = site('raftkvs.tla', 1657, 48, 'DOMAIN config.servers');
+const $1657_55 = site('raftkvs.tla', 1657, 55, 'config.servers');
+const $1657_74 = site('raftkvs.tla', 1657, 74, 'LastIndex(xlog) + 1');
+const $1658_42 = site('raftkvs.tla', 1658, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1658_49 = site('raftkvs.tla', 1658, 49, 'DOMAIN config.servers');
+const $1658_56 = site('raftkvs.tla', 1658, 56, 'config.servers');
+const $1658_78 = site('raftkvs.tla', 1658, 78, 'j = srvId');
+const $1665_41 = site('raftkvs.tla', 1665, 41, 'config.voters');
+const $1667_25 = site('raftkvs.tla', 1667, 25, 'config.index');
+const $1667_25b = site('raftkvs.tla', 1667, 25, 'config.index > 0');
+const $1691_28 = site('raftkvs.tla', 1691, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1692_21 = site('raftkvs.tla', 1692, 21, 'state[srvId] # Leader');
+const $1694_27 = site('raftkvs.tla', 1694, 27, 'changesCh[srvId].msource');
+const $1694_27b = site('raftkvs.tla', 1694, 27, 'changesCh[srvId].msource # Nil');
+const $1695_28 = site('raftkvs.tla', 1695, 28, 'config.index');
+const $1695_28b = site('raftkvs.tla', 1695, 28, 'config.index = 0');
+const $1699_31 = site('raftkvs.tla', 1699, 31, 'known.old');
+const $1699_31b = site('raftkvs.tla', 1699, 31, 'known.old = {}');
+const $1700_29 = site('raftkvs.tla', 1700, 29, 'known.new');
+const $1700_29b = site('raftkvs.tla', 1700, 29, 'known.new # Founders');
+const $1700_59 = site('raftkvs.tla', 1700, 59, 'LastIndex(log[srvId]) = 0');
+const $1702_35 = site('raftkvs.tla', 1702, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1705_65 = site('raftkvs.tla', 1705, 65, 'request.mcmd');
+const $1709_43 = site('raftkvs.tla', 1709, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
+const $1709_50 = site('raftkvs.tla', 1709, 50, 'reachable[srvId] \\cup heard[srvId]');
+const $1709_50b = site('raftkvs.tla', 1709, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1710_48 = site('raftkvs.tla', 1710, 48, 'j \\in DOMAIN learners');
+const $1710_54 = site('raftkvs.tla', 1710, 54, 'DOMAIN learners');
+const $1710_73 = site('raftkvs.tla', 1710, 73, 'learners[j]');
+const $1710_73b = site('raftkvs.tla', 1710, 73, 'learners[j].name');
+const $1710_73c = site('raftkvs.tla', 1710, 73, 'learners[j].name = config.incarnations[j].name');
+const $1710_92 = site('raftkvs.tla', 1710, 92, 'config.incarnations');
+const $1710_92b = site('raftkvs.tla', 1710, 92, 'config.incarnations[j]');
+const $1710_92c = site('raftkvs.tla', 1710, 92, 'config.incarnations[j].name');
+const $1711_59 = site('raftkvs.tla', 1711, 59, 'cmd.server');
+const $1711_71 = site('raftkvs.tla', 1711, 71, 'cmd.value');
+const $1712_41 = site('raftkvs.tla', 1712, 41, 'refusal = NoValue');
+const $1712_80 = site('raftkvs.tla', 1712, 80, 'request.msource');
+const $1712_97 = site('raftkvs.tla', 1712, 97, 'sm[srvId].sessions');
+const $1714_80 = site('raftkvs.tla', 1714, 80, 'cmd.server');
+const $1714_92 = site('raftkvs.tla', 1714, 92, 'cmd.value');
+const $1715_47 = site('raftkvs.tla', 1715, 47, 'request.msource');
+const $1715_64 = site('raftkvs.tla', 1715, 64, 'cmd @@ [refusal |-> refusal]');
+const $1720_37 = site('raftkvs.tla', 1720, 37, 'DOMAIN joining[srvId]');
+const $1720_67 = site('raftkvs.tla', 1720, 67, 'joining[srvId][j]');
+const $1720_67b = site('raftkvs.tla', 1720, 67, 'joining[srvId][j].name');
+const $1721_58 = site('raftkvs.tla', 1721, 58, 'config.incarnations');
+const $1721_58b = site('raftkvs.tla', 1721, 58, 'config.incarnations[j]');
+const $1721_58c = site('raftkvs.tla', 1721, 58, 'config.incarnations[j].name');
+const $1721_58d = site('raftkvs.tla', 1721, 58, 'config.incarnations[j].name # name');
+const $1723_72 = site('raftkvs.tla', 1723, 72, 'LastIndex(log[srvId]) + 1');
+const $1724_47 = site('raftkvs.tla', 1724, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1729_37 = site('raftkvs.tla', 1729, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1729_44 = site('raftkvs.tla', 1729, 44, 'DOMAIN config.servers');
+const $1729_44b = site('raftkvs.tla', 1729, 44, 'DOMAIN config.servers \\ config.voters');
+const $1729_51 = site('raftkvs.tla', 1729, 51, 'config.servers');
+const $1729_68 = site('raftkvs.tla', 1729, 68, 'config.voters');
+const $1731_35 = site('raftkvs.tla', 1731, 35, 'j \\in DOMAIN joining[srvId]');
+const $1731_41 = site('raftkvs.tla', 1731, 41, 'DOMAIN joining[srvId]');
+const $1731_66 = site('raftkvs.tla', 1731, 66, 'joining[srvId][j]');
+const $1731_66b = site('raftkvs.tla', 1731, 66, 'joining[srvId][j].name');
+const $1731_66c = site('raftkvs.tla', 1731, 66, 'joining[srvId][j].name = config.incarnations[j].name');
+const $1731_91 = site('raftkvs.tla', 1731, 91, 'config.incarnations');
+const $1731_91b = site('raftkvs.tla', 1731, 91, 'config.incarnations[j]');
+const $1731_91c = site('raftkvs.tla', 1731, 91, 'config.incarnations[j].name');
+const $1732_35 = site('raftkvs.tla', 1732, 35, 'matchIndex[srvId][j]');
+const $1732_35b = site('raftkvs.tla', 1732, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1732_67 = site('raftkvs.tla', 1732, 67, 'config.index');
+const $1732_81 = site('raftkvs.tla', 1732, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1733_45 = site('raftkvs.tla', 1733, 45, 'heard[srvId] \\cup {j}');
+const $1734_43 = site('raftkvs.tla', 1734, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1734_69 = site('raftkvs.tla', 1734, 69, '@ \\cup {j}');
+const $1758_27 = site('raftkvs.tla', 1758, 27, 'cluster[srvId] = Unknown');
+const $1758_55 = site('raftkvs.tla', 1758, 55, 'config.cluster');
+const $1758_55b = site('raftkvs.tla', 1758, 55, 'config.cluster # Unknown');
+const $1759_27 = site('raftkvs.tla', 1759, 27, 'commitIndex[srvId] >= config.index');
+const $1759_49 = site('raftkvs.tla', 1759, 49, 'config.index');
+const $1760_39 = site('raftkvs.tla', 1760, 39, 'config.cluster');
+const $1763_27 = site('raftkvs.tla', 1763, 27, 'isLearner[srvId]');
+const $1763_47 = site('raftkvs.tla', 1763, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1763_57 = site('raftkvs.tla', 1763, 57, 'DOMAIN config.incarnations');
+const $1763_64 = site('raftkvs.tla', 1763, 64, 'config.incarnations');
+const $1764_27 = site('raftkvs.tla', 1764, 27, 'config.incarnations');
+const $1764_27b = site('raftkvs.tla', 1764, 27, 'config.incarnations[srvId]');
+const $1764_27c = site('raftkvs.tla', 1764, 27, 'config.incarnations[srvId].name');
+const $1764_27d = site('raftkvs.tla', 1764, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1765_27 = site('raftkvs.tla', 1765, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1765_49 = site('raftkvs.tla', 1765, 49, 'config.incarnations');
+const $1765_49b = site('raftkvs.tla', 1765, 49, 'config.incarnations[srvId]');
+const $1765_49c = site('raftkvs.tla', 1765, 49, 'config.incarnations[srvId].index');
+const $1769_27 = site('raftkvs.tla', 1769, 27, 'isLearner[srvId]');
+const $1769_47 = site('raftkvs.tla', 1769, 47, 'isVouchedFor[srvId]');
+const $1774_27 = site('raftkvs.tla', 1774, 27, 'isLearner[srvId]');
+const $1774_47 = site('raftkvs.tla', 1774, 47, 'srvId \\in Founders');
+const $1775_27 = site('raftkvs.tla', 1775, 27, 'LastIndex(log[srvId]) = 0');
+const $1776_35 = site('raftkvs.tla', 1776, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1777_31 = site('raftkvs.tla', 1777, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1777_40 = site('raftkvs.tla', 1777, 40, 'DOMAIN known');
+const $1777_55 = site('raftkvs.tla', 1777, 55, 'known[j]');
+const $1777_55b = site('raftkvs.tla', 1777, 55, 'known[j] # "data"');
+const $1778_29 = site('raftkvs.tla', 1778, 29, 'Contacts \\subseteq DOMAIN known');
+const $1778_48 = site('raftkvs.tla', 1778, 48, 'DOMAIN known');
+const $1783_57 = site('raftkvs.tla', 1783, 57, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1783_64 = site('raftkvs.tla', 1783, 64, 'DOMAIN known');
+const $1783_79 = site('raftkvs.tla', 1783, 79, 'known[j]');
+const $1783_79b = site('raftkvs.tla', 1783, 79, 'known[j] = "new"');
+const $1784_39 = site('raftkvs.tla', 1784, 39, 'foundingTimeout');
+const $1788_45 = site('raftkvs.tla', 1788, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
+const $1788_57 = site('raftkvs.tla', 1788, 57, 'DOMAIN known');
+const $1788_57b = site('raftkvs.tla', 1788, 57, 'DOMAIN known \\cup greeted');
+const $1791_48 = site('raftkvs.tla', 1791, 48, 'greeted \\cup {j}');
+const $1795_39 = site('raftkvs.tla', 1795, 39, 'greeted # {}');
+const $1795_55 = site('raftkvs.tla', 1795, 55, 'joinTimeout');
+const $1817_23 = site('raftkvs.tla', 1817, 23, 'config.index');
+const $1817_23b = site('raftkvs.tla', 1817, 23, 'config.index > 0');
+const $1821_34 = site('raftkvs.tla', 1821, 34, 'state[srvId] = Leader');
+const $1821_61 = site('raftkvs.tla', 1821, 61, 'matchIndex[srvId][srvId]');
+const $1828_27 = site('raftkvs.tla', 1828, 27, 'start > xlog.index');
+const $1828_35 = site('raftkvs.tla', 1828, 35, 'xlog.index');
+const $1828_49 = site('raftkvs.tla', 1828, 49, 'written >= committed');
+const $1828_73 = site('raftkvs.tla', 1828, 73, 'config.index');
+const $1828_73b = site('raftkvs.tla', 1828, 73, 'config.index <= committed');
+const $1834_62 = site('raftkvs.tla', 1834, 62, 'start - xlog.index');
+const $1834_70 = site('raftkvs.tla', 1834, 70, 'xlog.index');
+const $1835_25 = site('raftkvs.tla', 1835, 25, 'state[srvId] = Leader');
+const $1835_50 = site('raftkvs.tla', 1835, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1835_50b = site('raftkvs.tla', 1835, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1835_62 = site('raftkvs.tla', 1835, 62, 'DOMAIN now.sessions');
+const $1835_69 = site('raftkvs.tla', 1835, 69, 'now.sessions');
+const $1838_94 = site('raftkvs.tla', 1838, 94, 'before.sm');
+const $1868_23 = site('raftkvs.tla', 1868, 23, 'reqIdx + 1');
+const $1871_17 = site('raftkvs.tla', 1871, 17, 'leader = Nil');
+const $1872_29 = site('raftkvs.tla', 1872, 29, 'servers');
+const $1874_37 = site('raftkvs.tla', 1874, 37, 'fd[i]');
+const $1874_57 = site('raftkvs.tla', 1874, 57, 'timeout');
+const $1878_17 = site('raftkvs.tla', 1878, 17, 'session = Nil');
+const $1879_21 = site('raftkvs.tla', 1879, 21, 'leader \\in versions.old');
+const $1879_32 = site('raftkvs.tla', 1879, 32, 'versions.old');
+const $1879_59 = site('raftkvs.tla', 1879, 59, 'req.session');
+const $1881_17 = site('raftkvs.tla', 1881, 17, 'session # Nil');
+const $1886_25 = site('raftkvs.tla', 1886, 25, 'session = Nil');
+const $1886_88 = site('raftkvs.tla', 1886, 88, 'req.nonce');
+const $1891_23 = site('raftkvs.tla', 1891, 23, 'timeout');
+const $1900_48 = site('raftkvs.tla', 1900, 48, 'message.mresponse');
+const $1902_25 = site('raftkvs.tla', 1902, 25, 'result.session');
+const $1902_25b = site('raftkvs.tla', 1902, 25, 'result.session # session');
+const $1902_53 = site('raftkvs.tla', 1902, 53, 'result.idx');
+const $1902_53b = site('raftkvs.tla', 1902, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $1902_70 = site('raftkvs.tla', 1902, 70, 'session = Nil');
+const $1902_89 = site('raftkvs.tla', 1902, 89, 'req.nonce');
+const $1906_35 = site('raftkvs.tla', 1906, 35, 'message.mleaderHint');
+const $1907_29 = site('raftkvs.tla', 1907, 29, '"mservers" \\in DOMAIN message');
+const $1907_44 = site('raftkvs.tla', 1907, 44, 'DOMAIN message');
+const $1908_40 = site('raftkvs.tla', 1908, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
+const $1908_53 = site('raftkvs.tla', 1908, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
+const $1908_60 = site('raftkvs.tla', 1908, 60, 'DOMAIN message.mservers');
+const $1908_67 = site('raftkvs.tla', 1908, 67, 'message.mservers');
+const $1908_86 = site('raftkvs.tla', 1908, 86, 'message.mservers');
+const $1908_86b = site('raftkvs.tla', 1908, 86, 'message.mservers[j]');
+const $1908_86c = site('raftkvs.tla', 1908, 86, 'message.mservers[j] # Removed');
+const $1910_30 = site('raftkvs.tla', 1910, 30, 'message.msuccess');
+const $1910_50 = site('raftkvs.tla', 1910, 50, 'leader # Nil');
+const $1912_36 = site('raftkvs.tla', 1912, 36, 'session = Nil');
+const $1913_43 = site('raftkvs.tla', 1913, 43, 'result.opened');
+const $1913_43b = site('raftkvs.tla', 1913, 43, 'result.opened = Nil');
+const $1913_68 = site('raftkvs.tla', 1913, 68, 'req.session');
+const $1913_85 = site('raftkvs.tla', 1913, 85, 'result.opened');
+const $1917_34 = site('raftkvs.tla', 1917, 34, 'message.msuccess');
+const $1923_23 = site('raftkvs.tla', 1923, 23, 'fd[leader]');
+const $1924_23 = site('raftkvs.tla', 1924, 23, 'netLen[self] = 0');
+const $1928_23 = site('raftkvs.tla', 1928, 23, 'timeout');
+const $2398_40 = site('raftkvs.tla', 2398, 40, '6 * NumServers');
+const $2398_40b = site('raftkvs.tla', 2398, 40, '6 * NumServers + 1');
+const $2400_33 = site('raftkvs.tla', 2400, 33, '"old" \\o ToString(number)');
+const $2401_8 = site('raftkvs.tla', 2401, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2402_13 = site('raftkvs.tla', 2402, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2402_45 = site('raftkvs.tla', 2402, 45, 'i = 1');
+const $2403_50 = site('raftkvs.tla', 2403, 50, 'i = 2');
+const $2408_5 = site('raftkvs.tla', 2408, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2409_9 = site('raftkvs.tla', 2409, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2410_13 = site('raftkvs.tla', 2410, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2410_34 = site('raftkvs.tla', 2410, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2410_67 = site('raftkvs.tla', 2410, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2411_46 = site('raftkvs.tla', 2411, 46, '6 * NumServers');
+const $2411_46b = site('raftkvs.tla', 2411, 46, '6 * NumServers + 1');
+const $2413_26 = site('raftkvs.tla', 2413, 26, 'i = 1');
+const $2413_47 = site('raftkvs.tla', 2413, 47, 'i = 2');
 //# sourceMappingURL=raftkvs.ts.map

@@ -941,6 +941,8 @@ ModelRequest(type, key, n) ==
             isFree = state[srvId] # Leader /\ (leader[srvId] = Nil \/ leaseTimeout),
             grant = isFree /\ m.mterm > currentTerm[srvId] /\ IsUpToDate(m, log[srvId])
         ) {
+            \* Of two servers that ask at the same moment one gives way, or they would split the vote.
+            if (grant /\ m.msource < srvId) { preVotes[srvId] := {}; };
             reply := <<PreVoteAnswer(currentTerm[srvId], m.mterm, grant, srvId, m.msource)>>;
         };
     }
