@@ -8,8 +8,8 @@ import { Crew, modulesNamed, specRecipe } from './parallel/index.ts';
 import type { CheckReport } from './report.ts';
 
 /**
- * Starts the threads of a search by several workers while the spec is still to be prepared by this one. To be handed to `checkModel`, and to be ended
- * in any case. Undefined where one searches, or if modules cannot be read: that is told when the spec is prepared.
+ * Starts the worker threads while this thread prepares the spec. Pass the crew to `checkModel`, and always end it.
+ * Returns undefined for one worker, or if a module cannot be read; preparing the spec reports that.
  */
 export function startCrew(texts: SpecTexts, workers: number): Crew | undefined {
   if (workers < 2 || texts.surroundings !== undefined) return undefined;

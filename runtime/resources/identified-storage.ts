@@ -4,6 +4,6 @@ import type { Storage } from '../kernel/seams.ts';
 export interface IdentifiedStorage extends Storage {
   /** A random name of the data. Data that were begun anew have another one, and so has a copy, which may be outdated. */
   readonly incarnation: string;
-  /** How the incarnation began: with no data, with a copy, or with data of a version that had no incarnations. */
+  /** The incarnation began with no data, with a copy, or with data of a version that had no incarnations. */
   readonly origin: 'empty' | 'copy' | 'upgrade';
 }

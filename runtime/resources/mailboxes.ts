@@ -21,7 +21,7 @@ export interface MailboxesOptions {
    * processes must give a set the same name, or none.
    */
   readonly name?: string;
-  /** Where the hub of the process with mailbox `id` listens, `host:port`; undefined for an id that nobody has. Asked once per id; see `readdress`. */
+  /** The address of the hub that has mailbox `id`, `host:port`; undefined for an id that nobody has. Asked once per id; see `readdress`. */
   readonly addressOf: (id: Value) => string | undefined;
   /**
    * Relaxed mailboxes: ids without an address belong to processes that connect to us, such as clients. Messages to them return on the connection that has

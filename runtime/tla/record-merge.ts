@@ -2,7 +2,7 @@ import { TlaRecord, recordShape } from './record.ts';
 import type { RecordShape } from './record.ts';
 import type { Value } from './value.ts';
 
-/** How to merge records of one shape with those of another. */
+/** A plan for merging records of one shape with those of another. */
 interface MergePlan {
   readonly right: RecordShape;
   readonly shape: RecordShape;

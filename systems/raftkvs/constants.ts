@@ -28,7 +28,7 @@ export const PersistentLogConstantDefs: MPCalContextConfig = ensureMPCalContextC
 );
 
 /** Log entries in one message, at most. */
-export const maxAppendEntries = 1024;
+const maxAppendEntries = 1024;
 /** The same for the first version of the specification, which does not bound messages by bytes. */
 const firstMaxAppendEntries = 128;
 

@@ -41,7 +41,7 @@ export interface ServerStorage {
   readonly isLearner: PersistentValue;
   /** Tells the data directory from others that the server had or will have. */
   readonly incarnation: string;
-  /** How often the server's directory was exchanged on this machine; undefined if that cannot be noted. */
+  /** The number of times the server's directory was exchanged on this machine; undefined if that cannot be noted. */
   readonly exchanges: number | undefined;
   /** A write that a power failure cut short, and that was left out. */
   readonly interrupted: string | undefined;

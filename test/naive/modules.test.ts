@@ -98,7 +98,7 @@ const expressions = [
   'FoldFunctionOnSet(LAMBDA x, acc : x - acc, 0, <<5, 3, 1>>, {1, 3})',
 ] as const;
 
-/** What has no meaning within set theory, or needs a world around it; tests of its own in test/runtime/tla and test/checker/logs.test.ts. */
+/** Operators that have no meaning in set theory, or that do I/O. Their tests are in test/runtime/tla and test/checker/logs.test.ts. */
 const elsewhere: ReadonlySet<string> = new Set(
   (
     'TLCGet TLCSet TLCModelValue TLCNoOp TLCFP TLCCache TLCGetOrDefault TLCGetAndSet AssertEq RandomSubset RandomSetOfSubsets ' +

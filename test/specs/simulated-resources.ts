@@ -1,12 +1,10 @@
 import { Resource } from '../../runtime/kernel/index.ts';
 import type { Attempt, CommitScope, DurableParticipant, Storage } from '../../runtime/kernel/index.ts';
-import { newLocalSharedVariable } from '../../runtime/resources/local-shared-variable.ts';
 import {
   asTuple,
   concat,
   emptyTuple,
   fieldOf,
-  makeFunctionFromEntries,
   makeRecordFromObject,
   subSeq,
 } from '../../runtime/tla/index.ts';
@@ -14,11 +12,6 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { Clock, Listener, Witness } from '../../runtime/tracing/index.ts';
 import { takeAny } from './random.ts';
 import type { Random } from '../seeded-random.ts';
-
-/** `[index |-> value]` as a shared variable. */
-export function newVariable(index: number, value: Value): Resource & { readonly value: Value } {
-  return newLocalSharedVariable(makeFunctionFromEntries([[index, value]]));
-}
 
 /** A message under way. */
 export interface Packet {
