@@ -96,6 +96,22 @@ const zones = Object.entries(arrows).map(([from, allowed]) => {
   }));
 });
 
+/** The parts of checker/model, lowest first. A part imports only those before it. */
+const modelLayers = ['plan', 'machine', 'rows', 'reasons'];
+const layerZones = modelLayers.flatMap((layer, index) =>
+  modelLayers.slice(index + 1).map((higher) => ({
+    target: `./checker/model/${layer}`,
+    from: `./checker/model/${higher}`,
+    message: `checker/model/${layer} must not import ${higher}: see ARCHITECTURE.md, "Arrows"`,
+  })),
+);
+
+const internalsZone = {
+  target: ['./cli', './playground'],
+  from: './compiler/internals.ts',
+  message: 'only checker may import compiler/internals.ts',
+};
+
 const doorRules = Object.entries(doors).flatMap(([library, folders]) => [
   {
     group: [library, `${library}/*`],
@@ -151,7 +167,7 @@ export default tseslint.config(
       'prefer-const': 'error',
       'import-x/no-default-export': 'error',
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
-      'import-x/no-restricted-paths': ['error', { zones: zones.flat() }],
+      'import-x/no-restricted-paths': ['error', { zones: [...zones.flat(), ...layerZones, internalsZone] }],
     },
   },
   {

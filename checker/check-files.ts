@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { Source } from '../compiler/index.ts';
+import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions, SpecTexts } from './check.ts';
 import { SpecProblem, checkModel, overridesOf, prepareModel } from './check.ts';

@@ -1,10 +1,10 @@
-import { errorAt, hasErrors, renderDiagnostics } from '../compiler/index.ts';
-import type { Diagnostic, FindModule, PhaseResult, Source, Span } from '../compiler/index.ts';
+import { errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
+import type { Diagnostic, FindModule, PhaseResult, Source, Span } from '../compiler/internals.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
 import { clearRegisters, setSurroundings } from '../runtime/tla/index.ts';
 import type { Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
-import { drawsWhereAllCount, established, readsOfRegisters } from './established.ts';
+import { drawsWhereAllCount, established, readsOfRegisters } from './limits-of-verdict.ts';
 import { explain } from './explain.ts';
 import { explore, figuresAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
@@ -18,7 +18,7 @@ import type { CheckReport, Finding } from './report.ts';
 import { coverageOfSteps, traceOfFinding } from './report.ts';
 import { NondeterministicModel } from './search/index.ts';
 import type { Checkpoint, SearchOptions, SearchOutcome, StateGraph, TimedProgress } from './search/index.ts';
-import { minimizeFinding, minimizeNotes } from './shorten.ts';
+import { minimizeFinding, minimizeNotes } from './minimize-finding.ts';
 import type { TraceExpression } from './trace/index.ts';
 
 /** A spec with its configuration, as texts. */

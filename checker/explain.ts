@@ -1,12 +1,12 @@
-import { Source, spanText } from '../compiler/index.ts';
+import { Source, spanText } from '../compiler/internals.ts';
 import { toTlaString } from '../runtime/tla/index.ts';
 import type { PreparedModel } from './check.ts';
 import { parseConfig, withConstants } from './config/index.ts';
-import type { Explicable } from './model/compiled-reasons.ts';
-import type { DecisivePart, WaitingProcess } from './model/explanation.ts';
+import type { Explicable } from './model/reasons/compiled-reasons.ts';
+import type { DecisivePart, WaitingProcess } from './model/machine/explanation.ts';
 import type { Model, ModelStep, State } from './model/index.ts';
 import { retracing } from './model/index.ts';
-import { Reasons } from './model/reasons.ts';
+import { Reasons } from './model/reasons/reasons.ts';
 import type { CheckReport } from './report.ts';
 import type { Place } from './trace/index.ts';
 import { placeOf } from './trace/index.ts';

@@ -9,11 +9,11 @@ export type { CheckFilesOptions } from './check-files.ts';
 export { checkModel, prepareModel, SpecProblem, traceExpressions } from './check.ts';
 export type { CheckOptions, Checked, PreparedModel, SpecTexts } from './check.ts';
 export { memorySurroundings } from './memory-surroundings.ts';
-export { simulateModel } from './walk.ts';
-export type { SimulateOptions } from './walk.ts';
+export { simulateModel } from './simulate-model.ts';
+export type { SimulateOptions } from './simulate-model.ts';
 export { placeText, reportToJson } from './report.ts';
-export { nothingClaimed } from './established.ts';
-export { replayReport } from './replayed.ts';
+export { nothingClaimed } from './limits-of-verdict.ts';
+export { replayReport } from './replay-report.ts';
 export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report.ts';
 
 // Logs of programs.

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { FindModule, PhaseResult } from '../compiler/index.ts';
-import { Source, hasErrors } from '../compiler/index.ts';
+import type { FindModule, PhaseResult } from '../compiler/internals.ts';
+import { Source, hasErrors } from '../compiler/internals.ts';
 import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
 import { SpecProblem } from './check.ts';
 import { emptyConfig, parseConfig, withConstants } from './config/index.ts';

@@ -1,5 +1,5 @@
-import type { Diagnostic, Source } from '../../compiler/index.ts';
-import { errorAt } from '../../compiler/index.ts';
+import type { Diagnostic, Source } from '../../compiler/internals.ts';
+import { errorAt } from '../../compiler/internals.ts';
 
 /** `---- CONFIG spec ----`, which may stand behind a module, up to `====`. */
 const header = /^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+(\w+)[^\S\n]*-{4,}[^\S\n]*$/gm;

@@ -1,4 +1,4 @@
-import type { GivenReplacement, GivenValue, NameAt, Source } from '../../compiler/index.ts';
+import type { GivenReplacement, GivenValue, NameAt, Source } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 
 export type ConfigName = NameAt;

@@ -1,4 +1,4 @@
-import { Source } from '../../compiler/index.ts';
+import { Source } from '../../compiler/internals.ts';
 import { configText } from './block.ts';
 import { parseConfig, parseConstant } from './parse.ts';
 

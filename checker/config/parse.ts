@@ -1,6 +1,6 @@
-import type { Diagnostic, PhaseResult, Span } from '../../compiler/index.ts';
-import type { Source } from '../../compiler/index.ts';
-import { closest, errorAt, inSourceOrder, warningAt } from '../../compiler/index.ts';
+import type { Diagnostic, PhaseResult, Span } from '../../compiler/internals.ts';
+import type { Source } from '../../compiler/internals.ts';
+import { closest, errorAt, inSourceOrder, warningAt } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,

@@ -1,6 +1,6 @@
-import type { Diagnostic, Span } from '../../compiler/index.ts';
-import type { Source } from '../../compiler/index.ts';
-import { errorAt } from '../../compiler/index.ts';
+import type { Diagnostic, Span } from '../../compiler/internals.ts';
+import type { Source } from '../../compiler/internals.ts';
+import { errorAt } from '../../compiler/internals.ts';
 import { configText } from './block.ts';
 import { characterHint, foreignAt } from './foreign.ts';
 

@@ -1,4 +1,4 @@
-import { closest } from '../../compiler/index.ts';
+import { closest } from '../../compiler/internals.ts';
 import type { Fields } from './formats/fields.ts';
 import { badField, isFields, listIn, textIn, valueIn } from './formats/fields.ts';
 import { LogProblem } from './log.ts';

@@ -72,7 +72,7 @@ class Binder {
     this.exemptions = new Exemptions(
       assumptions,
       variables.flatMap((variable) => (variable.kind === 'shared' ? variable.names : [])),
-      runner.explorer.steps.map(({ label }) => label),
+      runner.sections.steps.map(({ label }) => label),
     );
   }
 
@@ -185,8 +185,8 @@ class Binder {
       const known = this.exemptions.knownDifference(names, label, (listed) => isLogged(listed, value));
       return { kind, variable: names[0], indices, value, part, isInput, known };
     });
-    const { explorer } = this.runner;
-    const step = explorer.stepAt(process, label);
+    const { sections } = this.runner;
+    const step = sections.stepAt(process, label);
     return {
       logged,
       process,
@@ -194,7 +194,7 @@ class Binder {
       causes,
       needs,
       restarted,
-      step: explorer.steps[step ?? -1]?.owner === owner ? step : undefined,
+      step: sections.steps[step ?? -1]?.owner === owner ? step : undefined,
       label,
       next: logged.next === undefined ? undefined : splitName(logged.next)[1],
       privates: draft.privates,

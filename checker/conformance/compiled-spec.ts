@@ -5,20 +5,20 @@ import type {
   ModelSection,
   PhaseResult,
   Source,
-} from '../../compiler/index.ts';
-import { emitModelProgram, errorAt, modelLayout, modelSections } from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
+import { emitModelProgram, errorAt, modelLayout, modelSections } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import { makeSet } from '../../runtime/tla/index.ts';
 import { compileExpression } from '../model/expression.ts';
-import type { ProcessPlace } from '../model/machine.ts';
-import { FrontEnd } from '../model/front-end.ts';
-import type { Population } from '../model/processes.ts';
-import { populationOf } from '../model/processes.ts';
-import type { Program } from '../model/program.ts';
-import { loadProgram } from '../model/program.ts';
-import { Unfolding } from '../model/unfold.ts';
-import { Levels } from '../model/levels.ts';
+import type { ProcessPlace } from '../model/machine/machine.ts';
+import { FrontEnd } from '../model/plan/front-end.ts';
+import type { Population } from '../model/machine/processes.ts';
+import { populationOf } from '../model/machine/processes.ts';
+import type { Program } from '../model/machine/program.ts';
+import { loadProgram } from '../model/machine/program.ts';
+import { Unfolding } from '../model/plan/unfold.ts';
+import { Levels } from '../model/plan/levels.ts';
 import { withNarrowedReads, withRangeMacros } from './yielded-choices.ts';
 
 /** A spec under a configuration, compiled to the sections that the checker runs. */

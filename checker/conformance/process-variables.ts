@@ -1,6 +1,6 @@
-import type { ModelLayout, ModelVariable } from '../../compiler/index.ts';
-import { stepsWithin } from '../../compiler/index.ts';
-import type { ProcessPlace } from '../model/machine.ts';
+import type { ModelLayout, ModelVariable } from '../../compiler/internals.ts';
+import { stepsWithin } from '../../compiler/internals.ts';
+import type { ProcessPlace } from '../model/machine/machine.ts';
 
 /** The variable behind a reference parameter. */
 export interface SharedVariable {

@@ -1,5 +1,5 @@
-import type { Span } from '../../compiler/index.ts';
-import { spanText } from '../../compiler/index.ts';
+import type { Span } from '../../compiler/internals.ts';
+import { spanText } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError, toTlaString } from '../../runtime/tla/index.ts';
 import { differences, placeOf } from '../trace/index.ts';
@@ -23,9 +23,9 @@ export function reasonOf(
   runner: StepRunner,
   { choices, refusals, waits }: DetailedProgram,
 ): Reason {
-  const { machine, explorer } = runner;
+  const { machine, sections } = runner;
   const { noted, refusal, wait } = machine;
-  const label = event.step === undefined ? undefined : explorer.steps[event.step]?.span;
+  const label = event.step === undefined ? undefined : sections.steps[event.step]?.span;
   const span = refusals[refusal ?? -1] ?? label;
   const waited = wait && waits[wait.number];
   // A wrong written value comes from the section. Other mismatches of values come from the variable.

@@ -1,12 +1,12 @@
-import type { ModelDeclaration, ModelLayout, ModelSection } from '../../compiler/index.ts';
+import type { ModelDeclaration, ModelLayout, ModelSection } from '../../compiler/internals.ts';
 import type { Site, Value } from '../../runtime/tla/index.ts';
 import { TlaTuple, emptyTuple } from '../../runtime/tla/index.ts';
-import { Explorer } from '../model/explorer.ts';
-import type { ExplorerProcess, ExplorerStep } from '../model/explorer.ts';
-import { Machine } from '../model/machine.ts';
-import type { ProcessPlace } from '../model/machine.ts';
-import type { Program } from '../model/program.ts';
-import type { Reference } from '../model/reference.ts';
+import { SectionRunner } from '../model/machine/section-runner.ts';
+import type { RunnerProcess, RunnerStep } from '../model/machine/section-runner.ts';
+import { Machine } from '../model/machine/machine.ts';
+import type { ProcessPlace } from '../model/machine/machine.ts';
+import type { Program } from '../model/machine/program.ts';
+import type { Reference } from '../model/machine/reference.ts';
 import type { ProcessVariable } from './process-variables.ts';
 import type { Script } from './script.ts';
 
@@ -99,7 +99,7 @@ export class ScriptedMachine extends Machine {
 }
 
 /** Runs single sections of processes on a scripted machine. */
-export class ScriptedExplorer extends Explorer {
+export class ScriptedSections extends SectionRunner {
   private readonly scripted: ScriptedMachine;
   /** By process declaration, its archetype. */
   private readonly bodies: readonly ModelDeclaration['body'][];
@@ -122,7 +122,7 @@ export class ScriptedExplorer extends Explorer {
   }
 
   /** Switches the machine to the process of a step. */
-  prepare(step: number): { readonly process: ExplorerProcess; readonly own: ExplorerStep } {
+  prepare(step: number): { readonly process: RunnerProcess; readonly own: RunnerStep } {
     const { process, own } = this.parts(step);
     if (process === undefined || own === undefined) throw new Error('conformance: there is no such step');
     this.enter(process);
@@ -144,11 +144,11 @@ export class ScriptedExplorer extends Explorer {
   }
 
   /** Runs the section of a prepared step; false if it is blocked. */
-  section(process: ExplorerProcess, own: ExplorerStep): boolean {
+  section(process: RunnerProcess, own: RunnerStep): boolean {
     return this.runBody(process, own);
   }
 
-  private wrapped(process: ExplorerProcess, number: number): readonly (Reference | undefined)[] {
+  private wrapped(process: RunnerProcess, number: number): readonly (Reference | undefined)[] {
     const body = this.bodies[process.declaration];
     return process.references.map((reference, position) => {
       const name = `${body?.name ?? ''}.${body?.params[position]?.name ?? ''}`;

@@ -1,7 +1,7 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError, asEvaluationError, sameValue } from '../../runtime/tla/index.ts';
-import { force, noInitialState } from '../model/machine.ts';
-import type { Program } from '../model/program.ts';
+import { force, noInitialState } from '../model/machine/machine.ts';
+import type { Program } from '../model/machine/program.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
 import type { ProcessVariable } from './process-variables.ts';
@@ -10,13 +10,13 @@ import { localMismatch } from './locals.ts';
 import type { Mismatch } from './mismatch.ts';
 import type { Restarts } from './restarts.ts';
 import { Script } from './script.ts';
-import { ScriptedExplorer, ScriptedMachine } from './scripted-machine.ts';
+import { ScriptedSections, ScriptedMachine } from './scripted-machine.ts';
 
 /** Holds a state of the spec and computes the successors that match an event. */
 export class StepRunner {
   /** By process, the variables it can name. */
   readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
-  readonly explorer: ScriptedExplorer;
+  readonly sections: ScriptedSections;
   /** The present state. */
   readonly state: Value[] = [];
   /** A copy of `state` that sections write to. */
@@ -35,7 +35,7 @@ export class StepRunner {
     this.variables = population.places.map((place) => variablesOf(place, layout));
     this.machine = new ScriptedMachine(layout, constants, this.script);
     this.machine.populate(population.places, population.procSet);
-    this.explorer = new ScriptedExplorer(
+    this.sections = new ScriptedSections(
       this.machine,
       program,
       layout,
@@ -43,13 +43,13 @@ export class StepRunner {
       population.places,
       this.variables,
     );
-    this.pcSlots = this.explorer.pcSlots;
+    this.pcSlots = this.sections.pcSlots;
   }
 
   initialStates(): readonly (readonly Value[])[] {
     const states: (readonly Value[])[] = [];
     this.script.begin(undefined);
-    this.explorer.initialStates((state) => states.push(state.slice()));
+    this.sections.initialStates((state) => states.push(state.slice()));
     return states;
   }
 
@@ -101,11 +101,11 @@ export class StepRunner {
     isLenient: boolean,
     report?: (mismatch: Mismatch) => void,
   ): readonly Change[] {
-    const { script, machine, explorer, next, state } = this;
+    const { script, machine, sections, next, state } = this;
     script.begin(event, isLenient);
     machine.beginRun();
     const label = state[this.pcSlots[event.process] as number] as string;
-    const step = explorer.stepAt(event.process, label);
+    const step = sections.stepAt(event.process, label);
     const early: Mismatch | undefined =
       step === undefined || (step !== event.step && !event.isAssumed)
         ? { kind: 'label', when: 'before', found: label }
@@ -115,7 +115,7 @@ export class StepRunner {
       return [];
     }
     const outcomes: Change[] = [];
-    const { process, own } = explorer.prepare(step as number);
+    const { process, own } = sections.prepare(step as number);
     const { isAborted, isWaiting = false } = event.logged;
     machine.state = state;
     machine.next = next;
@@ -124,7 +124,7 @@ export class StepRunner {
       script.beginRun();
       machine.beginRun();
       const isMatch = this.attempt(() => {
-        if (!explorer.section(process, own)) return false;
+        if (!sections.section(process, own)) return false;
         script.mismatch = this.mismatchAfter(event, process.pcSlot);
         if (script.mismatch !== undefined) return false;
         add(outcomes, this.changeOf(own.writes));
@@ -140,7 +140,7 @@ export class StepRunner {
   }
 
   private restartOutcomes(event: BoundEvent, processes: readonly number[]): readonly Change[] {
-    const { machine, explorer, state, spec } = this;
+    const { machine, sections, state, spec } = this;
     const outcomes: Change[] = [];
     this.script.begin(undefined);
     for (const shared of (this.restarts as Restarts).statesAfter(event, state, this.initial)) {
@@ -150,7 +150,7 @@ export class StepRunner {
         machine.state = next;
         machine.next = next;
         this.attempt(() => {
-          for (const process of processes) explorer.restart(process, spec.program, spec.layout);
+          for (const process of processes) sections.restart(process, spec.program, spec.layout);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
           add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)) });
           return true;

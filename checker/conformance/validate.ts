@@ -64,7 +64,7 @@ export function validateLogs(
         step: logged.isAborted ? undefined : step,
         known,
       })),
-    steps: runner.explorer.steps,
+    steps: runner.sections.steps,
     listed: options.knownDifferences ?? [],
     differences: differencesAt(spec, bound.events, impasses),
     notes: [

@@ -4,7 +4,7 @@ import type {
   LoweredOperator,
   ModelLayout,
   PhaseResult,
-} from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
 import {
   Source,
   emitModelProgram,
@@ -13,28 +13,28 @@ import {
   inSourceOrder,
   modelLayout,
   modelSections,
-} from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
 import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
 import { ExecutableModel } from './executable-model.ts';
 import { compileExpression } from './expression.ts';
-import { Expressions } from './expressions.ts';
-import { FrontEnd } from './front-end.ts';
-import type { BoundSpec } from './front-end.ts';
-import { Levels } from './levels.ts';
+import { Expressions } from './plan/expressions.ts';
+import { FrontEnd } from './plan/front-end.ts';
+import type { BoundSpec } from './plan/front-end.ts';
+import { Levels } from './plan/levels.ts';
 import type { Model } from './model.ts';
-import type { NamedExpression } from './names.ts';
-import { namedExpression, writtenExpression } from './names.ts';
-import { planOf } from './plan.ts';
-import type { NamedRole, Role } from './plan.ts';
-import { populationOf } from './processes.ts';
-import { loadProgram } from './program.ts';
-import { purityOf } from './purity.ts';
-import { Reads } from './reads.ts';
-import { SymmetryProblem } from './symmetry.ts';
-import { tlcIntegers } from './tlc-integers.ts';
-import { Unfolding } from './unfold.ts';
+import type { NamedExpression } from './plan/names.ts';
+import { namedExpression, writtenExpression } from './plan/names.ts';
+import { planOf } from './plan/plan.ts';
+import type { NamedRole, Role } from './plan/plan.ts';
+import { populationOf } from './machine/processes.ts';
+import { loadProgram } from './machine/program.ts';
+import { purityOf } from './plan/purity.ts';
+import { Reads } from './plan/reads.ts';
+import { SymmetryProblem } from './machine/symmetry.ts';
+import { tlcIntegers } from './plan/tlc-integers.ts';
+import { Unfolding } from './plan/unfold.ts';
 
 /** What the command line adds to a configuration, as texts. */
 export interface ModelOverrides {

@@ -5,8 +5,8 @@ import type {
   NotedChoice,
   Span,
   Transition,
-} from '../../compiler/index.ts';
-import { variablesBeside } from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
+import { variablesBeside } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
@@ -14,17 +14,17 @@ import {
   setRandomSource,
   asEvaluationError,
 } from '../../runtime/tla/index.ts';
-import type { SlotValuesSink, Stepping } from './explorer.ts';
-import { Explorer, sizeOf } from './explorer.ts';
-import { algorithmFairness } from './fairness.ts';
-import { FormulaBinder } from './formula-binder.ts';
-import type { Evaluating } from './expressions.ts';
-import { Evaluator } from './expressions.ts';
+import type { SlotValuesSink, Stepping } from './machine/section-runner.ts';
+import { SectionRunner, sizeOf } from './machine/section-runner.ts';
+import { algorithmFairness } from './machine/fairness.ts';
+import { FormulaBinder } from './machine/formula-binder.ts';
+import type { Evaluating } from './machine/evaluator.ts';
+import { Evaluator } from './machine/evaluator.ts';
 import { asksFigures } from './figures.ts';
 import { fingerprintOfValue } from './fingerprint.ts';
 import type { Formula } from './formula.ts';
-import { Machine, force, ownersAmong } from './machine.ts';
-import type { ProcessPlace } from './machine.ts';
+import { Machine, force, ownersAmong } from './machine/machine.ts';
+import type { ProcessPlace } from './machine/machine.ts';
 import type {
   ActionPredicate,
   ChoiceTaken,
@@ -44,23 +44,23 @@ import type {
   TemporalProperty,
   ViolatedAssumption,
 } from './model.ts';
-import type { Recorder } from './choice-recorder.ts';
-import { lastGuard, recordChoices } from './choice-recorder.ts';
-import { OwnSteps } from './own-steps.ts';
-import { TransitionExplorer, visitInitialStates } from './transition-explorer.ts';
-import type { TransitionInstance } from './transition-instances.ts';
-import { instancesOf } from './transition-instances.ts';
-import type { Purity } from './purity.ts';
-import type { Plan, PlannedPredicate } from './plan.ts';
-import type { Population } from './processes.ts';
-import type { Program } from './program.ts';
+import type { Recorder } from './machine/choice-recorder.ts';
+import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
+import { OwnSteps } from './machine/own-steps.ts';
+import { TransitionRunner, visitInitialStates } from './machine/transition-runner.ts';
+import type { TransitionInstance } from './machine/transition-instances.ts';
+import { instancesOf } from './machine/transition-instances.ts';
+import type { Purity } from './plan/purity.ts';
+import type { Plan, PlannedPredicate } from './plan/plan.ts';
+import type { Population } from './machine/processes.ts';
+import type { Program } from './machine/program.ts';
 import { Random } from './random.ts';
-import type { ReadVariables } from './reads.ts';
-import type { RowExplorer, RowLayout } from './rows/index.ts';
+import type { ReadVariables } from './plan/reads.ts';
+import type { RowRunner, RowLayout } from './rows/index.ts';
 import { RowReceiver, RowSender, RowSymmetry, rowsOf } from './rows/index.ts';
 import { siteOf } from './sites.ts';
-import { StepOracle } from './step-oracle.ts';
-import { Symmetry } from './symmetry.ts';
+import { StepOracle } from './machine/step-oracle.ts';
+import { Symmetry } from './machine/symmetry.ts';
 
 /** What a model is made of. */
 export interface ModelParts {
@@ -114,7 +114,7 @@ export class ExecutableModel implements Model {
   readonly oracle: () => StepOracle;
   private readonly machine: Machine;
   private readonly rows: RowLayout;
-  private readonly explorer: RowExplorer;
+  private readonly runner: RowRunner;
   private readonly evaluator: Evaluating;
   private aboutState = false;
   private readonly symmetry: { readonly ofGroup: Symmetry; readonly ofRows: RowSymmetry } | undefined;
@@ -145,23 +145,23 @@ export class ExecutableModel implements Model {
     const slotCount = sizeOf(layout, population.places);
     const instances = layout.pc === undefined ? instancesOf(transitions, evaluator) : undefined;
     this.instances = instances;
-    const explorer = newStepping(parts, this.machine, instances);
+    const runner = newStepping(parts, this.machine, instances);
     const { actions } = plan.specification;
-    const ofAlgorithm = explorer.steps;
+    const ofAlgorithm = runner.steps;
     if (actions.length > 0)
       this.ownSteps = new OwnSteps(actions, program.transitions, this.machine, ofAlgorithm.length);
     this.steps = this.ownSteps === undefined ? ofAlgorithm : [...ofAlgorithm, ...this.ownSteps.steps];
     const made = rowsOf({
       ...parts,
       slotCount,
-      explorer,
+      runner,
       evaluator,
       instances,
       memo: this.machine.memo,
       oracle: this.oracle,
     });
     this.rows = made.layout;
-    this.explorer = made.explorer;
+    this.runner = made.runner;
     this.evaluator = asksFigures(this) ? this.noting(made.evaluator) : made.evaluator;
     this.invariants = plan.invariants.map((predicate) => this.statePredicate(predicate));
     this.constraints = plan.constraints.map((predicate) => this.statePredicate(predicate));
@@ -173,7 +173,7 @@ export class ExecutableModel implements Model {
     const { oracle } = this;
     const binder = new FormulaBinder(this.evaluator, {
       untouched: (kind, place) => this.untouched(kind, place),
-      isTerminated: (state) => this.explorer.isTerminated(state),
+      isTerminated: (state) => this.runner.isTerminated(state),
       stepsNamed: (name, self) => oracle().stepsNamed(name, self),
       labelOf: (step) => this.steps[step]?.label ?? '',
       algorithmFairness: () => fairness,
@@ -208,8 +208,8 @@ export class ExecutableModel implements Model {
     const read = this.parts.reads(kind, place);
     if (read === undefined) return undefined;
     const slots = this.slots.flatMap(({ variable }, slot) => (read.has(variable) ? [slot] : []));
-    const watch = this.explorer.watch(slots);
-    return () => this.explorer.isUntouched(watch);
+    const watch = this.runner.watch(slots);
+    return () => this.runner.isUntouched(watch);
   }
 
   isAboutState(): boolean {
@@ -281,7 +281,7 @@ export class ExecutableModel implements Model {
       });
       return;
     }
-    this.explorer.initialStates((state) => {
+    this.runner.initialStates((state) => {
       if (filters.every((place) => asBoolean(this.evaluator.evaluate(place, state, state)))) visit(state);
     });
   }
@@ -289,14 +289,14 @@ export class ExecutableModel implements Model {
   successors(state: State, sink: SuccessorSink): void {
     if (this.ownSteps !== undefined)
       this.ownSteps.successors(this.valuesOf(state), this.onValues(this.filtered(state, sink)));
-    else this.explorer.successors(state, this.filtered(state, sink), this.allowed);
+    else this.runner.successors(state, this.filtered(state, sink), this.allowed);
   }
 
   successorsOf(state: State, step: number, sink: SuccessorSink): void {
     if (this.ownSteps !== undefined)
       this.ownSteps.successorsOf(this.valuesOf(state), step, this.onValues(this.filtered(state, sink)));
     else if (this.allowed?.[step] !== false)
-      this.explorer.successorsOf(state, step, this.filtered(state, sink));
+      this.runner.successorsOf(state, step, this.filtered(state, sink));
   }
 
   private onValues(sink: SuccessorSink): SlotValuesSink {
@@ -315,7 +315,7 @@ export class ExecutableModel implements Model {
   }
 
   isTerminated(state: State): boolean {
-    if (!this.parts.layout.stuttersWhenDone || !this.explorer.isTerminated(state)) return false;
+    if (!this.parts.layout.stuttersWhenDone || !this.runner.isTerminated(state)) return false;
     return this.ownSteps?.mayStutter(this.valuesOf(state)) ?? true;
   }
 
@@ -366,8 +366,8 @@ export class ExecutableModel implements Model {
     const { parts } = this;
     const { program, choices, guards } = parts.recording();
     const machine = newMachine(parts, newOracle(parts));
-    const explorer = newStepping({ ...parts, program }, machine, this.instances);
-    return (this.recorder = { machine, explorer, choices, guards, layout: parts.layout });
+    const runner = newStepping({ ...parts, program }, machine, this.instances);
+    return (this.recorder = { machine, runner, choices, guards, layout: parts.layout });
   }
 
   valuesOf(state: State): SlotValues {
@@ -407,8 +407,8 @@ function newMachine(parts: ModelParts, oracle: () => StepOracle): Machine {
   return machine;
 }
 
-function newExplorer({ program, layout, sections, population }: ModelParts, machine: Machine): Explorer {
-  return new Explorer(machine, program, layout, sections, population.places);
+function newRunner({ program, layout, sections, population }: ModelParts, machine: Machine): SectionRunner {
+  return new SectionRunner(machine, program, layout, sections, population.places);
 }
 
 /** The two front ends meet here: the sections of an algorithm, or the actions of a plain specification. */
@@ -417,9 +417,9 @@ function newStepping(
   machine: Machine,
   instances: readonly TransitionInstance[] | undefined,
 ): Stepping {
-  if (instances === undefined) return newExplorer(parts, machine);
+  if (instances === undefined) return newRunner(parts, machine);
   const { program, plan, layout } = parts;
-  return new TransitionExplorer(machine, program, instances, plan.specification.initial, layout.sharedSize);
+  return new TransitionRunner(machine, program, instances, plan.specification.initial, layout.sharedSize);
 }
 
 /** Makes, when first asked, what answers for the names that pcal.trans defines. */
@@ -427,7 +427,7 @@ function newOracle(parts: ModelParts): () => StepOracle {
   let oracle: StepOracle | undefined;
   return () => {
     oracle ??= new StepOracle(
-      newExplorer(parts, newMachine(parts, newOracle(parts))),
+      newRunner(parts, newMachine(parts, newOracle(parts))),
       parts.layout,
       parts.population.places,
     );

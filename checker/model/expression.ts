@@ -1,16 +1,16 @@
-import type { Diagnostic, PhaseResult } from '../../compiler/index.ts';
-import { Source, emitModelProgram, errorAt, hasErrors, modelLayout } from '../../compiler/index.ts';
+import type { Diagnostic, PhaseResult } from '../../compiler/internals.ts';
+import { Source, emitModelProgram, errorAt, hasErrors, modelLayout } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import type { FrontEnd } from './front-end.ts';
-import { Levels, levelOf } from './levels.ts';
-import { Machine } from './machine.ts';
+import type { FrontEnd } from './plan/front-end.ts';
+import { Levels, levelOf } from './plan/levels.ts';
+import { Machine } from './machine/machine.ts';
 import type { SlotValues } from './model.ts';
-import { writtenExpression } from './names.ts';
-import { bodyOf } from './plan.ts';
-import type { Population } from './processes.ts';
-import { loadProgram } from './program.ts';
-import type { StepOracle } from './step-oracle.ts';
-import { Unfolding } from './unfold.ts';
+import { writtenExpression } from './plan/names.ts';
+import { bodyOf } from './plan/plan.ts';
+import type { Population } from './machine/processes.ts';
+import { loadProgram } from './machine/program.ts';
+import type { StepOracle } from './machine/step-oracle.ts';
+import { Unfolding } from './plan/unfold.ts';
 
 /** An expression to be shown with states cannot be compiled. */
 export class ExpressionProblem extends Error {

@@ -1,4 +1,4 @@
-import type { ImpureUse } from '../../compiler/index.ts';
+import type { ImpureUse } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { makeRecordFromObject, withStatistics, withoutOutput } from '../../runtime/tla/index.ts';
 import type { Model } from './model.ts';

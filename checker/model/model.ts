@@ -1,4 +1,4 @@
-import type { ModelImpurities, Span } from '../../compiler/index.ts';
+import type { ModelImpurities, Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Formula } from './formula.ts';
 

@@ -1,5 +1,5 @@
-import type { Span } from '../../compiler/index.ts';
-import { spanText } from '../../compiler/index.ts';
+import type { Span } from '../../compiler/internals.ts';
+import { spanText } from '../../compiler/internals.ts';
 import type { Site } from '../../runtime/tla/index.ts';
 
 /** A place in the spec, as errors of evaluation tell it. */

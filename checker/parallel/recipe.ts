@@ -1,5 +1,5 @@
-import type { FindModule } from '../../compiler/index.ts';
-import { Source } from '../../compiler/index.ts';
+import type { FindModule } from '../../compiler/internals.ts';
+import { Source } from '../../compiler/internals.ts';
 import { emptyConfig, parseConfig } from '../config/index.ts';
 import type { Model, ModelOverrides } from '../model/index.ts';
 import { buildModel } from '../model/index.ts';

@@ -1,4 +1,4 @@
-import type { Span } from '../../compiler/index.ts';
+import type { Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaRecord, setStatisticsSource } from '../../runtime/tla/index.ts';
 import type { Model, ModelStep, State } from '../model/index.ts';

@@ -3,7 +3,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec } from '../resolve/index.ts';
 import { analysisOf } from './analysis.ts';
 import type { AnalyzeOptions } from './analysis.ts';
-import { formulasKeepTheirLevel } from './formulas-keep-their-level-rule.ts';
+import { formulasKeepTheirLevel } from './rules/formulas-keep-their-level.ts';
 import { rules } from './rules.ts';
 
 export type { AnalyzeOptions } from './analysis.ts';

@@ -2,7 +2,7 @@ import type { CoreArgument, CoreDefinition, LoweredOperator } from '../lower/ind
 import { anyCore, definitionChildren } from '../lower/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Definitions } from './definitions.ts';
-import { reachableOperators } from './model-reachable.ts';
+import { reachableOperators } from './reachable-operators.ts';
 import type { Impurity } from './standard-operators.ts';
 import { standardOperator } from './standard-operators.ts';
 

@@ -4,19 +4,19 @@ export type { EmitOptions, EmittedModule } from './emit.ts';
 export { emitExpression } from './standalone.ts';
 export type { ExpressionSurroundings, StandaloneExpression, UsedConstant } from './standalone.ts';
 export { generatedMarker } from './module.ts';
-export { emitModelProgram } from './model-program.ts';
+export { emitModelProgram } from './model/program.ts';
 export type { ImpureUse } from './impurity.ts';
-export type { ModelExpression, ModelImpurities, ModelProgram, ModelProgramRequest } from './model-program.ts';
-export { isSlotBeside, modelLayout, modelSections, programCounter, variablesBeside } from './model-layout.ts';
+export type { ModelExpression, ModelImpurities, ModelProgram, ModelProgramRequest } from './model/program.ts';
+export { isSlotBeside, modelLayout, modelSections, programCounter, variablesBeside } from './model/layout.ts';
 export type {
   ModelDeclaration,
   ModelLayout,
   ModelPlace,
   ModelSection,
   ModelVariable,
-} from './model-layout.ts';
+} from './model/layout.ts';
 export type { NotedChoice } from './section-context.ts';
 export { stepExpressions, stepsWithin } from './definitions.ts';
-export type { Transition, TransitionRange } from './transitions.ts';
+export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions } from './impurity.ts';
-export { reachableOperators } from './model-reachable.ts';
+export { reachableOperators } from './reachable-operators.ts';

@@ -15,7 +15,7 @@ import { archetypeExpressions, collectDefinitions } from './definitions.ts';
 import { ExpressionEmitter } from './expressions.ts';
 import type { Doc } from './layout.ts';
 import { blockOf, callOf, hardLine, join, list, mark, wordsIn } from './layout.ts';
-import { reachableOperators } from './model-reachable.ts';
+import { reachableOperators } from './reachable-operators.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from './names.ts';
 import { OperatorEmitter } from './operators.ts';

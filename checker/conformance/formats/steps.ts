@@ -1,4 +1,4 @@
-import { closest } from '../../../compiler/index.ts';
+import { closest } from '../../../compiler/internals.ts';
 import type { LogPlace, LoggedStep } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import type { Fields } from './fields.ts';

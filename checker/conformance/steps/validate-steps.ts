@@ -1,8 +1,8 @@
-import type { PhaseResult } from '../../../compiler/index.ts';
+import type { PhaseResult } from '../../../compiler/internals.ts';
 import { emptyConfig } from '../../config/index.ts';
 import { buildModel } from '../../model/index.ts';
 import type { Model } from '../../model/index.ts';
-import { Reasons } from '../../model/reasons.ts';
+import { Reasons } from '../../model/reasons/reasons.ts';
 import type { SpecToCompile } from '../compiled-spec.ts';
 import type { Log } from '../log.ts';
 import { LogProblem } from '../log.ts';

@@ -1,6 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { LazyFunction, TlaFunctionLike, TlaSet } from '../../../runtime/tla/index.ts';
-import { withParts } from '../parts-of-values.ts';
+import { withParts } from '../machine/parts-of-values.ts';
 import type { RowLayout } from './row-layout.ts';
 
 /** The value of a slot that is kept by its elements, as observed code sees it: only the elements that it asks for are looked at. */

@@ -1,9 +1,9 @@
-import type { ModelLayout } from '../../../compiler/index.ts';
+import type { ModelLayout } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, exceptPath } from '../../../runtime/tla/index.ts';
-import type { PartialState } from '../actions.ts';
-import { Machine, force } from '../machine.ts';
-import type { StepOracle } from '../step-oracle.ts';
+import type { PartialState } from '../machine/actions.ts';
+import { Machine, force } from '../machine/machine.ts';
+import type { StepOracle } from '../machine/step-oracle.ts';
 import { ObservedFunction, Settler } from './observed-function.ts';
 import type { Row, RowLayout } from './row-layout.ts';
 import { ABSENT } from './value-table.ts';
@@ -12,7 +12,7 @@ import { ABSENT } from './value-table.ts';
 export interface Outcome {
   readonly parts: readonly number[];
   readonly contents: readonly Value[];
-  /** By watch (`RowExplorer.watch`), 1 if it writes something that is watched; undefined until it is asked for. */
+  /** By watch (`RowRunner.watch`), 1 if it writes something that is watched; undefined until it is asked for. */
   touched: Uint8Array | undefined;
 }
 

@@ -1,7 +1,7 @@
-import type { Program } from '../program.ts';
-import { runTransition } from '../transition-explorer.ts';
-import type { TransitionInstance } from '../transition-instances.ts';
-import type { ObservedStepping } from './observed-explorer.ts';
+import type { Program } from '../machine/program.ts';
+import { runTransition } from '../machine/transition-runner.ts';
+import type { TransitionInstance } from '../machine/transition-instances.ts';
+import type { ObservedStepping } from './observed-sections.ts';
 import type { ObservedMachine, Outcome } from './observed-machine.ts';
 
 /** Runs transitions on a machine that observes them. */

@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../../runtime/tla/index.ts';
-import type { Evaluating, Evaluator } from '../expressions.ts';
-import { nothingBound } from '../expressions.ts';
+import type { Evaluating, Evaluator } from '../machine/evaluator.ts';
+import { nothingBound } from '../machine/evaluator.ts';
 import { Decisions, UNKNOWN } from './decisions.ts';
 import { Inflater } from './inflater.ts';
 import type { ObservedMachine } from './observed-machine.ts';

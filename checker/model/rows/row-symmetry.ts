@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { highShare, lowShare, spread, takeLesser } from '../fingerprint.ts';
 import type { Fingerprint } from '../model.ts';
-import type { SymmetricImage } from '../symmetry.ts';
+import type { SymmetricImage } from '../machine/symmetry.ts';
 import { ImageSums } from './image-sums.ts';
 import type { Row, RowLayout } from './row-layout.ts';
 import { ABSENT, NO_ROOM } from './value-table.ts';

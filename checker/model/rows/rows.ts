@@ -1,18 +1,18 @@
-import type { ModelLayout, ModelSection, Transition } from '../../../compiler/index.ts';
+import type { ModelLayout, ModelSection, Transition } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { Stepping } from '../explorer.ts';
-import { Evaluator } from '../expressions.ts';
-import type { Machine } from '../machine.ts';
-import type { Purity } from '../purity.ts';
-import type { Population } from '../processes.ts';
-import type { Program } from '../program.ts';
-import type { StepOracle } from '../step-oracle.ts';
-import type { TransitionInstance } from '../transition-instances.ts';
-import { ObservedExplorer } from './observed-explorer.ts';
+import type { Stepping } from '../machine/section-runner.ts';
+import { Evaluator } from '../machine/evaluator.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { Purity } from '../plan/purity.ts';
+import type { Population } from '../machine/processes.ts';
+import type { Program } from '../machine/program.ts';
+import type { StepOracle } from '../machine/step-oracle.ts';
+import type { TransitionInstance } from '../machine/transition-instances.ts';
+import { ObservedSections } from './observed-sections.ts';
 import { ObservedMachine } from './observed-machine.ts';
 import { ObservedTransitions } from './observed-transitions.ts';
 import { RowEvaluator } from './row-evaluator.ts';
-import { RowExplorer } from './row-explorer.ts';
+import { RowRunner } from './row-runner.ts';
 import { RowLayout } from './row-layout.ts';
 import { splitKeys } from './split-keys.ts';
 
@@ -23,7 +23,7 @@ export interface RowParts {
   readonly constants: readonly Value[];
   readonly population: Population;
   readonly slotCount: number;
-  readonly explorer: Stepping;
+  readonly runner: Stepping;
   readonly evaluator: Evaluator;
   readonly transitions: readonly Transition[];
   /** A second copy of the program, to be observed. */
@@ -38,15 +38,15 @@ export interface RowParts {
 /** The same on rows. */
 export interface Rows {
   readonly layout: RowLayout;
-  readonly explorer: RowExplorer;
+  readonly runner: RowRunner;
   readonly evaluator: RowEvaluator;
 }
 
 export function rowsOf(parts: RowParts): Rows {
-  const { layout, sections, population, slotCount, explorer, evaluator, again, instances } = parts;
+  const { layout, sections, population, slotCount, runner, evaluator, again, instances } = parts;
   const rows = new RowLayout(
     slotCount,
-    splitKeys(layout, sections, parts.transitions, population.places, explorer),
+    splitKeys(layout, sections, parts.transitions, population.places, runner),
   );
   const machine = (): ObservedMachine => {
     const made = new ObservedMachine(layout, parts.constants, parts.oracle, rows, slotCount);
@@ -58,15 +58,15 @@ export function rowsOf(parts: RowParts): Rows {
   const formulaMachine = machine();
   return {
     layout: rows,
-    explorer: new RowExplorer(
+    runner: new RowRunner(
       rows,
-      explorer,
+      runner,
       {
         isPure: (step) => parts.purity.ofStep(instances?.[step]?.place),
         machine: sectionMachine,
-        explorer:
+        runner:
           instances === undefined
-            ? new ObservedExplorer(sectionMachine, again, layout, sections, population.places)
+            ? new ObservedSections(sectionMachine, again, layout, sections, population.places)
             : new ObservedTransitions(sectionMachine, again, instances),
       },
       sections.map(({ section }) => section.label),

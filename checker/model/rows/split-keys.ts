@@ -5,13 +5,13 @@ import type {
   ModelSection,
   ModelVariable,
   Transition,
-} from '../../../compiler/index.ts';
-import { anyCore, coreChildren, stepExpressions, stepsWithin } from '../../../compiler/index.ts';
+} from '../../../compiler/internals.ts';
+import { anyCore, coreChildren, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, TlaFunctionLike } from '../../../runtime/tla/index.ts';
-import type { Stepping } from '../explorer.ts';
-import type { ProcessPlace } from '../machine.ts';
-import { ownersAmong } from '../machine.ts';
+import type { Stepping } from '../machine/section-runner.ts';
+import type { ProcessPlace } from '../machine/machine.ts';
+import { ownersAmong } from '../machine/machine.ts';
 import type { SlotValues } from '../model.ts';
 
 /** Functions with more arguments are kept whole. */
@@ -26,7 +26,7 @@ export function splitKeys(
   sections: readonly ModelSection[],
   transitions: readonly Transition[],
   places: readonly ProcessPlace[],
-  explorer: Stepping,
+  runner: Stepping,
 ): ReadonlyMap<number, readonly Value[]> {
   const variables = new Set([
     ...referredByIndex(layout),
@@ -36,7 +36,7 @@ export function splitKeys(
   const slots = [...variables].flatMap((variable) => slotsOf(variable, places));
   const keys = new Map<number, readonly Value[]>();
   if (slots.length === 0) return keys;
-  const values = firstInitial(explorer);
+  const values = firstInitial(runner);
   for (const slot of slots) {
     const value = values?.[slot];
     if (!(value instanceof TlaFunctionLike)) continue;
@@ -152,10 +152,10 @@ function keepsShape(value: Core, target: object): boolean {
 class Found extends Error {}
 
 /** Undefined if there is none, or if it cannot be evaluated: that is told when the search comes to it. */
-function firstInitial(explorer: Stepping): SlotValues | undefined {
+function firstInitial(runner: Stepping): SlotValues | undefined {
   let first: SlotValues | undefined;
   try {
-    explorer.initialStates((values) => {
+    runner.initialStates((values) => {
       first = values.slice();
       throw new Found();
     });

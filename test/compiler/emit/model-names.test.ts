@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LocalName } from '../../../compiler/emit/model-names.ts';
-import { distinctNames } from '../../../compiler/emit/model-names.ts';
+import type { LocalName } from '../../../compiler/emit/model/names.ts';
+import { distinctNames } from '../../../compiler/emit/model/names.ts';
 
 const local = (written: string, owner: string, kind: LocalName['kind'] = 'process variable'): LocalName => ({
   written,

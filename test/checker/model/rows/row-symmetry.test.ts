@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Permutation } from '../../../../checker/model/permutation.ts';
+import { Permutation } from '../../../../checker/model/machine/permutation.ts';
 import { RowLayout } from '../../../../checker/model/rows/row-layout.ts';
 import { RowSymmetry } from '../../../../checker/model/rows/row-symmetry.ts';
-import type { SymmetricImage } from '../../../../checker/model/symmetry.ts';
+import type { SymmetricImage } from '../../../../checker/model/machine/symmetry.ts';
 import type { Value } from '../../../../runtime/index.ts';
 import { makeSet, makeTuple, modelValue } from '../../../../runtime/index.ts';
 import { functionOn } from './generators.ts';

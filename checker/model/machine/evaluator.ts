@@ -1,0 +1,42 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { Machine } from './machine.ts';
+import type { Program } from './program.ts';
+
+/** Of expressions without bound names: one for all, since they are evaluated for every state. */
+export const nothingBound: readonly Value[] = [];
+
+/** Evaluates the expressions of a program in states, of whatever form. */
+export interface Evaluating {
+  /** The value of expression `place` in a step; `after` is the state itself where there is none. Both are empty for constants. */
+  evaluate(place: number, before: readonly Value[], after: readonly Value[], bound?: readonly Value[]): Value;
+}
+
+/** Evaluates the expressions of a loaded program, in values by slot. */
+export class Evaluator implements Evaluating {
+  private readonly machine: Machine;
+  private readonly program: Program;
+
+  constructor(machine: Machine, program: Program) {
+    this.machine = machine;
+    this.program = program;
+  }
+
+  evaluate(
+    place: number,
+    before: readonly Value[],
+    after: readonly Value[],
+    bound: readonly Value[] = nothingBound,
+  ): Value {
+    const code = this.program.expressions[place];
+    if (code === undefined) throw new Error('model: an expression that was not compiled');
+    const { machine } = this;
+    if (bound.length === 0) return machine.evaluate(code, before, after);
+    const boundBefore = machine.bound;
+    machine.bound = bound;
+    try {
+      return machine.evaluate(code, before, after);
+    } finally {
+      machine.bound = boundBefore;
+    }
+  }
+}

@@ -1,0 +1,115 @@
+import type { Core, CoreArgument, DefinitionSymbol, Replace } from '../../../compiler/internals.ts';
+import { anyCore, mapCore } from '../../../compiler/internals.ts';
+import type { Levels } from './levels.ts';
+import { levelOf } from './levels.ts';
+
+/** What is known of definitions. */
+export interface Definitions {
+  /** What an application of a definition stands for. */
+  once(core: Core): Core | undefined;
+  bodyOf(symbol: DefinitionSymbol): Core | undefined;
+  /** The variable that an application is just another name of. */
+  variableNamed(core: Core): Core | undefined;
+}
+
+/**
+ * Prepares ENABLED in an instance whose variable v stands for an expression e. ENABLED A asks whether there is any next value of v, not of the
+ * variables in e (Specifying Systems, section 17.8), so v' must stay a name of its own: `(v + 1)'` becomes `v' + 1`, and `UNCHANGED v`
+ * becomes `v' = v`. Code for ENABLED takes the application that stands for v under a prime as that name.
+ */
+export class EnabledVariables {
+  private readonly definitions: Definitions;
+  private readonly levels: Levels;
+  private readonly known = new Map<DefinitionSymbol, boolean>();
+
+  constructor(definitions: Definitions, levels: Levels) {
+    this.definitions = definitions;
+    this.levels = levels;
+  }
+
+  /** The expression with all that is ENABLED in it prepared. */
+  prepare(core: Core): Core {
+    const replace: Replace = (node) => {
+      if (node.kind !== 'primitive' || node.operator !== 'ENABLED') return undefined;
+      const action = mapCore(node.args[0] as Core, replace);
+      return { ...node, args: [this.speaksOfInstance(action) ? mapCore(action, this.inAction) : action] };
+    };
+    return mapCore(core, replace);
+  }
+
+  /** True if an expression mentions a variable of an instance that stands for an expression. */
+  private speaksOfInstance(core: CoreArgument): boolean {
+    return anyCore(core, (node) => {
+      if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
+        return false;
+      const { operator } = node;
+      if (operator.kind !== 'operator') return false;
+      return operator.isVariableOfInstance === true || this.definitionSpeaksOfInstance(operator);
+    });
+  }
+
+  private definitionSpeaksOfInstance(symbol: DefinitionSymbol): boolean {
+    const known = this.known.get(symbol);
+    if (known !== undefined) return known;
+    // What recursion finds is found by the other branches.
+    this.known.set(symbol, false);
+    const body = this.definitions.bodyOf(symbol);
+    const speaks = body !== undefined && this.speaksOfInstance(body);
+    this.known.set(symbol, speaks);
+    return speaks;
+  }
+
+  private readonly inAction: Replace = (node) => {
+    if (node.kind === 'primitive') {
+      const [operand] = node.args;
+      if (operand === undefined || !this.speaksOfInstance(operand)) return undefined;
+      if (node.operator === "'") return this.primed(operand);
+      return node.operator === 'UNCHANGED' ? this.unchanged(operand) : undefined;
+    }
+    if (node.kind !== 'action' || !this.speaksOfInstance(node.subscript)) return undefined;
+    const { box, span } = node;
+    const action = mapCore(node.action, this.inAction);
+    const stays = this.unchanged(node.subscript);
+    const changes: Core = { kind: 'primitive', operator: '~', args: [stays], span };
+    return box
+      ? { kind: 'primitive', operator: '\\/', args: [action, stays], span }
+      : { kind: 'primitive', operator: '/\\', args: [action, changes], span };
+  };
+
+  private unchanged(core: Core): Core {
+    const { span } = core;
+    if (core.kind === 'tuple') {
+      const args = core.elements.map((element) => this.unchanged(element));
+      return { kind: 'primitive', operator: '/\\', args, span };
+    }
+    if (!this.speaksOfInstance(core)) return { kind: 'primitive', operator: 'UNCHANGED', args: [core], span };
+    const unfolded = isVariable(core) ? undefined : this.definitions.once(core);
+    if (unfolded !== undefined) return this.unchanged(unfolded);
+    return { kind: 'primitive', operator: '=', args: [this.primed(core), core], span };
+  }
+
+  /** The value of an expression in the second state, with primes at what must have them. */
+  private primed(core: Core): Core {
+    return mapCore(core, (node) => {
+      if (node.kind === 'lambda') return undefined;
+      if (!this.speaksOfInstance(node))
+        return node.kind !== 'operatorReference' && this.levels.of(node) > levelOf.constant
+          ? { kind: 'primitive', operator: "'", args: [node], span: node.span }
+          : node;
+      if (node.kind === 'operatorReference' || node.kind !== 'apply') return undefined;
+      const variable = this.definitions.variableNamed(node) ?? (isVariable(node) ? node : undefined);
+      if (variable !== undefined)
+        return { kind: 'primitive', operator: "'", args: [variable], span: node.span };
+      const unfolded = this.definitions.once(node);
+      if (unfolded !== undefined) return this.primed(unfolded);
+      const isRecursive = node.operator.kind === 'operator' && node.operator.recursive;
+      return isRecursive ? { kind: 'primitive', operator: "'", args: [node], span: node.span } : undefined;
+    });
+  }
+}
+
+function isVariable(core: CoreArgument): boolean {
+  return (
+    core.kind === 'apply' && core.operator.kind === 'operator' && core.operator.isVariableOfInstance === true
+  );
+}

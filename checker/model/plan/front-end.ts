@@ -1,0 +1,121 @@
+import type {
+  BoundSpec as BoundSpecOf,
+  ConstantSymbol,
+  Diagnostic,
+  FindModule,
+  LoweredOperator,
+  LoweredSpec,
+  OperatorDefinition,
+  PhaseResult,
+  Source,
+} from '../../../compiler/internals.ts';
+import { bindConstants, checkWithUnits, hasErrors, spanText } from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { defaultInitValue } from '../../../runtime/tla/index.ts';
+import type { Config } from '../../config/index.ts';
+import { misspeltKeyword } from '../../config/index.ts';
+
+export type BoundSpec = BoundSpecOf<Value>;
+
+export interface FrontEndOptions {
+  readonly source: Source;
+  readonly findModule: FindModule;
+  readonly config: Pick<Config, 'source' | 'values' | 'replacements'>;
+}
+
+/** The compiler's front end for one spec and its constants. Modules are asked for once. */
+export class FrontEnd {
+  readonly source: Source;
+  private readonly config: FrontEndOptions['config'];
+  private readonly findModule: FindModule;
+
+  constructor({ source, config, findModule }: FrontEndOptions) {
+    this.source = source;
+    this.config = config;
+    const found = new Map<string, Source | undefined>();
+    this.findModule = (name) => {
+      if (!found.has(name)) found.set(name, findModule(name));
+      return found.get(name);
+    };
+  }
+
+  /** The spec with further definitions at its end, its constants bound. */
+  bound(units: readonly OperatorDefinition[]): PhaseResult<BoundSpec | undefined> {
+    const { source, findModule } = this;
+    const { value, diagnostics } = checkWithUnits(source, { findModule }, units);
+    if (value !== undefined) return joined(diagnostics, this.withConstants(value.spec, value.added));
+    // What is wrong with the constants is told together with what is wrong with the definitions.
+    const alone = checkWithUnits(source, { findModule }, []).value;
+    const constants = alone === undefined ? undefined : this.withConstants(alone.spec, []);
+    const ofNames = withMisspeltStatements(diagnostics, this.config.source);
+    return { value: undefined, diagnostics: [...ofNames, ...(constants?.diagnostics ?? [])] };
+  }
+
+  private withConstants(
+    spec: LoweredSpec,
+    added: readonly LoweredOperator[],
+  ): PhaseResult<BoundSpec | undefined> {
+    const { config } = this;
+    return bindConstants(spec, added, config, {
+      defaultInitValue,
+      askFor: (missing) => (config.source === undefined ? hintWithoutFile(missing) : hintForFile(missing)),
+      // A file may serve several specs; what is given on the command line is meant for this one.
+      isStrict: (span) => span.source !== config.source,
+    });
+  }
+}
+
+function hintForFile(missing: readonly ConstantSymbol[]): string {
+  const lines = missing.map(({ name, arity }) => (arity === 0 ? `${name} = ...` : `${name} <- ...`));
+  return `Say CONSTANTS ${lines.join(' ')} in the configuration.`;
+}
+
+function hintWithoutFile(missing: readonly ConstantSymbol[]): string {
+  const options = missing.map(({ name, arity }) =>
+    arity === 0 ? `--const ${name}=3` : `--const '${name}<-Definition'`,
+  );
+  return `Say ${options.join(' ')}, or let check --init-cfg write a configuration file to fill in.`;
+}
+
+/**
+ * Names that a configuration has and the spec has not may be statements that are misspelt: `INVARIENT Safe` below a PROPERTY is read as two further
+ * properties. What stands behind such a word in its line is not told to be unknown as well.
+ */
+function withMisspeltStatements(
+  diagnostics: readonly Diagnostic[],
+  config: Source | undefined,
+): readonly Diagnostic[] {
+  const statements = new Map<number, Diagnostic>();
+  const lineOf = ({ span }: Diagnostic): number => span.source.positionAt(span.start).line;
+  for (const diagnostic of diagnostics) {
+    const { code, span } = diagnostic;
+    if (code !== 'MP201' || span.source !== config || isSuggestion(diagnostic)) continue;
+    const word = spanText(span);
+    const meant = misspeltKeyword(word);
+    if (meant === undefined || statements.has(lineOf(diagnostic))) continue;
+    const message = `${word} is no statement of a configuration, and the spec does not define it.`;
+    statements.set(lineOf(diagnostic), { ...diagnostic, message, hint: `Did you mean ${meant}?` });
+  }
+  return diagnostics.flatMap((diagnostic) => {
+    const { code, span } = diagnostic;
+    if (span.source !== config) return [diagnostic];
+    const statement = statements.get(lineOf(diagnostic));
+    if (statement !== undefined && span.start >= statement.span.start)
+      return span.start === statement.span.start ? [statement] : [];
+    if (code !== 'MP201' || isSuggestion(diagnostic)) return [diagnostic];
+    return [{ ...diagnostic, hint: `Define ${spanText(span)} in the spec, or leave it out.` }];
+  });
+}
+
+/** True if a name that the spec defines has been found that may be meant. */
+function isSuggestion({ hint }: Diagnostic): boolean {
+  return hint?.startsWith('Did you mean') === true;
+}
+
+function joined<T>(
+  before: readonly Diagnostic[],
+  result: PhaseResult<T | undefined>,
+): PhaseResult<T | undefined> {
+  const diagnostics = [...before, ...result.diagnostics];
+  return { value: hasErrors(diagnostics) ? undefined : result.value, diagnostics };
+}

@@ -1,0 +1,311 @@
+import type {
+  Core,
+  Diagnostic,
+  LoweredOperator,
+  LoweredSpec,
+  ModelLayout,
+  PhaseResult,
+  Span,
+} from '../../../compiler/internals.ts';
+import { errorAt } from '../../../compiler/internals.ts';
+import type { Expressions } from './expressions.ts';
+import type { FormulaPlan } from './formula-plan.ts';
+import { FormulaPlanner } from './formula-planner.ts';
+import { otherThanFormula } from './kinds.ts';
+import type { FormulaLevel, Levels } from './levels.ts';
+import { levelOf } from './levels.ts';
+import type { NamedExpression } from './names.ts';
+import { definitionSpan } from './names.ts';
+import type { SpecificationPlan } from './specification.ts';
+import { SpecificationPlanner } from './specification.ts';
+import { translation } from './translation.ts';
+import type { Unfolding } from './unfold.ts';
+
+export type Role =
+  | 'specification'
+  | 'init'
+  | 'next'
+  | 'invariant'
+  | 'property'
+  | 'constraint'
+  | 'actionConstraint'
+  | 'symmetry'
+  | 'view'
+  | 'postcondition'
+  | 'possible';
+
+/** Something the configuration wants of a model. */
+export interface NamedRole {
+  readonly role: Role;
+  readonly expression: NamedExpression;
+}
+
+/** A predicate by the place of its expression. */
+export interface PlannedPredicate {
+  readonly name: string;
+  readonly span: Span;
+  readonly place: number;
+}
+export interface PlannedProperty {
+  readonly name: string;
+  readonly span: Span;
+  readonly formula: FormulaPlan;
+}
+
+/** What a model evaluates, by the places of expressions in its program. */
+export interface Plan {
+  readonly invariants: readonly PlannedPredicate[];
+  readonly constraints: readonly PlannedPredicate[];
+  readonly actionConstraints: readonly PlannedPredicate[];
+  readonly properties: readonly PlannedProperty[];
+  readonly assumptions: readonly PlannedPredicate[];
+  readonly symmetry: readonly PlannedPredicate[];
+  readonly view: PlannedPredicate | undefined;
+  readonly postconditions: readonly PlannedPredicate[];
+  readonly possible: readonly PlannedPredicate[];
+  readonly specification: SpecificationPlan;
+}
+
+/** A role with the definition, added to the spec, that its expression has become. */
+export interface FilledRole extends NamedRole {
+  readonly definition: LoweredOperator;
+}
+
+/** Decides how each thing the configuration names is evaluated; its expressions are added to `expressions`. */
+export function planOf(
+  spec: LoweredSpec,
+  named: readonly FilledRole[],
+  expressions: Expressions,
+  levels: Levels,
+  unfolding: Unfolding,
+  layout: ModelLayout,
+): PhaseResult<Plan | undefined> {
+  const planner = new Planner(spec, named, expressions, levels, unfolding, layout);
+  const plan = planner.plan();
+  return { value: planner.diagnostics.length > 0 ? undefined : plan, diagnostics: planner.diagnostics };
+}
+
+class Planner {
+  readonly diagnostics: Diagnostic[] = [];
+  private readonly spec: LoweredSpec;
+  private readonly named: readonly FilledRole[];
+  private readonly expressions: Expressions;
+  private readonly levels: Levels;
+  private readonly unfolding: Unfolding;
+  private readonly layout: ModelLayout;
+  private readonly formulas: FormulaPlanner;
+
+  constructor(
+    spec: LoweredSpec,
+    named: readonly FilledRole[],
+    expressions: Expressions,
+    levels: Levels,
+    unfolding: Unfolding,
+    layout: ModelLayout,
+  ) {
+    this.layout = layout;
+    this.spec = spec;
+    this.named = named;
+    this.expressions = expressions;
+    this.levels = levels;
+    this.unfolding = unfolding;
+    this.formulas = new FormulaPlanner(expressions, levels, this.unfolding, layout);
+  }
+
+  plan(): Plan {
+    const invariants = this.predicates('invariant', levelOf.state, 'an invariant is about single states');
+    const constraints = this.predicates('constraint', levelOf.state, 'a constraint is about single states');
+    const actionConstraints = this.predicates(
+      'actionConstraint',
+      levelOf.action,
+      'an action constraint is about single steps',
+    );
+    const symmetry = this.predicates(
+      'symmetry',
+      levelOf.constant,
+      'a symmetry is a constant set of permutations',
+    );
+    const [view] = this.predicates('view', levelOf.state, 'a view is about single states');
+    const postconditions = this.predicates(
+      'postcondition',
+      levelOf.constant,
+      'a postcondition is about no state: it asks TLCGet what was explored',
+    );
+    const possible = this.predicates('possible', levelOf.state, '_POSSIBLE is about single states');
+    const properties = this.filling('property').flatMap(({ expression, definition }) => {
+      const core = bodyOf(definition);
+      if (!this.isFormula(expression, core)) return [];
+      const { name } = expression;
+      if (this.levels.of(core) === levelOf.action) {
+        this.reportLevel('property', expression, levelOf.action, 'a property is about behaviours');
+        return [];
+      }
+      return [{ name, span: definitionSpan(definition), formula: this.formulas.plan(core) }];
+    });
+    const assumptions = this.spec.assumptions.map((core, number) => ({
+      name: `assumption ${number + 1}`,
+      span: core.span,
+      place: this.expressions.addOnce(core),
+    }));
+    const specification = this.specification();
+    this.diagnostics.push(...this.formulas.diagnostics);
+    return {
+      invariants,
+      constraints,
+      actionConstraints,
+      properties,
+      assumptions,
+      symmetry,
+      view,
+      postconditions,
+      possible,
+      specification,
+    };
+  }
+
+  private filling(role: Role): readonly FilledRole[] {
+    return this.named.filter((filled) => filled.role === role);
+  }
+
+  private predicates(role: Role, highest: number, what: string): readonly PlannedPredicate[] {
+    return this.filling(role).flatMap(({ expression, definition }) => {
+      const core = bodyOf(definition);
+      if (role !== 'symmetry' && role !== 'view' && !this.isFormula(expression, core)) return [];
+      const level = this.levels.of(core);
+      if (level <= highest) {
+        const unfolded = this.unfolding.actions(core);
+        const place =
+          role === 'postcondition' ? this.expressions.addOnce(unfolded) : this.expressions.add(unfolded);
+        return [{ name: expression.name, span: definitionSpan(definition), place }];
+      }
+      this.reportLevel(role, expression, level, what);
+      return [];
+    });
+  }
+
+  private reportLevel(role: Role, { name, span }: NamedExpression, level: FormulaLevel, what: string): void {
+    const remedy = remedyFor(role, name, level, span.source.name.startsWith('--'));
+    this.diagnostics.push(
+      errorAt(
+        'MP211',
+        span,
+        `${name} is ${levelNames[level]}, but ${what}.`,
+        remedy === undefined ? {} : { hint: remedy },
+      ),
+    );
+  }
+
+  /** False, and told, if an expression can be seen to be none. */
+  private isFormula({ name, span }: NamedExpression, core: Core): boolean {
+    const other = otherThanFormula(core, this.unfolding);
+    if (other !== undefined)
+      this.diagnostics.push(errorAt('MP211', span, `${name} is ${other}, which is neither TRUE nor FALSE.`));
+    return other === undefined;
+  }
+
+  private specification(): SpecificationPlan {
+    const planner = new SpecificationPlanner(
+      this.formulas,
+      this.expressions,
+      this.levels,
+      this.unfolding,
+      this.layout,
+    );
+    const [whole] = this.filling('specification');
+    const [init] = this.filling('init');
+    const [next] = this.filling('next');
+    const alone = init ?? next;
+    if (whole !== undefined && alone !== undefined)
+      this.diagnostics.push(
+        errorAt(
+          'MP110',
+          alone.expression.span,
+          'A configuration has either SPECIFICATION or INIT and NEXT, not both.',
+          { hint: 'Leave one of them out.' },
+        ),
+      );
+    else if (alone !== undefined && (init === undefined || next === undefined))
+      this.diagnostics.push(
+        errorAt('MP110', alone.expression.span, 'INIT and NEXT go together.', {
+          hint: `Add ${init === undefined ? 'INIT' : 'NEXT'}, or use SPECIFICATION.`,
+        }),
+      );
+    const plan = this.specificationBy(planner, whole, init, next);
+    this.diagnostics.push(...planner.diagnostics);
+    return plan;
+  }
+
+  private specificationBy(
+    planner: SpecificationPlanner,
+    whole: FilledRole | undefined,
+    init: FilledRole | undefined,
+    next: FilledRole | undefined,
+  ): SpecificationPlan {
+    if (whole !== undefined)
+      return planner.ofFormula(bodyOf(whole.definition), whole.expression.name, whole.expression.span);
+    if (init !== undefined && next !== undefined)
+      return planner.ofPredicates(bodyOf(init.definition), bodyOf(next.definition));
+    const { algorithm } = this.spec;
+    const span = algorithm?.processes[0]?.span ?? algorithm?.instances[0]?.span;
+    if (span !== undefined) return planner.ofFormula(translation('Spec', span), 'Spec', span);
+    return (init ?? next) === undefined ? this.byUsualNames(planner) : planner.result();
+  }
+
+  /** A plain specification whose configuration names no behaviours: Spec, or else Init and Next. */
+  private byUsualNames(planner: SpecificationPlanner): SpecificationPlan {
+    const [whole, init, next] = ['Spec', 'Init', 'Next'].map((name): Core | undefined => {
+      const found = this.spec.operators.find(
+        ({ symbol, params }) => symbol.name === name && params.length === 0,
+      );
+      return found && { kind: 'apply', operator: found.symbol, args: [], span: found.definition.body.span };
+    });
+    const span = this.spec.variables[0]?.span;
+    if (span === undefined) return planner.result();
+    if (whole !== undefined) return planner.ofFormula(whole, 'Spec', whole.span);
+    if (init !== undefined && next !== undefined) return planner.ofPredicates(init, next);
+    this.diagnostics.push(
+      errorAt('MP110', span, 'The module has variables, but defines neither Spec nor Init and Next.', {
+        hint: 'Name SPECIFICATION, or INIT and NEXT, in a configuration. check --init-cfg writes one.',
+      }),
+    );
+    return planner.result();
+  }
+}
+
+const levelNames = ['a constant', 'about states', 'about steps', 'a temporal formula'] as const;
+
+/** What to write instead, so that it works as it stands. `isOption`: the formula was given on the command line. */
+function remedyFor(role: Role, name: string, level: FormulaLevel, isOption: boolean): string | undefined {
+  const isAboutSteps = level === levelOf.action;
+  switch (role) {
+    case 'invariant':
+    case 'property': {
+      if (!isAboutSteps)
+        return isOption
+          ? `Check it as a property: --prop '${name}'.`
+          : `Check it as a property: PROPERTY ${name}.`;
+      const always = `[][${name}]_vars`;
+      if (isOption) return `Check it of every step: --prop '${always}'.`;
+      return `Check it of every step: add EveryStep == ${always} to the spec and PROPERTY EveryStep to the configuration, or use --prop '${always}'.`;
+    }
+    case 'constraint':
+      return isAboutSteps
+        ? `Constrain steps by it: ACTION_CONSTRAINT ${name}.`
+        : 'Leave the temporal operators out.';
+    case 'actionConstraint':
+      return 'Leave the temporal operators out.';
+    case 'view':
+    case 'possible':
+      return isAboutSteps ? 'Leave the primes out.' : 'Leave the temporal operators out.';
+    case 'postcondition':
+      return level === levelOf.state ? `Check it of every state: INVARIANT ${name}.` : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** The expression that an added definition stands for. */
+export function bodyOf(definition: LoweredOperator): Core {
+  if (definition.definition.kind !== 'operator') throw new Error('model: a function among the names');
+  return definition.definition.body;
+}

@@ -1,0 +1,28 @@
+import type { Core, ModelImpurities } from '../../../compiler/internals.ts';
+import type { Expressions } from './expressions.ts';
+import type { Unfolding } from './unfold.ts';
+
+/** Says which code is a function of states alone. Only such code may be remembered or skipped: the rest prints, draws at random or uses registers. */
+export interface Purity {
+  readonly ofExpression: (place: number) => boolean;
+  /** `transition` is undefined for the steps of an algorithm. */
+  readonly ofStep: (transition: number | undefined) => boolean;
+}
+
+export function purityOf(
+  { all, transitions }: Expressions,
+  unfolding: Unfolding,
+  { initialValues, steps }: ModelImpurities,
+  hasAlgorithm: boolean,
+): Purity {
+  // Any formula may run the algorithm, through the names that pcal.trans defines.
+  const isAlgorithmPure = !hasAlgorithm || initialValues.length + steps.length === 0;
+  const isPure = ({ core }: { readonly core: Core }): boolean =>
+    isAlgorithmPure && !unfolding.hasEffects(core);
+  const expressions = all.map(isPure);
+  const actions = transitions.map(isPure);
+  return {
+    ofExpression: (place) => expressions[place] === true,
+    ofStep: (transition) => (transition === undefined ? isAlgorithmPure : actions[transition] === true),
+  };
+}

@@ -1,0 +1,126 @@
+import type {
+  Core,
+  CoreArgument,
+  CoreBound,
+  CoreDefinition,
+  CorePattern,
+  Replace,
+} from '../../../compiler/internals.ts';
+import { anyCore, isPatternTuple, mapArgument, mapChildren, mapCore } from '../../../compiler/internals.ts';
+
+/** The body of an operator with arguments in the places of its parameters. */
+export function substituted(body: Core, params: readonly object[], given: readonly CoreArgument[]): Core {
+  const args = new Map(params.map((parameter, position) => [parameter, given[position]]));
+  const replace: Replace = (node) => {
+    if (node.kind === 'name') return args.get(node.symbol);
+    if (node.kind === 'operatorReference')
+      return typeof node.operator === 'string' ? undefined : args.get(node.operator);
+    if (node.kind !== 'apply') return undefined;
+    const operator = args.get(node.operator);
+    if (operator === undefined) return undefined;
+    return appliedTo(
+      operator,
+      node.args.map((argument) => mapArgument(argument, replace)),
+      node,
+    );
+  };
+  return mapCore(freshCopy(body), replace);
+}
+
+/** An operator given as an argument, applied. */
+function appliedTo(operator: CoreArgument, args: readonly CoreArgument[], { span }: Core): Core {
+  if (operator.kind === 'lambda') return substituted(operator.body, operator.params, args);
+  if (operator.kind !== 'operatorReference') return operator;
+  if (typeof operator.operator !== 'string')
+    return { kind: 'apply', operator: operator.operator, args, span };
+  return { kind: 'primitive', operator: operator.operator, args: args as readonly Core[], span };
+}
+
+/**
+ * A copy with new symbols for all that the expression binds. Symbols are compared by identity. Without this, two unfoldings of one definition would
+ * capture each other's bound names, and share what is inferred about their LETs.
+ */
+export function freshCopy(core: Core): Core {
+  const copies = new Map<unknown, unknown>();
+  const renamed = <T>(symbol: T): T => (copies.get(symbol) ?? symbol) as T;
+  const fresh = <T extends object>(symbol: T, changes: Partial<T> = {}): T => {
+    copies.set(symbol, { ...symbol, ...changes });
+    return renamed(symbol);
+  };
+  const pattern = (old: CorePattern): CorePattern =>
+    isPatternTuple(old) ? old.map((symbol) => fresh(symbol)) : fresh(old);
+  const bounds = (old: readonly CoreBound[]): readonly CoreBound[] =>
+    old.map(({ patterns, set }) => ({ patterns: patterns.map(pattern), set }));
+  const definition = (old: CoreDefinition): CoreDefinition => {
+    if (old.kind === 'function') return { ...old, symbol: fresh(old.symbol), bounds: bounds(old.bounds) };
+    const params = old.params.map((symbol) => fresh(symbol));
+    return { ...old, symbol: fresh(old.symbol, { params }), params };
+  };
+  const withOwnSymbols = (node: CoreArgument): CoreArgument => {
+    switch (node.kind) {
+      case 'name':
+        return { ...node, symbol: renamed(node.symbol) };
+      case 'apply':
+        return { ...node, operator: renamed(node.operator) };
+      case 'operatorReference':
+        return { ...node, operator: renamed(node.operator) };
+      case 'lambda':
+        return { ...node, params: node.params.map((symbol) => fresh(symbol)) };
+      case 'setFilter':
+      case 'choose':
+        return { ...node, pattern: pattern(node.pattern) };
+      case 'setMap':
+      case 'function':
+      case 'quantifier':
+        return { ...node, bounds: bounds(node.bounds) };
+      case 'let':
+        return { ...node, definitions: node.definitions.map(definition) };
+      default:
+        return node;
+    }
+  };
+  const replace: Replace = (node) => mapChildren(withOwnSymbols(node), replace);
+  return mapCore(core, replace);
+}
+
+/**
+ * An application of a recursive operator as a LET with a copy of it. Parameters that every recursive call passes on unchanged are substituted, so
+ * they may be variables to assign, or actions: `Put(x, 3)` becomes `LET P(n) == IF n = 0 THEN x' = 0 ELSE P(n - 1) IN P(3)`.
+ */
+export function specialised(
+  { symbol, params, body }: Extract<CoreDefinition, { kind: 'operator' }>,
+  { args, span }: Extract<Core, { kind: 'apply' }>,
+): Core {
+  const varies = params.map((parameter, position) =>
+    anyCore(body, (node) => {
+      if (node.kind === 'operatorReference') return node.operator === symbol;
+      return node.kind === 'apply' && node.operator === symbol && !names(node.args[position], parameter);
+    }),
+  );
+  const varying = <T>(items: readonly T[]): readonly T[] => items.filter((_, position) => varies[position]);
+  const own = params.map((parameter) => ({ ...parameter }));
+  const copy = { ...symbol, params: varying(own), level: 'let' } as const;
+  const redirect: Replace = (node) => {
+    if (node.kind === 'operatorReference' && node.operator === symbol) return { ...node, operator: copy };
+    if (node.kind !== 'apply' || node.operator !== symbol) return undefined;
+    return mapChildren({ ...node, operator: copy, args: varying(node.args) }, redirect);
+  };
+  const given = own.map((parameter, position): CoreArgument => {
+    if (varies[position] !== true) return args[position] as CoreArgument;
+    return parameter.arity === 0
+      ? { kind: 'name', symbol: parameter, span }
+      : { kind: 'operatorReference', operator: parameter, span };
+  });
+  const copied = substituted(mapCore(body, redirect), params, given);
+  return {
+    kind: 'let',
+    definitions: [{ kind: 'operator', symbol: copy, params: copy.params, body: copied }],
+    body: { kind: 'apply', operator: copy, args: varying(args), span },
+    span,
+  };
+}
+
+function names(argument: CoreArgument | undefined, parameter: object): boolean {
+  if (argument?.kind === 'operatorReference') return argument.operator === parameter;
+  return argument?.kind === 'name' && argument.symbol === parameter;
+}

@@ -1,0 +1,367 @@
+import type {
+  Core,
+  CoreArgument,
+  CoreDefinition,
+  CoreLet,
+  DefinitionSymbol,
+  LoweredOperator,
+  Replace,
+  Span,
+} from '../../../compiler/internals.ts';
+import {
+  anyCore,
+  coreChildren,
+  definitionChildren,
+  hasEffects,
+  impureDefinitions,
+  mapArgument,
+  mapChildren,
+  mapCore,
+  mapDefinition,
+} from '../../../compiler/internals.ts';
+import { EnabledVariables } from './enabled-variables.ts';
+import type { FormulaLevel, Levels } from './levels.ts';
+import { levelOf } from './levels.ts';
+import { freshCopy, specialised, substituted } from './substitution.ts';
+
+/** Operators that may take part in determining a next value. */
+const formulas: ReadonlySet<string> = new Set([
+  '/\\',
+  '\\/',
+  '=>',
+  '=',
+  '\\in',
+  '\\subseteq',
+  'UNCHANGED',
+  "'",
+  '\\cdot',
+]);
+
+/** Replaces names of definitions by what they stand for, arguments included: TLA+'s meaning of a definition. */
+export class Unfolding {
+  private readonly definitions = new Map<DefinitionSymbol, CoreDefinition>();
+  private readonly levels: Levels;
+  /** Definitions that say ENABLED, by themselves or through others. */
+  private readonly enabling = new Map<DefinitionSymbol, boolean>();
+  private readonly impure: ReadonlySet<CoreDefinition>;
+  /** Recursive definitions that are being unfolded. */
+  private readonly underWay = new Set<DefinitionSymbol>();
+  private readonly enabledVariables: EnabledVariables;
+
+  constructor(operators: readonly LoweredOperator[], levels: Levels) {
+    for (const { symbol, definition } of operators) this.definitions.set(symbol, definition);
+    this.levels = levels;
+    // A constant definition that prints is evaluated once, so using it has no effect.
+    const repeated = operators.filter(
+      ({ params, dependsOn }) => params.length > 0 || dependsOn !== undefined,
+    );
+    this.impure = new Set([
+      ...impureDefinitions(this.definitions, 'prints'),
+      ...impureDefinitions(new Map(repeated.map(({ symbol, definition }) => [symbol, definition]))),
+    ]);
+    this.enabledVariables = new EnabledVariables(
+      {
+        once: (core) => this.once(core),
+        bodyOf: (symbol) => this.definitions.get(symbol)?.body,
+        variableNamed: (core) => this.variableNamed(core),
+      },
+      levels,
+    );
+  }
+
+  /** True if evaluating the expression may print, draw at random or use a register. */
+  hasEffects(core: CoreArgument): boolean {
+    return hasEffects(core, this.definitions, this.impure);
+  }
+
+  isBodyOfDefinition(span: Span): boolean {
+    return [...this.definitions.values()].some(({ body }) => body.span === span);
+  }
+
+  /**
+   * An application of a definition, unfolded once. Undefined for other expressions and for recursive operators. Arguments that `shares` selects are
+   * bound by a LET, so that they are evaluated once. So are those with effects, and those with an `@`, which an EXCEPT in the body would capture.
+   */
+  once(core: Core, shares?: (argument: Core) => boolean): Core | undefined {
+    if (core.kind !== 'apply') return undefined;
+    const { operator } = core;
+    if (operator.kind !== 'operator' || operator.recursive) return undefined;
+    const definition = this.definitions.get(operator);
+    return definition?.kind === 'operator' ? this.applied(definition, core.args, shares) : undefined;
+  }
+
+  /** An application of a recursive operator as a LET, transformed by `inside`. Undefined for other expressions, and within a mutual recursion. */
+  recursion(core: Core, inside: (copy: Core) => Core): Core | undefined {
+    if (core.kind !== 'apply' || core.operator.kind !== 'operator' || !core.operator.recursive)
+      return undefined;
+    const definition = this.definitions.get(core.operator);
+    if (definition?.kind !== 'operator' || this.underWay.has(core.operator)) return undefined;
+    this.underWay.add(core.operator);
+    const result = inside(specialised(definition, core));
+    this.underWay.delete(core.operator);
+    return result;
+  }
+
+  private applied(
+    { symbol: operator, params, body }: Extract<CoreDefinition, { kind: 'operator' }>,
+    args: readonly CoreArgument[],
+    shares: ((argument: Core) => boolean) | undefined,
+  ): Core {
+    const definitions: CoreDefinition[] = [];
+    const given = params.map(({ name }, position): CoreArgument => {
+      const argument = args[position] as CoreArgument;
+      if (shares === undefined || !this.isWorthSharing(argument)) return argument;
+      const mustShare = this.hasEffects(argument) || anyCore(argument, ({ kind }) => kind === 'atSign');
+      if (!mustShare && !shares(argument)) return argument;
+      const symbol = { ...operator, name, params: [], level: 'let', isVariableOfInstance: false } as const;
+      definitions.push({ kind: 'operator', symbol, params: [], body: argument });
+      return { kind: 'apply', operator: symbol, args: [], span: argument.span };
+    });
+    const unfolded = substituted(body, params, given);
+    return definitions.length === 0
+      ? unfolded
+      : { kind: 'let', definitions, body: unfolded, span: unfolded.span };
+  }
+
+  private isWorthSharing(argument: CoreArgument): argument is Core {
+    switch (argument.kind) {
+      case 'name':
+      case 'integer':
+      case 'string':
+      case 'boolean':
+      case 'lambda':
+      case 'operatorReference':
+        return false;
+      default:
+        return this.levels.of(argument) <= levelOf.state && !this.saysEnabled(argument);
+    }
+  }
+
+  /** True if an argument may be an action, an operator that makes one, or a primed variable: `Send(m, x, x')` may determine x'. */
+  private isStep(argument: CoreArgument): boolean {
+    if (this.levels.of(argument) < levelOf.action) return false;
+    switch (argument.kind) {
+      case 'lambda':
+      case 'let':
+        return this.isStep(argument.body);
+      case 'operatorReference':
+      case 'quantifier':
+      case 'action':
+        return true;
+      case 'apply':
+        return argument.operator.kind !== 'standard';
+      case 'if':
+        return this.isStep(argument.then) || this.isStep(argument.else);
+      case 'case':
+        return argument.arms.some(({ value }) => this.isStep(value));
+      case 'primitive':
+        return formulas.has(argument.operator);
+      default:
+        return false;
+    }
+  }
+
+  /**
+   * The expression with every definition unfolded that is about steps, and what LETs in it define about states: a prime around a parameter or a
+   * name of a LET is about the argument or the definition, not about its value. So are those that say ENABLED of something.
+   */
+  actions(core: Core): Core {
+    const isEnabling = this.saysEnabled(core);
+    if (this.levels.of(core) < levelOf.action && !isEnabling) return core;
+    const unfolded = mapCore(core, this.unfoldAction);
+    return isEnabling ? this.enabledVariables.prepare(unfolded) : unfolded;
+  }
+
+  /** The definitions, with the actions unfolded in those that are recursive or use ENABLED. */
+  operators(operators: readonly LoweredOperator[]): readonly LoweredOperator[] {
+    return operators.map((operator) => {
+      const { symbol } = operator;
+      const isRecursiveAction =
+        symbol.kind === 'operator' && symbol.recursive && this.levels.ofDefinition(symbol) === levelOf.action;
+      if (!isRecursiveAction && !this.definitionSaysEnabled(symbol)) return operator;
+      const definition = mapDefinition(operator.definition, this.unfoldAction);
+      return { ...operator, definition: mapDefinition(definition, this.prepareEnabled) };
+    });
+  }
+
+  private readonly prepareEnabled: Replace = (node) =>
+    node.kind === 'primitive' && node.operator === 'ENABLED'
+      ? this.enabledVariables.prepare(node)
+      : undefined;
+
+  private saysEnabled(core: CoreArgument): boolean {
+    return anyCore(core, (node) => {
+      if (node.kind === 'primitive') return node.operator === 'ENABLED';
+      if (node.kind !== 'apply' && node.kind !== 'operatorReference') return false;
+      const { operator } = node;
+      const isDefinition =
+        typeof operator !== 'string' && (operator.kind === 'operator' || operator.kind === 'function');
+      return isDefinition && this.definitionSaysEnabled(operator);
+    });
+  }
+
+  private definitionSaysEnabled(symbol: DefinitionSymbol): boolean {
+    const known = this.enabling.get(symbol);
+    if (known !== undefined) return known;
+    // What recursion finds is found by the other branches.
+    this.enabling.set(symbol, false);
+    const definition = this.definitions.get(symbol);
+    const says =
+      definition !== undefined && definitionChildren(definition).some((child) => this.saysEnabled(child));
+    this.enabling.set(symbol, says);
+    return says;
+  }
+
+  private readonly unfoldAction: Replace = (node) => {
+    if (node.kind === 'let' && (this.isAbout(node, levelOf.action) || this.saysEnabled(node)))
+      return this.withinLet(node);
+    if (node.kind === 'primitive' && node.operator === 'UNCHANGED')
+      return mapChildren(
+        { ...node, args: node.args.map((operand) => this.asTuple(operand)) },
+        this.unfoldAction,
+      );
+    if (node.kind === 'action')
+      return mapChildren({ ...node, subscript: this.asTuple(node.subscript) }, this.unfoldAction);
+    if (node.kind !== 'apply' || node.operator.kind !== 'operator') return undefined;
+    const symbol = node.operator;
+    const isAction =
+      this.levels.ofDefinition(symbol) >= levelOf.action ||
+      this.definitionSaysEnabled(symbol) ||
+      node.args.some((argument) => this.isStep(argument));
+    if (!isAction) return this.variableNamed(node);
+    const once = this.once(node, () => true);
+    if (once !== undefined) return mapCore(once, this.unfoldAction);
+    return this.recursion(node, (copy) => mapCore(copy, this.unfoldAction));
+  };
+
+  /** Unfolds definitions of tuples, such as `Channel(c)!vars`, so that UNCHANGED sees their variables. */
+  private asTuple(core: Core): Core {
+    if (core.kind === 'tuple') return { ...core, elements: core.elements.map((part) => this.asTuple(part)) };
+    if (
+      core.kind !== 'apply' ||
+      core.operator.kind !== 'operator' ||
+      core.operator.isVariableOfInstance === true
+    )
+      return core;
+    const unfolded = this.once(core);
+    const tuple = unfolded && this.asTuple(unfolded);
+    return tuple?.kind === 'tuple' ? tuple : core;
+  }
+
+  /** The variable that an application of definitions is just another name of, such as those for the variables of an instance with parameters. */
+  variableNamed(core: Core): Core | undefined {
+    let named: CoreArgument | undefined = core;
+    while (named?.kind === 'apply' && named.operator.kind === 'operator' && !named.operator.recursive) {
+      const definition = this.definitions.get(named.operator);
+      if (definition?.kind !== 'operator') return undefined;
+      const { args } = named;
+      const given = (name: CoreArgument): CoreArgument | undefined => {
+        if (name.kind !== 'name') return undefined;
+        const position = definition.params.findIndex((parameter) => parameter === name.symbol);
+        return position < 0 ? name : args[position];
+      };
+      const { body } = definition;
+      if (body.kind === 'apply') {
+        const passed = body.args.map(given).filter((argument) => argument !== undefined);
+        named = passed.length === body.args.length ? { ...body, args: passed } : undefined;
+      } else named = given(body);
+    }
+    return named?.kind === 'name' && this.levels.of(named) === levelOf.state ? named : undefined;
+  }
+
+  private isAbout(core: Core, level: FormulaLevel): boolean {
+    return this.levels.of(core) >= level;
+  }
+
+  /** A LET around an action: what it defines about states is evaluated once, unless a prime is put on it. */
+  private withinLet(core: CoreLet): Core {
+    const isAction = (definition: CoreDefinition): boolean =>
+      definitionChildren(definition).some(
+        (child) => this.isAbout(child, levelOf.action) || this.saysEnabled(child),
+      ) ||
+      anyCore(
+        core,
+        (node) =>
+          node.kind === 'apply' &&
+          node.operator === definition.symbol &&
+          node.args.some((argument) => this.isStep(argument)),
+      );
+    const stated = this.withoutLet(core, isAction);
+    if (stated !== core) return mapCore(stated, this.unfoldAction);
+    const unfolded: CoreLet = {
+      ...core,
+      definitions: core.definitions.map((definition) => mapDefinition(definition, this.unfoldAction)),
+      body: mapCore(core.body, this.unfoldAction),
+    };
+    const primed = definitionsUnderPrimes(unfolded);
+    return this.withoutLet(unfolded, ({ symbol }) => primed.has(symbol));
+  }
+
+  /** A LET's body with what it defines about states put into the places of its names, or only what is `wanted`; the rest stays defined. */
+  withoutLet(
+    core: CoreLet,
+    wanted: (definition: CoreDefinition) => boolean = ({ kind }) => kind === 'operator',
+  ): Core {
+    const inlined = new Map<object, CoreDefinition>();
+    // `LET f[x \in S] == e IN f` is what a function is inlined as.
+    const isInline = ({ symbol }: CoreDefinition): boolean =>
+      core.body.kind === 'apply' && core.body.operator === symbol;
+    for (const definition of core.definitions) {
+      const canInline = definition.kind === 'operator' ? !definition.symbol.recursive : !isInline(definition);
+      if (canInline && wanted(definition)) inlined.set(definition.symbol, definition);
+    }
+    if (inlined.size === 0) return core;
+    const replace: Replace = (node) => {
+      if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
+        return undefined;
+      const definition = inlined.get(node.operator);
+      if (definition === undefined) return undefined;
+      const { span } = node;
+      if (definition.kind === 'function')
+        return mapCore(
+          freshCopy({ kind: 'let', definitions: [definition], body: node as Core, span }),
+          replace,
+        );
+      const { params, body } = definition;
+      if (node.kind === 'operatorReference')
+        return { kind: 'lambda', params, body: mapCore(body, replace), span };
+      const args = node.args.map((argument) => mapArgument(argument, replace));
+      return mapCore(substituted(body, params, args), replace);
+    };
+    const body = mapCore(core.body, replace);
+    const kept = core.definitions
+      .filter(({ symbol }) => !inlined.has(symbol))
+      .map((definition) => mapDefinition(definition, replace));
+    return kept.length === 0 ? body : { ...core, definitions: kept, body };
+  }
+}
+
+/** The definitions of a LET that something in it asks for in another state than the first. */
+function definitionsUnderPrimes({ definitions, body }: CoreLet): ReadonlySet<object> {
+  const own = new Map<object, CoreDefinition>(
+    definitions.map((definition) => [definition.symbol, definition]),
+  );
+  const found = new Set<object>();
+  const collect = (core: CoreArgument, isPrimed: boolean): void => {
+    if (isPrimed && (core.kind === 'apply' || core.kind === 'operatorReference')) {
+      const definition = typeof core.operator === 'string' ? undefined : own.get(core.operator);
+      if (definition !== undefined && !found.has(definition.symbol)) {
+        found.add(definition.symbol);
+        for (const child of definitionChildren(definition)) collect(child, true);
+      }
+    }
+    if (core.kind === 'action') {
+      collect(core.action, isPrimed);
+      collect(core.subscript, true);
+      return;
+    }
+    const primes = core.kind === 'primitive' && primingOperators.has(core.operator);
+    for (const child of coreChildren(core)) collect(child, isPrimed || primes);
+  };
+  for (const definition of definitions)
+    for (const child of definitionChildren(definition)) collect(child, false);
+  collect(body, false);
+  return found;
+}
+
+const primingOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED', '\\cdot']);

@@ -1,0 +1,125 @@
+import type { ModelProgram } from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, asEvaluationError } from '../../../runtime/tla/index.ts';
+import type { CompiledReasons, Explicable } from './compiled-reasons.ts';
+import { compileReasons } from './compiled-reasons.ts';
+import type { Compile, FormulaPlace } from './explainer.ts';
+import { Explainer, emptyScope } from './explainer.ts';
+import type { DecisivePart, Wait, WaitingProcess } from '../machine/explanation.ts';
+import type { FrontEndOptions } from '../plan/front-end.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { SlotValues } from '../model.ts';
+import { StepFailure } from '../model.ts';
+
+/**
+ * Says of single states why they are wrong. Compiles the specification again, in a form that tells more, so it is asked only when a check has found
+ * something. States are given by the values of their slots, which are the same for every model of the same texts.
+ */
+export class Reasons {
+  private readonly compiled: CompiledReasons;
+
+  private constructor(compiled: CompiledReasons) {
+    this.compiled = compiled;
+  }
+
+  static of(options: FrontEndOptions, wanted?: Explicable): Reasons | undefined {
+    const compiled = compileReasons(options, wanted);
+    return compiled && new Reasons(compiled);
+  }
+
+  /** The part that makes the formula FALSE in a state, or in the step from it to `next`; undefined if that is about behaviours. */
+  whyFalse(place: FormulaPlace, state: SlotValues, next: SlotValues = state): DecisivePart | undefined {
+    const { formula } = this.compiled;
+    if (formula === undefined) return undefined;
+    const machine = this.compiled.newMachine();
+    machine.state = state;
+    machine.next = next as Value[];
+    return this.explainer(machine, place).explain(formula, false);
+  }
+
+  /** Lists what each unfinished process waits for in a state without successors. */
+  waitingIn(state: SlotValues): readonly WaitingProcess[] {
+    const { waits } = this.compiled;
+    const machine = this.compiled.newMachine();
+    const runner = this.compiled.newRunner(machine);
+    const found = new Map<number, Wait>();
+    let last = -1;
+    machine.onWait = (number, values) => {
+      last = number;
+      const known = found.get(number);
+      const wait = waits[number];
+      if (known !== undefined) found.set(number, { ...known, attempts: known.attempts + 1 });
+      else if (wait !== undefined) found.set(number, this.explained(wait, values, machine));
+    };
+    machine.onBlocked = (variable) => {
+      const wait = found.get(last);
+      // The values are those of the first attempt.
+      if (wait?.attempts === 1) found.set(last, { ...wait, values: [variable, ...wait.values] });
+    };
+    return runner.pcSlots.flatMap((slot, process): readonly WaitingProcess[] => {
+      const step = runner.stepAt(process, String(state[slot]));
+      if (step === undefined) return [];
+      found.clear();
+      let canHappen = false;
+      try {
+        runner.successorsOf(state, step, () => {
+          canHappen = true;
+        });
+      } catch (error) {
+        if (!(error instanceof StepFailure)) throw error;
+      }
+      return [{ step, waits: canHappen ? [] : [...found.values()] }];
+    });
+  }
+
+  private explained(
+    { kind, expression, reads }: ModelProgram['waits'][number],
+    values: readonly unknown[],
+    machine: Machine,
+  ): Wait {
+    const explainer = this.explainer(machine);
+    const scope = { ...emptyScope, names: reads, values: values.map(evaluated) };
+    const part = (kind === 'await' ? explainer.explain(expression, false, scope) : undefined) ?? {
+      span: expression.span,
+      value: false,
+      values: explainer.valuesIn(expression, scope),
+    };
+    return { ...part, kind, attempts: 1 };
+  }
+
+  /** Explains formulas as they are evaluated in the present state of a machine. */
+  private explainer(outer: Machine, place?: FormulaPlace): Explainer {
+    const { operators, unfolding } = this.compiled;
+    const { state, self, base } = outer;
+    const next = [...outer.next];
+    const compile: Compile = (expressions) => {
+      const program = this.compiled.expressions(expressions);
+      // Each program remembers the values of its definitions in the machine.
+      const machine = this.compiled.newMachine();
+      machine.self = self;
+      machine.base = base;
+      return (bound) => {
+        machine.bound = bound as readonly Value[];
+        return expressions.map((_, place) => {
+          const code = program?.expressions[place];
+          return code && valueOr(undefined, () => machine.evaluate(code, state, next));
+        });
+      };
+    };
+    return new Explainer(compile, operators, unfolding, place);
+  }
+}
+
+/** Names that are evaluated on demand are functions. */
+function evaluated(value: unknown): unknown {
+  return typeof value === 'function' ? valueOr(undefined, value as () => unknown) : value;
+}
+
+function valueOr<T>(otherwise: T, evaluate: () => T): T {
+  try {
+    return evaluate();
+  } catch (error) {
+    if (asEvaluationError(error) instanceof TlaEvaluationError) return otherwise;
+    throw error;
+  }
+}

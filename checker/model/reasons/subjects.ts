@@ -1,0 +1,88 @@
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import { coreChildren, patternSymbols, spanText } from '../../../compiler/internals.ts';
+
+/**
+ * The expressions whose values say why a condition is what it is: in `Len(queue) > Max` the length and Max, in `log[i].term = term` both sides and i. Each
+ * text once, in the order of the condition.
+ */
+export function subjectsOf(condition: Core): readonly Core[] {
+  const inner = new Set<object>();
+  collectBound(condition, inner);
+  const found = new Map<string, Core>();
+  const add = (core: Core): void => {
+    const text = spanText(core.span).replace(/\s+/g, '');
+    if (!found.has(text)) found.set(text, core);
+  };
+  if (condition.kind === 'functionApplication') {
+    // The value of the whole application is known.
+    for (const argument of condition.args) collect(argument, inner, add);
+  } else if (isName(condition) || condition.kind === 'nestedRead') add(condition);
+  else for (const part of coreChildren(condition)) collect(part, inner, add);
+  return [...found.values()];
+}
+
+/** Names that the condition binds itself: they have no value outside of it. */
+function collectBound(core: CoreArgument, bound: Set<object>): void {
+  if ('bounds' in core)
+    for (const { patterns } of core.bounds)
+      for (const symbol of patterns.flatMap(patternSymbols)) bound.add(symbol);
+  if ('pattern' in core) for (const symbol of patternSymbols(core.pattern)) bound.add(symbol);
+  if (core.kind === 'lambda') for (const parameter of core.params) bound.add(parameter);
+  if (core.kind === 'let')
+    for (const definition of core.definitions) {
+      bound.add(definition.symbol);
+      if (definition.kind === 'operator') for (const parameter of definition.params) bound.add(parameter);
+      else
+        for (const symbol of definition.bounds.flatMap(({ patterns }) => patterns.flatMap(patternSymbols)))
+          bound.add(symbol);
+    }
+  for (const child of coreChildren(core)) collectBound(child, bound);
+}
+
+function collect(core: CoreArgument, inner: ReadonlySet<object>, add: (core: Core) => void): void {
+  if (core.kind === 'lambda' || core.kind === 'operatorReference') return;
+  const hasValueHere = !mentions(core, inner);
+  if (hasValueHere && (isName(core) || isTelling(core))) {
+    add(core);
+    if (core.kind === 'functionApplication') for (const argument of core.args) collect(argument, inner, add);
+    return;
+  }
+  for (const child of coreChildren(core)) collect(child, inner, add);
+}
+
+function isName({ kind }: Core): boolean {
+  return kind === 'name' || kind === 'temporary' || kind === 'special';
+}
+
+/** Operations whose values say more than those of their operands. */
+const telling: ReadonlySet<string> = new Set(["'", 'DOMAIN', '\\cap', '\\intersect', '\\', 'UNION']);
+
+/** True if the value of a part says more than those of what it consists of. */
+function isTelling(core: Core): boolean {
+  switch (core.kind) {
+    case 'functionApplication':
+    case 'field':
+    case 'nestedRead':
+    case 'setFilter':
+    case 'setMap':
+    case 'choose':
+    case 'let':
+    case 'if':
+      return true;
+    case 'primitive':
+      return telling.has(core.operator);
+    case 'apply':
+      // `<`, `+` and `..` are operators of modules.
+      return /\w/.test(core.operator.name);
+    default:
+      return false;
+  }
+}
+
+function mentions(core: CoreArgument, names: ReadonlySet<object>): boolean {
+  if (names.size === 0) return false;
+  if (core.kind === 'name' && names.has(core.symbol)) return true;
+  if ((core.kind === 'apply' || core.kind === 'operatorReference') && names.has(core.operator as object))
+    return true;
+  return coreChildren(core).some((child) => mentions(child, names));
+}

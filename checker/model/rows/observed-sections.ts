@@ -1,0 +1,45 @@
+import type { ModelLayout, ModelSection } from '../../../compiler/internals.ts';
+import { SectionRunner, failureOf } from '../machine/section-runner.ts';
+import type { ProcessPlace } from '../machine/machine.ts';
+import type { Program } from '../machine/program.ts';
+import type { ObservedMachine, Outcome } from './observed-machine.ts';
+
+/** Takes steps on a machine that observes them. */
+export interface ObservedStepping {
+  /** Runs the code of a step under all choices and gives what it did, after the machine's `beginStep`. Throws StepFailure. */
+  observe(step: number, visit: (outcome: Outcome) => void): void;
+}
+
+/** Runs sections on a machine that observes them. */
+export class ObservedSections extends SectionRunner implements ObservedStepping {
+  private readonly observed: ObservedMachine;
+
+  constructor(
+    machine: ObservedMachine,
+    program: Program,
+    layout: ModelLayout,
+    sections: readonly ModelSection[],
+    places: readonly ProcessPlace[],
+  ) {
+    super(machine, program, layout, sections, places);
+    this.observed = machine;
+  }
+
+  observe(step: number, visit: (outcome: Outcome) => void): void {
+    const { observed } = this;
+    const { process, own } = this.parts(step);
+    if (process === undefined || own === undefined) return;
+    this.enter(process);
+    observed.choices.reset();
+    do {
+      observed.beginRun();
+      let outcome: Outcome | undefined;
+      try {
+        if (this.runBody(process, own)) outcome = observed.outcome();
+      } catch (error) {
+        throw failureOf(step, error);
+      }
+      if (outcome !== undefined) visit(outcome);
+    } while (observed.choices.advance());
+  }
+}

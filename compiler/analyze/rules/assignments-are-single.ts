@@ -1,0 +1,114 @@
+import { warningAt } from '../../diagnostics/index.ts';
+import type { Diagnostic } from '../../diagnostics/index.ts';
+import { assignedByJump } from '../../resolve/index.ts';
+import type { Span } from '../../source/index.ts';
+import { byName } from '../../syntax/index.ts';
+import type { ProcedureDefinition } from '../../syntax/index.ts';
+import { branchesOf, headOf, stepsOf } from '../analysis.ts';
+import type { Analysis, Rule, Step } from '../analysis.ts';
+import { assignedTwice } from './parallel-assignments-differ.ts';
+
+/**
+ * On every path of a step a variable is assigned at most once, as pcal.trans demands: an error without multiple writes, otherwise a warning about
+ * plain PlusCal. There it counts what calls and returns assign, too.
+ */
+export const assignmentsAreSingle: Rule = (analysis) => {
+  const { algorithm, options, bodies } = analysis;
+  if (options.multipleWrites && algorithm.dialect === 'mpcal') return [];
+  const procedures = byName(algorithm.procedures);
+  return bodies.flatMap((body) => {
+    const owner = body.kind === 'procedure' ? procedures.get(body.name) : undefined;
+    const paths = new Paths(analysis, procedures, owner);
+    paths.follow(body.statements, new Map());
+    return paths.problems;
+  });
+};
+
+/** The place of each variable's assignment, by symbol. */
+type Assigned = ReadonlyMap<object, Span>;
+
+class Paths {
+  readonly problems: Diagnostic[] = [];
+  private readonly analysis: Analysis;
+  private readonly procedures: ReadonlyMap<string, ProcedureDefinition>;
+  private readonly owner: ProcedureDefinition | undefined;
+
+  constructor(
+    analysis: Analysis,
+    procedures: ReadonlyMap<string, ProcedureDefinition>,
+    owner: ProcedureDefinition | undefined,
+  ) {
+    this.analysis = analysis;
+    this.procedures = procedures;
+    this.owner = owner;
+  }
+
+  /** Follows the paths through a sequence; answers what a path to its end may have assigned in the step under way. */
+  follow(statements: Parameters<typeof stepsOf>[0], before: Assigned): Assigned {
+    let assigned = before;
+    const steps = stepsOf(statements);
+    steps.forEach((step, position) => {
+      const { statement, label } = step;
+      if (label !== undefined) assigned = new Map();
+      this.checkJump(step, steps[position + 1], assigned);
+      if (statement.kind === 'call') assigned = new Map();
+      if (statement.kind === 'assign') {
+        assigned = this.afterAssignment(statement, assigned);
+        return;
+      }
+      const ends = branchesOf(statement).map((branch) => this.follow(branch, assigned));
+      if (statement.kind !== 'while' && ends.length > 0) {
+        assigned = new Map(ends.flatMap((end) => [...end]));
+      }
+    });
+    return assigned;
+  }
+
+  private afterAssignment(
+    { assignments }: Extract<Step['statement'], { kind: 'assign' }>,
+    before: Assigned,
+  ): Assigned {
+    const after = new Map(before);
+    for (const { target } of assignments) {
+      const symbol = this.analysis.symbolOf(target);
+      if (symbol === undefined) continue;
+      const earlier = before.get(symbol);
+      if (earlier !== undefined) this.problems.push(this.told(assignedTwice(target, earlier, 'in one step')));
+      after.set(symbol, target.span);
+    }
+    return after;
+  }
+
+  private told(problem: Diagnostic): Diagnostic {
+    if (!this.analysis.options.multipleWrites) return problem;
+    const { span, message, related, hint } = problem;
+    return warningAt('MP908', span, `${message.slice(0, -1)}, which pcal.trans refuses.`, {
+      related,
+      ...(hint === undefined ? {} : { hint }),
+    });
+  }
+
+  /** A call or return after an assignment to one of the variables that it sets or restores. */
+  private checkJump({ statement }: Step, next: Step | undefined, assigned: Assigned): void {
+    const { algorithm, spec } = this.analysis;
+    if (algorithm.dialect !== 'pluscal' || assigned.size === 0) return;
+    const following = next?.label === undefined ? next?.statement : undefined;
+    for (const { name } of assignedByJump(statement, following, this.procedures, this.owner)) {
+      const symbol = spec.bindings.declarations.get(name);
+      const earlier = symbol === undefined ? undefined : assigned.get(symbol);
+      if (earlier === undefined) continue;
+      this.problems.push(
+        warningAt(
+          'MP908',
+          headOf(statement),
+          `pcal.trans wants a label before this ${statement.kind}, which assigns ${name.text} again.`,
+          {
+            related: [{ span: earlier, message: 'first here' }],
+            hint: 'Write a name and a colon before it.',
+          },
+        ),
+      );
+      return;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+import { warningAt } from '../../diagnostics/index.ts';
+import type { Diagnostic } from '../../diagnostics/index.ts';
+import { hasActions } from '../../resolve/index.ts';
+import type { Span } from '../../source/index.ts';
+import type { Name, Statement } from '../../syntax/index.ts';
+import type { Rule } from '../analysis.ts';
+import { walk } from '../walk.ts';
+
+/**
+ * In plain PlusCal, no step binds a name that the translation has defined above it, for an earlier label, process or procedure: SANY refuses
+ * `\E a \in S` below `a == ...`.
+ */
+export const boundNamesAreFree: Rule = ({ algorithm, bodies, spec }) => {
+  if (algorithm.dialect === 'mpcal') return [];
+  const problems: Diagnostic[] = [];
+  const defined = new Map<string, Span>();
+  const areLabelsDefined = hasActions(algorithm);
+  for (const { name, span, statements } of bodies) {
+    let current: Name | undefined;
+    const next = (label?: Name): void => {
+      if (current !== undefined && areLabelsDefined) defined.set(current.text, current.span);
+      current = label;
+    };
+    walk(statements, (node) => {
+      if ('label' in node && 'span' in node) {
+        const { label } = node as Statement;
+        if (label !== undefined) next(label.name);
+      }
+      if (node.kind !== 'name') return undefined;
+      const bound = node as Name;
+      const earlier = defined.get(bound.text);
+      if (earlier === undefined || !spec.bindings.declarations.has(bound)) return undefined;
+      problems.push(
+        warningAt(
+          'MP908',
+          bound.span,
+          `The translation defines ${bound.text} above this step, so SANY refuses the name here.`,
+          { related: [{ span: earlier, message: 'for this' }], hint: 'Choose another name.' },
+        ),
+      );
+      return undefined;
+    });
+    next();
+    defined.set(name, span);
+  }
+  return problems;
+};

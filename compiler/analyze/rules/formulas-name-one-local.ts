@@ -1,0 +1,65 @@
+import { warningAt } from '../../diagnostics/index.ts';
+import type { Diagnostic } from '../../diagnostics/index.ts';
+import { shownName } from '../../resolve/modular-names.ts';
+import type { Analysis, Rule } from '../analysis.ts';
+import { walk } from '../walk.ts';
+
+interface Local {
+  readonly owner: string;
+  readonly shown: string;
+}
+
+/**
+ * Formulas speak of the locals of all archetypes, and several can have one of the same name. The plain name stands for the first one's then, which is
+ * told once, since nothing in the formula shows it.
+ */
+export const formulasNameOneLocal: Rule = (analysis) => {
+  if (analysis.algorithm.dialect !== 'mpcal') return [];
+  const locals = localsOf(analysis);
+  if ([...locals.values()].every(({ length }) => length < 2)) return [];
+  const found = new Map<unknown, Diagnostic>();
+  for (const { definition } of analysis.spec.operators)
+    walk(definition.body, (node) => {
+      const symbol = analysis.symbolOf(node);
+      if (symbol?.kind !== 'variable' && symbol?.kind !== 'archetypeParameter') return undefined;
+      const [meant, ...others] = (locals.get(symbol.name) ?? []).toSorted(
+        (a, b) => Number(b.shown === shownName(symbol)) - Number(a.shown === shownName(symbol)),
+      );
+      if (
+        meant === undefined ||
+        others.length === 0 ||
+        shownName(symbol) !== symbol.name ||
+        found.has(symbol)
+      )
+        return undefined;
+      const { span } = node as typeof node & Pick<Diagnostic, 'span'>;
+      found.set(
+        symbol,
+        warningAt(
+          'MP909',
+          span,
+          `${symbol.name} is a local of ${meant.owner}, as here, and of ${others.map(({ owner }) => owner).join(', ')}.`,
+          {
+            hint: `For the others write ${others.map(({ owner, shown }) => `${shown} (${owner})`).join(', ')}.`,
+          },
+        ),
+      );
+      return undefined;
+    });
+  return [...found.values()];
+};
+
+/** The locals that are variables of processes, by the name they have in their bodies. */
+function localsOf({ bodies, spec }: Analysis): ReadonlyMap<string, readonly Local[]> {
+  const found = new Map<string, Local[]>();
+  for (const { name: owner, params, variables } of bodies)
+    for (const { name } of [...params, ...variables]) {
+      const symbol = spec.bindings.declarations.get(name);
+      if (symbol?.kind !== 'variable' && symbol?.kind !== 'archetypeParameter') continue;
+      if (symbol.shown === undefined) continue;
+      const same = found.get(name.text) ?? [];
+      same.push({ owner, shown: symbol.shown });
+      found.set(name.text, same);
+    }
+  return found;
+}

@@ -1,0 +1,46 @@
+import { warningAt } from '../../diagnostics/index.ts';
+import type { ProcessDefinition, StateVariable } from '../../syntax/index.ts';
+import type { Analysis, Rule } from '../analysis.ts';
+import { walk } from '../walk.ts';
+
+/**
+ * In plain PlusCal, the locals of a process set are chosen from one set for all: `variable v \in S` becomes `v \in [P -> S]`, where SANY knows no `self`.
+ */
+export const initialSetsSuitAll: Rule = (analysis) => {
+  const { algorithm } = analysis;
+  if (algorithm.dialect === 'mpcal') return [];
+  return algorithm.processes
+    .filter(({ relation }) => relation === '\\in')
+    .flatMap((process) =>
+      process.variables
+        .filter(
+          (variable) => variable.initial?.relation === '\\in' && dependsOnSelf(variable, process, analysis),
+        )
+        .map(({ name, span }) =>
+          warningAt(
+            'MP908',
+            span,
+            `The set that ${name.text} is chosen from is not the same for all of ${process.name.text}, which SANY refuses.`,
+            {
+              hint: 'Choose from one set for all processes, or in the first step.',
+            },
+          ),
+        ),
+    );
+};
+
+/** Whether a variable is chosen from a set that depends on `self`, or on another local. */
+function dependsOnSelf(
+  { initial }: StateVariable,
+  { variables }: ProcessDefinition,
+  { spec, symbolOf }: Analysis,
+): boolean {
+  const locals = new Set(variables.map(({ name }) => spec.bindings.declarations.get(name)));
+  let found = false;
+  walk(initial?.value, (node) => {
+    const symbol = symbolOf(node);
+    found ||= symbol?.kind === 'self' || (symbol !== undefined && locals.has(symbol));
+    return found ? 'skip' : undefined;
+  });
+  return found;
+}

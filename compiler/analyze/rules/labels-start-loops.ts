@@ -1,0 +1,47 @@
+import { errorAt } from '../../diagnostics/index.ts';
+import type { Statement } from '../../syntax/index.ts';
+import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
+import type { Rule } from '../analysis.ts';
+
+/** A `while` is the first statement of its label: control comes back to it. The first statement of a body is another rule's. */
+export const labelsStartLoops: Rule = ({ bodies }) =>
+  bodies.flatMap((body) => {
+    const [first] = stepsOf(body.statements);
+    return [...allSteps(body.statements)]
+      .filter((step) => step.statement.kind === 'while' && step.label === undefined)
+      .filter((step) => step.statement !== first?.statement)
+      .map(({ statement }) => {
+        const call = macroCallOf(statement, body.statements);
+        return errorAt('MP301', headOf(statement), 'A while loop needs a label of its own.', {
+          ...(call === undefined
+            ? { hint: 'Control returns to the loop, so a step begins there: write a label before while.' }
+            : {
+                related: [{ span: headOf(call), message: 'the macro is called here' }],
+                hint: 'Begin the macro with its loop, and write a label before the call.',
+              }),
+        });
+      });
+  });
+
+/** The macro call in whose expansion a statement stands. A block that the user wrote surrounds its statements in the text; an expansion does not. */
+function macroCallOf(statement: Statement, within: readonly Statement[]): Statement | undefined {
+  for (const outer of within) {
+    if (outer === statement) return undefined;
+    const inside = outer.kind === 'block' ? [outer.body] : branchesOf(outer);
+    const branch = inside.find((list) => contains(list, statement));
+    if (branch === undefined) continue;
+    const { source, start, end } = outer.span;
+    const { span } = statement;
+    const isAround = span.source === source && span.start >= start && span.end <= end;
+    return outer.kind === 'block' && !isAround ? outer : macroCallOf(statement, branch);
+  }
+  return undefined;
+}
+
+function contains(statements: readonly Statement[], wanted: Statement): boolean {
+  return statements.some(
+    (one) =>
+      one === wanted ||
+      (one.kind === 'block' ? [one.body] : branchesOf(one)).some((inner) => contains(inner, wanted)),
+  );
+}

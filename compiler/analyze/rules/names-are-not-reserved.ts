@@ -1,0 +1,42 @@
+import { errorAt } from '../../diagnostics/index.ts';
+import { hasActions, neverEnds } from '../../resolve/index.ts';
+import type { Algorithm, Name } from '../../syntax/index.ts';
+import type { Rule } from '../analysis.ts';
+
+/** No variable or parameter takes a name that the algorithm or its translation has a meaning for. */
+export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
+  const globals = algorithm.variables.map(({ name }) => name);
+  const locals = bodies.flatMap((body) => [...body.params, ...body.variables].map(({ name }) => name));
+  const becomeVariables: readonly Name[] =
+    algorithm.dialect === 'pluscal' ? [...globals, ...locals] : globals;
+  const everywhere = new Set(reservedEverywhere(algorithm));
+  const forTranslation = new Set(reservedForTranslation(algorithm));
+  const culprits = [
+    ...[...globals, ...locals].filter(({ text }) => everywhere.has(text)),
+    ...becomeVariables.filter(({ text }) => forTranslation.has(text)),
+  ];
+  return culprits.map((name) =>
+    errorAt('MP208', name.span, `${name.text} is reserved: it has a meaning in this algorithm.`, {
+      hint: 'Choose another name.',
+    }),
+  );
+};
+
+/** Names that mean something in the bodies of the algorithm. */
+function reservedEverywhere(algorithm: Algorithm): readonly string[] {
+  const { dialect, procedures, body } = algorithm;
+  return [
+    ...(dialect === 'mpcal' || hasActions(algorithm) ? ['pc'] : []),
+    ...(procedures.length > 0 ? ['stack'] : []),
+    ...(body === undefined ? ['self'] : []),
+  ];
+}
+
+/** Names the translation gives to what it defines beside the variables. */
+function reservedForTranslation(algorithm: Algorithm): readonly string[] {
+  return [
+    ...['vars', 'Init', 'Next', 'Spec'],
+    ...(algorithm.body === undefined ? ['ProcSet'] : []),
+    ...(neverEnds(algorithm) ? [] : ['Termination']),
+  ];
+}

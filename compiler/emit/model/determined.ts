@@ -1,0 +1,98 @@
+import type { Core, CorePrimitive, DefinitionSymbol } from '../../lower/index.ts';
+import type { Definitions } from '../definitions.ts';
+import type { ModelVariable } from './layout.ts';
+
+/** Recognises the variables of an action. */
+export interface ActionVariables {
+  /** The variables in `vars`. */
+  readonly ofAlgorithm: readonly ModelVariable[];
+  /** The variable that an expression names. */
+  variableOf(core: Core | undefined): ModelVariable | undefined;
+  /** Within ENABLED: a key for the variable of an instance that an expression names, if an expression was substituted for it. */
+  ofInstance(core: Core | undefined): Core | undefined;
+}
+
+/** Names of the translation that are not actions. */
+const notActions: ReadonlySet<string> = new Set([
+  'pc', 'stack', 'vars', 'ProcSet', 'Init', 'Spec', 'Termination', 'defaultInitValue',
+]); // prettier-ignore
+
+/** Separates the parts of an action that may give a variable its next value from those that are only tests. The rules are TLC's. */
+export class Determination {
+  private readonly definitions: Definitions;
+  private readonly variables: ActionVariables;
+
+  constructor(definitions: Definitions, variables: ActionVariables) {
+    this.definitions = definitions;
+    this.variables = variables;
+  }
+
+  /** True if the action may determine a next value. `entered` has the definitions that were looked at already. */
+  determines(core: Core, entered: Set<DefinitionSymbol> = new Set()): boolean {
+    const some = (parts: readonly (Core | undefined)[]): boolean =>
+      parts.some((part) => part !== undefined && this.determines(part, entered));
+    switch (core.kind) {
+      case 'primitive':
+        if (core.operator === '/\\' || core.operator === '\\/') return some(core.args);
+        return core.operator === '=>' ? some([core.args[1]]) : this.isAssignment(core);
+      case 'quantifier':
+      case 'let':
+        return some([core.body]);
+      case 'if':
+        return some([core.then, core.else]);
+      case 'case':
+        return some([...core.arms.map(({ value }) => value), core.other]);
+      case 'action':
+        return core.box || some([core.action]);
+      case 'name':
+        return core.symbol.kind === 'translation' && !notActions.has(core.symbol.name);
+      case 'apply': {
+        const { operator } = core;
+        if (operator.kind === 'translation') return !notActions.has(operator.name);
+        if (operator.kind !== 'operator' || entered.has(operator)) return false;
+        entered.add(operator);
+        return some([this.definitions.get(operator)?.body]);
+      }
+      default:
+        return false;
+    }
+  }
+
+  /** Flattens the operand of UNCHANGED into variables, which it determines, and other expressions, which it compares. */
+  unchangedParts(core: Core): readonly (ModelVariable | Core)[] {
+    const variable = this.variables.variableOf(core);
+    if (variable !== undefined) return [variable];
+    if (isTranslation(core, 'vars')) return this.variables.ofAlgorithm;
+    if (core.kind === 'tuple') return core.elements.flatMap((element) => this.unchangedParts(element));
+    if (core.kind !== 'apply' || core.args.length > 0 || core.operator.kind !== 'operator') return [core];
+    const body = core.operator.recursive ? undefined : this.definitions.get(core.operator)?.body;
+    return body === undefined ? [core] : this.unchangedParts(body);
+  }
+
+  /** The x of `x'`: a variable, or the key of a variable of an instance. */
+  target(core: Core | undefined): ModelVariable | Core | undefined {
+    if (core?.kind !== 'primitive' || core.operator !== "'") return undefined;
+    return this.variables.variableOf(core.args[0]) ?? this.variables.ofInstance(core.args[0]);
+  }
+
+  private isAssignment({ operator, args: [left] }: CorePrimitive): boolean {
+    switch (operator) {
+      case '=':
+      case '\\in':
+      case '\\subseteq':
+        return this.target(left) !== undefined;
+      case "'":
+        return isTranslation(left, 'Init');
+      default:
+        return operator === 'UNCHANGED' || operator === '\\cdot';
+    }
+  }
+}
+
+export function isVariable(part: ModelVariable | Core): part is ModelVariable {
+  return 'place' in part;
+}
+
+function isTranslation(core: Core | undefined, name: string): boolean {
+  return core?.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === name;
+}

@@ -1,0 +1,225 @@
+import type { ArchetypeParameterSymbol, TranslationSymbol, VariableSymbol } from '../../resolve/index.ts';
+import type { Core, CoreAction, CoreFunctionApplication, CorePrimitive } from '../../lower/index.ts';
+import type { Span } from '../../source/index.ts';
+import { Block } from '../block.ts';
+import { atLeast, atom, level } from '../emitted.ts';
+import type { Emitted, ExpressionEmitting } from '../emitted.ts';
+import type { Doc } from '../layout.ts';
+import { callOf } from '../layout.ts';
+import type { ModelLayout, ModelVariable } from './layout.ts';
+import { quote } from '../names.ts';
+import type { ActionVariables } from './determined.ts';
+import type { StateEmitting } from '../state-emitting.ts';
+import type { ChoiceRecording, Transition } from './transitions.ts';
+import { TransitionEmitter, next } from './transitions.ts';
+
+/**
+ * Emits variables as places of the arrays `iface.state` and `iface.next`, and what is said of steps by means of both. A variable that each
+ * process has is a function of processes (`iface.whole`), of which mostly one value is wanted (`iface.at`).
+ */
+export class StateEmitter implements StateEmitting {
+  /** Whether a body is being emitted: there another process's variable means the one with the reader's own identity. */
+  inBody = false;
+  /** True if what ENABLED is asked of is being emitted. */
+  private isEnabling = false;
+  private readonly layout: ModelLayout;
+  private readonly emitter: ExpressionEmitting;
+  private readonly variables: ActionVariables;
+
+  constructor(layout: ModelLayout, emitter: ExpressionEmitting) {
+    this.layout = layout;
+    this.emitter = emitter;
+    this.variables = {
+      ofAlgorithm: layout.variables.filter(({ isBeside }) => !isBeside),
+      variableOf: (core) => this.variableNamed(core),
+      ofInstance: (core) => this.ofInstance(core),
+    };
+  }
+
+  /** An action as code that enumerates its successors. */
+  transition(transition: Transition, recording: ChoiceRecording | undefined): Doc {
+    const emitter = new TransitionEmitter(this.variables, this.emitter, {
+      triesAllDisjuncts: true,
+      recording,
+    });
+    return emitter.emit(transition, new Block(undefined, this.emitter.module.isTaken));
+  }
+
+  variable(symbol: VariableSymbol | ArchetypeParameterSymbol, block: Block, span: Span): Emitted {
+    const variable = this.layout.bySymbol.get(symbol);
+    if (variable === undefined) throw new Error(`emitting: ${symbol.name} is not part of the model`);
+    const iface = block.use('iface');
+    if (variable.place.kind === 'own' && this.inBody)
+      return atom(`${iface}.at(${variable.index}, ${iface}.self)`);
+    return atom(this.read(variable, 'state', block, span));
+  }
+
+  translation(symbol: TranslationSymbol, args: readonly Doc[], block: Block): Emitted {
+    const iface = block.use('iface');
+    const variable = this.translated(symbol);
+    if (variable !== undefined) return atom(this.read(variable, 'state', block));
+    if (symbol.name === 'ProcSet') return atom(`${iface}.procSet`);
+    if (symbol.name === 'vars') return atom(`${iface}.vars()`);
+    return atom(callOf(`${iface}.isStep`, [quote(symbol.name), ...args]), 'boolean');
+  }
+
+  functionApplication(core: CoreFunctionApplication, block: Block): Emitted | undefined {
+    const operand = core.function;
+    const isPrimed = operand.kind === 'primitive' && operand.operator === "'";
+    const variable = this.variableOf(isPrimed ? operand.args[0] : operand, block);
+    const [only] = core.args;
+    if (variable?.place.kind !== 'own' || only === undefined || core.args.length > 1) return undefined;
+    return atom(
+      callOf(`${block.use('iface')}.${isPrimed ? 'atNext' : 'at'}`, [
+        String(variable.index),
+        this.emitter.value(only, block),
+        this.emitter.module.site(core.span),
+      ]),
+    );
+  }
+
+  primitive(core: CorePrimitive, block: Block): Emitted | undefined {
+    const [operand] = core.args;
+    if (operand === undefined) return undefined;
+    switch (core.operator) {
+      case "'":
+        return atom(this.primed(operand, block, core.span));
+      case 'UNCHANGED':
+        return this.unchanged(operand, block);
+      case 'ENABLED':
+        return atom(
+          this.enabling(() => this.search('enabled', operand, block)),
+          'boolean',
+        );
+      case '\\cdot':
+        return atom(this.search('holds', core, block), 'boolean');
+      default:
+        return undefined;
+    }
+  }
+
+  action(core: CoreAction, block: Block): Emitted {
+    const action = atLeast(this.emitter.condition(core.action, block), level.unary);
+    const unchanged = atLeast(this.unchanged(core.subscript, block), level.unary);
+    return core.box
+      ? { doc: [action, ' || ', unchanged], type: 'boolean', level: level.or }
+      : { doc: ['!', unchanged, ' && ', action], type: 'boolean', level: level.and };
+  }
+
+  /** A predicate that is decided by searching for one branch of an action. */
+  private search(method: 'enabled' | 'holds', core: Core, block: Block): Doc {
+    const emitter = new TransitionEmitter(this.variables, this.emitter, { triesAllDisjuncts: false });
+    return callOf(`${block.use('iface')}.actions.${method}`, [emitter.emit({ core, ranges: [] }, block)]);
+  }
+
+  private enabling(emit: () => Doc): Doc {
+    const outside = this.isEnabling;
+    this.isEnabling = true;
+    const doc = emit();
+    this.isEnabling = outside;
+    return doc;
+  }
+
+  // --- places ---
+
+  /**
+   * What names a variable of an instance that stands for an expression, with the arguments of the instance. Under a prime within ENABLED it is a
+   * variable of its own: any next value will do.
+   */
+  private ofInstance(core: Core | undefined): Core | undefined {
+    if (!this.isEnabling || core?.kind !== 'apply' || core.operator.kind !== 'operator') return undefined;
+    const { operator, args, span } = core;
+    if (operator.isVariableOfInstance !== true) return undefined;
+    const values = args.filter(
+      (argument) => argument.kind !== 'lambda' && argument.kind !== 'operatorReference',
+    );
+    return { kind: 'tuple', elements: [{ kind: 'string', value: operator.name, span }, ...values], span };
+  }
+
+  private translated(symbol: TranslationSymbol): ModelVariable | undefined {
+    if (symbol.name === 'pc') return this.layout.pc;
+    return symbol.name === 'stack' ? this.layout.stack : undefined;
+  }
+
+  /** The variable that an expression just names, unless it is a local of the function around. */
+  private variableOf(core: Core | undefined, block: Block): ModelVariable | undefined {
+    const isLocal =
+      core?.kind === 'name' && core.symbol.kind !== 'translation' && block.lookup(core.symbol) !== undefined;
+    return this.inBody || isLocal ? this.translatedBy(core) : this.variableNamed(core);
+  }
+
+  private translatedBy(core: Core | undefined): ModelVariable | undefined {
+    return core?.kind === 'name' && core.symbol.kind === 'translation'
+      ? this.translated(core.symbol)
+      : undefined;
+  }
+
+  private variableNamed(core: Core | undefined): ModelVariable | undefined {
+    if (core?.kind !== 'name') return undefined;
+    return this.translatedBy(core) ?? this.layout.bySymbol.get(core.symbol);
+  }
+
+  /** Outside of sections, either state may be one that an action is still building. */
+  private read({ place, index }: ModelVariable, array: 'state' | 'next', block: Block, span?: Span): string {
+    const iface = block.use('iface');
+    if (place.kind !== 'shared') return `${iface}.${array === 'state' ? 'whole' : 'wholeNext'}(${index})`;
+    const value = `${iface}.${array}[${place.slot}]`;
+    if (this.inBody) return value;
+    const site = span === undefined ? '' : `, ${this.emitter.module.site(span)}`;
+    return `(${value} ?? ${iface}.actions.resolve(${iface}.${array}, ${place.slot}${site}))`;
+  }
+
+  private primed(operand: Core, block: Block, span: Span): Doc {
+    const variable = this.variableOf(operand, block);
+    if (variable !== undefined) return this.read(variable, 'next', block, span);
+    const ofInstance = this.ofInstance(operand);
+    if (ofInstance !== undefined)
+      return callOf(`${next}.ofInstance`, [
+        this.emitter.value(ofInstance, block),
+        this.emitter.module.site(operand.span),
+      ]);
+    return this.inNextState('primed', operand, block);
+  }
+
+  private unchanged(operand: Core, block: Block): Emitted {
+    const variable = this.variableOf(operand, block);
+    const iface = block.use('iface');
+    if (variable !== undefined)
+      return atom(
+        `${iface}.isUnchanged(${variable.index}, ${this.emitter.module.site(operand.span)})`,
+        'boolean',
+      );
+    if (operand.kind === 'name' && operand.symbol.kind === 'translation' && operand.symbol.name === 'vars')
+      return atom(`${iface}.nothingChanged()`, 'boolean');
+    if (operand.kind === 'tuple') {
+      const parts = operand.elements.map((element): Doc =>
+        atLeast(this.unchanged(element, block), level.unary),
+      );
+      return atom(
+        [
+          '(',
+          parts.length === 0
+            ? 'true'
+            : parts.flatMap((part, position): Doc[] => (position === 0 ? [part] : [' && ', part])),
+          ')',
+        ],
+        'boolean',
+      );
+    }
+    const definition = this.definitionOf(operand, block);
+    if (definition !== undefined) return this.unchanged(definition, block);
+    return atom(this.inNextState('isSame', operand, block), 'boolean');
+  }
+
+  private inNextState(method: 'primed' | 'isSame', operand: Core, block: Block): Doc {
+    return callOf(`${block.use('iface')}.${method}`, [this.emitter.closure([], operand, block)]);
+  }
+
+  /** The body of the definition without parameters that an expression just names. */
+  private definitionOf(core: Core, block: Block): Core | undefined {
+    if (core.kind !== 'apply' || core.args.length > 0 || core.operator.kind !== 'operator') return undefined;
+    const definition = this.emitter.module.definitions.get(core.operator);
+    const isKnown = definition?.kind === 'operator' && block.lookup(core.operator) === undefined;
+    return isKnown ? definition.body : undefined;
+  }
+}
