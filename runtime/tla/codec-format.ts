@@ -1,11 +1,11 @@
 /**
- * The binary form of values, for the wire and the disk: a version byte, then one value. A value starts with a tag
- * byte; the low tags hold small integers, short strings and short tuples themselves. Lengths and magnitudes are
- * varints (7 bits per byte, low bits first). A record names its fields once per message: the first record of a shape
- * carries the names, joined by U+0000, the later ones the number of that shape.
+ * The binary format of values, for the wire and the disk: a version byte, then one value. A value starts with a tag
+ * byte. Low tags hold a small integer, or the length of a short string or tuple. Lengths and magnitudes are varints (7
+ * bits per byte, low bits first). Field names appear once per message: the first record of a shape carries them, joined
+ * by U+0000, and later records refer to the shape by number.
  *
- * Our own format, since the generic ones trust their input in ways this one must not (arrays allocated by their
- * announced length, field names that define code), and need a second pass to get from and to canonical values.
+ * We use our own format because generic ones trust their input: they allocate arrays by declared length, or generate
+ * code from field names. They also need a second pass to convert to and from canonical values.
  */
 export const FORMAT_VERSION = 1;
 
@@ -34,14 +34,17 @@ export const Tag = {
 
 /** Lengths below this are part of the tag. */
 export const SHORT_LENGTH = 32;
-/** Shapes after these carry their names every time. */
+/** Further shapes repeat their field names every time. */
 export const MAX_NUMBERED_SHAPES = 64;
 export const MAX_DEPTH = 256;
 export const MAX_ENCODED_BYTES = 1 << 28;
 /** Larger lazy sets are not encoded. */
 export const MAX_ENUMERATED_ELEMENTS = 1 << 16;
 
-/** Bytes are no encoded value (`malformed`, `truncated`, `version`), or a value cannot be encoded (`not-encodable`, `too-deep`, `too-large`). */
+/**
+ * The bytes do not encode a value (`malformed`, `truncated`, `version`), or a value cannot be encoded (`not-encodable`,
+ * `too-deep`, `too-large`).
+ */
 export class TlaCodecError extends Error {
   readonly code: string;
 

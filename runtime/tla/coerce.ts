@@ -33,7 +33,7 @@ export function asFunction(v: Value, at?: Site): TlaFunctionLike {
   return fail('not-a-function', 'A function was expected, but instead it is: {0}', [v], at);
 }
 
-/** The tuple that v is, or undefined. */
+/** Returns v as a tuple, or undefined if it is not one. */
 export function tupleOf(v: Value): TlaTuple | undefined {
   if (v instanceof TlaTuple) return v;
   const evaluated = v instanceof TlaFunctionLike ? v.evaluated() : v;

@@ -23,15 +23,15 @@ import { TlaTuple } from './tuple.ts';
 import type { Value } from './value.ts';
 import { compare } from './value.ts';
 
-/** Up to here a loop is faster than a call of isAscii. */
+/** Up to this length, a loop is faster than calling isAscii. */
 const SCANNED_LENGTH = 256;
 
-/** V8 keeps a longer string as the parts it was joined from, and joins them later at a higher price. */
+/** V8 stores a longer concatenation as a rope, which costs more to flatten later. */
 const JOINED_LENGTH = 12;
 
 const fromUnits = String.fromCharCode;
 
-/** A short ASCII string without a call out of JavaScript, which would cost more than all the rest of decoding it. */
+/** Builds a short ASCII string without a native call, which would cost more than the rest of the decoding. */
 function asciiString(b: Buffer, start: number, length: number): string {
   let s = '';
   let i = start;
@@ -107,7 +107,7 @@ class Decoder {
     return this.#fail('an integer of too many bytes');
   }
 
-  /** A number of items that take at least so many bytes each: nothing larger than the input is ever allocated. */
+  /** Reads an item count and checks it against the remaining bytes, so that no allocation outgrows the input. */
   #count(bytesPerItem: number): number {
     const count = this.#varint();
     return count * bytesPerItem <= this.#end - this.#position ? count : this.#truncated();
@@ -151,7 +151,7 @@ class Decoder {
       : this.#bytes.toString('latin1', start, start + length);
   }
 
-  /** UTF-8 text of so many bytes, which are there. */
+  /** Reads `length` bytes of UTF-8. The caller has checked the bounds. */
   #text(length: number): string {
     const start = this.#position;
     const end = start + length;
@@ -227,7 +227,7 @@ class Decoder {
   }
 
   #record(shape: RecordShape): TlaRecord {
-    // An array that grows gets room for 16 more, which a stored record would keep.
+    // Growing an array reserves 16 spare slots, which a stored record would keep.
     const fields: Value[] = shape.names.slice();
     for (let i = 0; i < fields.length; i++) fields[i] = this.#value();
     return new TlaRecord(shape, fields);
@@ -264,7 +264,7 @@ class Decoder {
   }
 }
 
-/** Whether values are in canonical order without repetition; throws for incomparable neighbours. */
+/** True if the values are distinct and in canonical order. Throws if two neighbours are incomparable. */
 function isStrictlySorted(values: readonly Value[]): boolean {
   for (let i = 1; i < values.length; i++) {
     const previous = values[i - 1] as Value;
@@ -276,8 +276,8 @@ function isStrictlySorted(values: readonly Value[]): boolean {
 }
 
 /**
- * The value of bytes made by encodeValue, in canonical form. Trusts nothing: any other bytes give a TlaCodecError,
- * and no more memory is taken than the bytes can fill.
+ * Decodes the output of encodeValue into a canonical value. The input is untrusted: invalid bytes throw a
+ * TlaCodecError, and memory use is proportional to the size of the input.
  */
 export function decodeValue(bytes: Uint8Array): Value {
   try {

@@ -16,7 +16,7 @@ function slotOf(bytes: Uint8Array, start: number, length: number): number {
   return (length * 31 + (bytes[start + (length >> 1)] ?? 0) * 7 + (bytes[start + length - 1] ?? 0)) % SLOTS;
 }
 
-/** The shape that these bytes were last seen to name. */
+/** Looks up the cached shape for these bytes. */
 export function recognisedShape(bytes: Uint8Array, start: number, length: number): RecordShape | undefined {
   const candidate = known[slotOf(bytes, start, length)];
   if (candidate?.bytes.length !== length) return undefined;

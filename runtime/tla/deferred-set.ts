@@ -4,18 +4,18 @@ import type { Site } from './site.ts';
 import type { Lane, TlaObject, Value } from './value.ts';
 import { Kind } from './value.ts';
 
-/** A set with more elements is not listed to combine or filter it, unless something asks for more than membership. */
+/** Combining or filtering a larger set is deferred until something needs more than a membership test. */
 const DEFERRED_ABOVE = 1 << 16;
 
 /** The operations behind a deferred set. */
 export interface Deferred {
   has(x: Value, at: Site | undefined): boolean;
-  /** Lists the elements; an error if they are too many. */
+  /** Enumerates the elements. Throws if there are too many. */
   list(): EnumeratedSet;
   describe(): string;
 }
 
-/** A finite set of which membership can be said without its elements. They are listed once, when something else is asked. */
+/** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
 export class DeferredSet extends TlaSet {
   readonly #deferred: Deferred;
   #evaluated: EnumeratedSet | null;
@@ -79,13 +79,13 @@ export class DeferredSet extends TlaSet {
   }
 }
 
-/** True if listing the elements of a set is to be avoided while only membership may be asked. */
+/** True if the set should not be enumerated just to test membership. */
 export function isCostly(set: TlaSet): boolean {
   if (set.isDeferred) return true;
   return !(set instanceof EnumeratedSet) && set.size !== Infinity && set.size > DEFERRED_ABOVE;
 }
 
-/** True if a set is known to be empty; that of a deferred one would take all its elements. */
+/** True if the set is known to be empty. False for a deferred set, which would have to be enumerated. */
 export function isKnownEmpty(set: TlaSet): boolean {
   return !set.isDeferred && set.size === 0;
 }

@@ -24,11 +24,11 @@ import { TlaTuple } from './tuple.ts';
 import type { TlaObject, Value } from './value.ts';
 
 /**
- * Small values are encoded one behind the other into a block of this size, so that none is copied. Such a block comes from Node's pool, which a caller
- * cannot transfer to another thread. A larger buffer holds one value only.
+ * Small values are encoded back to back in a block of this size, which avoids copying them. Such a block comes from
+ * Node's pool, so a caller cannot transfer it to another thread. A larger buffer holds only one value.
  */
 const BLOCK_BYTES = 4088;
-/** A block with less room is left to the values in it. */
+/** A new block is started when less than this is free. */
 const LEAST_ROOM_BYTES = 1 << 8;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
@@ -45,7 +45,7 @@ function namesOf(shape: RecordShape): Uint8Array | undefined {
 
 class Encoder {
   #buffer = Buffer.allocUnsafe(BLOCK_BYTES);
-  /** The buffer's memory: asking the buffer for it is a call out of JavaScript. */
+  /** Cached, because reading `buffer.buffer` is a native call. */
   #memory = this.#buffer.buffer;
   /** The bytes before this position belong to earlier values. */
   #start = 0;
@@ -70,7 +70,7 @@ class Encoder {
     return result;
   }
 
-  /** Continues the present value in a new buffer. */
+  /** Moves the partly encoded value to a new buffer. */
   #moveTo(bytes: number): void {
     const buffer = Buffer.allocUnsafe(bytes);
     this.#position = this.#buffer.copy(buffer, 0, this.#start, this.#position);
@@ -79,7 +79,6 @@ class Encoder {
     this.#memory = buffer.buffer;
   }
 
-  /** Makes room for so many more bytes. */
   #reserve(bytes: number): void {
     if (this.#position + bytes > this.#buffer.length) this.#grow(bytes);
   }
@@ -90,7 +89,7 @@ class Encoder {
     if (needed > MAX_ENCODED_BYTES) {
       throw new TlaCodecError('too-large', `a value needs more than ${MAX_ENCODED_BYTES} bytes`);
     }
-    // A long text is mostly followed by a few small fields.
+    // A long string is usually followed by a few small fields.
     this.#moveTo(Math.max(BLOCK_BYTES, needed + LEAST_ROOM_BYTES, 2 * begun));
   }
 
@@ -158,7 +157,7 @@ class Encoder {
     }
   }
 
-  /** Writes an ASCII string with its length in the tag; leaves no trace if it is not ASCII. */
+  /** Writes an ASCII string with its length in the tag. Returns false, without advancing, if it is not ASCII. */
   #shortAscii(s: string): boolean {
     const length = s.length;
     this.#reserve(length + 1);
@@ -276,9 +275,10 @@ class Encoder {
 const encoder = new Encoder();
 
 /**
- * A value's bytes, see codec-format.ts. Throws TlaCodecError for what has no finite form (infinite sets other than
- * Nat, Int, STRING and Any; functions on infinite sets), for lazy sets of more than 65,536 elements, and for values
- * nested too deeply or too large.
+ * Encodes a value in the format of codec-format.ts. Throws a TlaCodecError for:
+ * - infinite sets without a name (see `namedSets`), and functions on infinite sets;
+ * - lazy sets of more than 65,536 elements;
+ * - values that are too large or too deeply nested.
  */
 export function encodeValue(v: Value): Uint8Array {
   return encoder.encode(v);

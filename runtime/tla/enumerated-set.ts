@@ -22,15 +22,15 @@ import {
 import type { Lane, Value } from './value.ts';
 import { Kind, toTlaString } from './value.ts';
 
-/** Larger sets get and lose elements through a tree. */
+/** Larger sets use a tree for insertion and removal. */
 const ARRAY_LIMIT = 32;
 
 /** A finite set given by its elements. */
 export class EnumeratedSet extends TlaSet {
   readonly #size: number;
-  /** In canonical order; computed from the tree when asked for. */
+  /** The elements in canonical order, computed from the tree on demand. */
   #sorted: readonly Value[] | null;
-  /** For large sets; computed from the array at the first change. */
+  /** Large sets only. Built from the array on the first update. */
   #tree: Tree;
 
   private constructor(size: number, sorted: readonly Value[] | null, tree: Tree) {
@@ -45,7 +45,7 @@ export class EnumeratedSet extends TlaSet {
     return sorted.length === 0 ? emptySet : new EnumeratedSet(sorted.length, sorted, null);
   }
 
-  /** For the constant `emptySet` alone. */
+  /** Only for creating `emptySet`. */
   static makeEmpty(): EnumeratedSet {
     return new EnumeratedSet(0, [], null);
   }
@@ -159,7 +159,7 @@ export function makeSet(elements: readonly Value[], at?: Site): EnumeratedSet {
   return EnumeratedSet.ofSorted(sortDistinct(elements, at));
 }
 
-/** The same; takes ownership of the array. */
+/** Like `makeSet`, but takes ownership of the array. */
 export function makeSetFrom(elements: Value[], at?: Site): EnumeratedSet {
   return EnumeratedSet.ofSorted(sortDistinctOwned(elements, at));
 }

@@ -8,7 +8,7 @@ import { Kind } from './value.ts';
  * functions of different size, length or domain are simply unequal. A model value is comparable with everything.
  */
 export function equals(a: Value, b: Value, at?: Site): boolean {
-  // A comparison of its own for each common type: V8 then needs no call.
+  // A separate comparison for each common type lets V8 avoid a call.
   if (typeof a === 'number' && typeof b === 'number') return a === b;
   if (typeof a === 'string' && typeof b === 'string') return a === b;
   if (a === b) return true;

@@ -4,7 +4,7 @@ import { toTlaString } from './value.ts';
 
 const MAX_SHOWN_LENGTH = 400;
 
-/** A value for a message: TLC's notation, cut when long. */
+/** Formats a value for a message in TLC's notation, truncating long ones. */
 export function abbreviate(v: Value): string {
   let text: string;
   try {
@@ -20,7 +20,7 @@ function locate(at: Site): string {
   return `at ${at.text.replace(/\s+/g, ' ')} (${at.file}:${at.line}:${at.column})`;
 }
 
-/** A TLA+ expression has no value; `code` is stable, the text is not. */
+/** Evaluating a TLA+ expression failed. `code` is stable, but the message may change. */
 export class TlaEvaluationError extends Error {
   readonly code: string;
   readonly site: Site | undefined;
@@ -60,15 +60,15 @@ export function fail(code: string, message: string, values: readonly Value[] = [
   throw new TlaEvaluationError(code, text + suffix, values, at);
 }
 
-/** The failure of an assertion, with the values its condition read. */
+/** Throws a TlaAssertionError that lists the values the condition read. */
 export function failAssertion(message: string, values: readonly Value[] = [], at?: Site): never {
   const suffix = values.length === 0 ? '' : ` [values: ${values.map(abbreviate).join(', ')}]`;
   throw new TlaAssertionError('assertion-failed', message + suffix, values, at);
 }
 
 /**
- * What an evaluation threw, as an error of the spec where it is one: a recursion that outgrows the stack, or a value that outgrows what the
- * machine can hold, are what JavaScript throws as RangeError. Every other error as it is.
+ * Converts a RangeError into an evaluation error. JavaScript throws one when recursion overflows the stack or a value
+ * grows too large. Other errors are returned unchanged.
  */
 export function asEvaluationError(error: unknown): unknown {
   if (!(error instanceof RangeError)) return error;
@@ -89,7 +89,7 @@ export function asEvaluationError(error: unknown): unknown {
       );
 }
 
-/** What TLC calls a value of this type in its messages. */
+/** The name of the value's type in TLC's messages. */
 export function typeName(v: Value): string {
   switch (typeof v) {
     case 'number':

@@ -15,10 +15,10 @@ export interface ElementChange {
 export type NextChange = () => ElementChange | undefined;
 
 /**
- * The elements that are not the same object in both functions, in the order of their keys, one at each call. Values that are equal but other
- * objects count as changed. If one function was made from the other by updates, the time depends on the number of changes: subtrees that the
- * functions share are skipped. Tuples and small functions are compared element by element.
- * @param from Only keys after this one count.
+ * Iterates, in key order, over the elements that differ between two functions. Values are compared by identity, so an
+ * equal copy counts as a change. If one function was derived from the other, shared subtrees are skipped and the time
+ * depends on the number of changes. Tuples and small functions are compared element by element.
+ * @param from Start after this key.
  */
 export function changesBetween(before: TlaFunctionLike, after: TlaFunctionLike, from?: Value): NextChange {
   const old = cursorOf(before, from);
@@ -38,11 +38,11 @@ export function changesBetween(before: TlaFunctionLike, after: TlaFunctionLike, 
   };
 }
 
-/** A position between the elements of a function, which moves towards its end. */
+/** A forward cursor over the elements of a function. */
 interface Cursor {
   /** Key of the next element; undefined at the end. */
   key(): Value | undefined;
-  /** Value of the next element, and moves on. */
+  /** Returns the value of the next element and advances. */
   take(): Value;
 }
 
@@ -77,7 +77,10 @@ class PositionCursor implements Cursor {
   }
 }
 
-/** The rest of a tree: a stack of whole subtrees and of nodes whose left subtree is done with and whose right one is below them. */
+/**
+ * Keeps the unvisited part of a tree on a stack. An entry is either a whole subtree, or a single node whose right
+ * subtree is the entry below it.
+ */
 class TreeCursor implements Cursor {
   private readonly nodes: TreeNode[] = [];
   private readonly whole: boolean[] = [];
@@ -95,7 +98,7 @@ class TreeCursor implements Cursor {
     this.push(at, true);
   }
 
-  /** The next subtree, if nothing of it was taken yet. */
+  /** The top entry, if it is a whole subtree. */
   subtree(): Tree {
     return this.whole.at(-1) === true ? (this.nodes.at(-1) as TreeNode) : null;
   }
@@ -132,7 +135,10 @@ class TreeCursor implements Cursor {
   }
 }
 
-/** Leaves single nodes, or an end, next in both trees. The larger subtree is opened first, so that equal ones meet. */
+/**
+ * Skips shared subtrees until each cursor is at a single node or at its end. Opening the larger subtree first lines up
+ * the shared ones.
+ */
 function skipShared(a: TreeCursor, b: TreeCursor): void {
   for (;;) {
     const left = a.subtree();

@@ -16,12 +16,12 @@ export abstract class TlaFunctionLike extends TlaObject {
   /** Arguments and values by 0-based position in the canonical order of the domain. */
   abstract keyAt(position: number): Value;
   abstract valueAt(position: number): Value;
-  /** The function in its canonical class: itself, but for a LazyFunction with a finite domain. */
+  /** The function in its canonical class. Only a LazyFunction with a finite domain returns a different object. */
   evaluated(): TlaFunctionLike {
     return this;
   }
 
-  /** Tells functions with infinite domains apart, which have no other order. */
+  /** Distinguishes functions with infinite domains, which cannot be ordered in any other way. */
   get serial(): number {
     return 0;
   }
@@ -51,7 +51,7 @@ export function compareFunctions(f: TlaFunctionLike, g: TlaFunctionLike): number
   return 0;
 }
 
-/** As TLC: functions with different domains are unequal, whatever their values are. */
+/** As in TLC, functions with different domains are unequal, whatever their values. */
 export function equalFunctions(f: TlaFunctionLike, g: TlaFunctionLike, at: Site | undefined): boolean {
   const size = f.size;
   if (size !== g.size) return false;

@@ -1,4 +1,4 @@
-/** Tuples, records and functions as expressions write them. */
+/** Constructors for tuple, record and function expressions. */
 import { fail } from './errors.ts';
 import { canonicalFunction, recordOf } from './function.ts';
 import { IntervalSet } from './interval.ts';
@@ -32,8 +32,8 @@ export function makeRecord(shape: RecordShape, fields: readonly Value[]): Value 
 }
 
 /**
- * For `[a |-> .., b |-> ..]`, made once per expression: the returned function takes the values in the order of
- * `names` and owns the array. Nothing is sorted when it is called.
+ * Returns a constructor for `[a |-> .., b |-> ..]`, so that the names are sorted only once per expression. It takes the
+ * values in the order of `names`, and takes ownership of the array.
  */
 export function recordMaker(names: readonly string[]): (fields: Value[]) => Value {
   const shape = recordShape(names);
@@ -104,7 +104,7 @@ export function makeFunctionFromEntries(entries: Iterable<readonly [Value, Value
   );
 }
 
-/** `f[x \in S] == e`: body(self) gives the body; values are computed on demand, at most once. */
+/** `f[x \in S] == e`. `body(self)` returns the body. Each value is computed on demand, at most once. */
 export function makeRecursiveFunction(
   domainSet: Value,
   body: (self: Value) => (x: Value) => Value,

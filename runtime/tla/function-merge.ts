@@ -10,7 +10,7 @@ import { TlaTuple } from './tuple.ts';
 import type { Value } from './value.ts';
 import { compare, sameValue } from './value.ts';
 
-/** Operands of @@ at most this large are merged into a large one key by key. */
+/** An operand of @@ up to this size is merged into a large one key by key. */
 const KEYWISE_MERGE_LIMIT = 8;
 
 /** `f @@ g`: the left operand wins. */
@@ -46,7 +46,7 @@ function joinedInOrder(left: TlaFunctionLike, right: TlaFunctionLike): Value | u
   return canonicalFunction(left.keys().concat(right.keys()), left.values().concat(right.values()));
 }
 
-/** base with the pairs of a small function added or replaced, where base has a representation for that. */
+/** Adds or replaces a few pairs in `base`. Returns undefined if its representation does not support that. */
 function overwriteKeys(base: TlaFunctionLike, pairs: TlaFunctionLike, at?: Site): Value | undefined {
   let result: TlaFunctionLike = base;
   for (let i = 0; i < pairs.size; i++) {
@@ -99,7 +99,7 @@ function mergeAll(left: TlaFunctionLike, right: TlaFunctionLike, at?: Site): Val
   return canonicalFunction(sortDistinct(keys, at), values);
 }
 
-/** f without one argument; f itself if it is not in the domain. */
+/** Removes a key from f. Returns f itself if the key is not in the domain. */
 export function withoutKey(f: TlaFunctionLike, key: Value): TlaFunctionLike {
   if (f.get(key) === undefined) return f;
   if (f instanceof TlaFunction) return f.without(key);

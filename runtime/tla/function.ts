@@ -23,7 +23,7 @@ import { Kind } from './value.ts';
 /** Larger functions are updated through a tree. */
 export const ARRAY_LIMIT = 32;
 
-/** What another value at a key changes in the sum of the pairs' hashes. */
+/** The change in the sum of the pair hashes when the value at a key is replaced. */
 function hashChange(key: Value, old: Value, value: Value, lane: Lane): number {
   const keyHash = hashInLane(key, lane);
   return (hashPair(keyHash, hashInLane(value, lane)) - hashPair(keyHash, hashInLane(old, lane))) | 0;
@@ -32,10 +32,10 @@ function hashChange(key: Value, old: Value, value: Value, lane: Lane): number {
 /** A function that is neither a tuple nor a record. */
 export class TlaFunction extends TlaFunctionLike {
   readonly #size: number;
-  /** Arguments and values in canonical order; computed from the tree when asked for. */
+  /** Keys and values in canonical order, computed from the tree on demand. */
   #keys: readonly Value[] | null;
   #values: readonly Value[] | null;
-  /** For large functions; computed from the arrays at the first update. */
+  /** Large functions only. Built from the arrays on the first update. */
   #tree: Tree;
 
   private constructor(
@@ -51,7 +51,10 @@ export class TlaFunction extends TlaFunctionLike {
     this.#tree = tree;
   }
 
-  /** Takes ownership; the keys are distinct, in canonical order, and the domain of no tuple or record. */
+  /**
+   * Takes ownership. The keys must be distinct and in canonical order, and must not form the domain of a tuple or
+   * record.
+   */
   static of(keys: readonly Value[], values: readonly Value[]): TlaFunction {
     return new TlaFunction(keys.length, keys, values, null);
   }
@@ -89,13 +92,13 @@ export class TlaFunction extends TlaFunctionLike {
     return position < 0 ? undefined : this.valueAt(position);
   }
 
-  /** Throws if the key, not in the domain, is incomparable with its elements. */
+  /** Throws if an absent key is incomparable with the elements of the domain. */
   checkKey(key: Value, at?: Site): void {
     if (this.#tree !== null) checkComparable(this.#tree, key, at);
     else checkNeighbours(this.keys(), ~searchSorted(this.keys(), key), key, at);
   }
 
-  /** The function with another value at a key of its domain. */
+  /** Returns a copy with a new value at an existing key. */
   with(key: Value, value: Value): TlaFunction {
     let result: TlaFunction;
     let old: Value;
@@ -114,7 +117,7 @@ export class TlaFunction extends TlaFunctionLike {
     return result;
   }
 
-  /** As `with`, for any key; undefined if it is not in the domain. A large function without a hash is searched only once. */
+  /** Like `with`, but returns undefined if the key is not in the domain. Searches a large, unhashed function only once. */
   replaced(key: Value, value: Value): TlaFunction | undefined {
     if (this.#size <= ARRAY_LIMIT || this.lane0 !== 0 || this.lane1 !== 0) {
       return this.get(key) === undefined ? undefined : this.with(key, value);
@@ -150,7 +153,7 @@ export class TlaFunction extends TlaFunctionLike {
     return new TlaFunction(size, null, null, tree);
   }
 
-  /** The elements as a tree, which a function made by an update shares but for a few nodes. */
+  /** The elements as a tree. An updated function shares all but a few nodes with the original. */
   get tree(): Tree {
     this.#tree ??= treeFromSorted(this.keys(), this.values());
     return this.#tree;
@@ -175,7 +178,7 @@ export class TlaFunction extends TlaFunctionLike {
   }
 }
 
-/** Functions are made on the same few constant sets again and again. Their arrays are recognised by identity. */
+/** Most functions are built over a few constant sets. This cache looks up their arrays by identity. */
 const recentDomains: { readonly names: readonly string[]; readonly shape: RecordShape }[] = [];
 const MOST_RECENT_DOMAINS = 8;
 
@@ -192,7 +195,7 @@ export function canonicalFunction(keys: readonly Value[], values: readonly Value
   if (size === 0) return emptyTuple;
   const first = keys[0];
   const last = keys[size - 1];
-  // Values of one type are adjacent in the canonical order, so the ends tell what is between them.
+  // Values of one type are adjacent in the canonical order, so checking both ends is enough.
   if (first === 1 && last === size) return TlaTuple.of(values);
   if (typeof first === 'string' && typeof last === 'string' && size <= MAX_RECORD_FIELDS) {
     return new TlaRecord(size === 1 ? shapeOfOne(first) : shapeOfDomain(keys as readonly string[]), values);

@@ -20,7 +20,7 @@ export function applyFunction(f: Value, x: Value, at?: Site): Value {
   return (isFunction ? (f as TlaFunctionLike).get(x) : undefined) ?? failApplication(f, x, at);
 }
 
-/** Apart from `applyFunction`, so that V8 can inline that. */
+/** Kept separate so that V8 can inline `applyFunction`. */
 function failApplication(f: Value, x: Value, at: Site | undefined): never {
   if (f instanceof TlaTuple) {
     return fail(

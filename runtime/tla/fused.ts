@@ -1,6 +1,6 @@
 /**
- * Pairs of operators that are often written together, without what the inner one would make. Values and errors are those of the pair; the sites
- * are those of both expressions, the outer one last.
+ * Common pairs of operators, fused to avoid building the intermediate value. Results and errors match the unfused pair.
+ * Each function takes the sites of both expressions, the outer one last.
  */
 import { EnumeratedSet, makeSet } from './enumerated-set.ts';
 import { TlaFunction } from './function.ts';
@@ -36,7 +36,7 @@ export function differenceWith(set: Value, x: Value, at?: Site): TlaSet {
   return difference(set, makeSet([x]), at);
 }
 
-/** `UNION {e : x \in S}`: the sets e may be infinite or large, for they are not compared with each other. */
+/** `UNION {e : x \in S}`. The sets e may be large or infinite, because they are never compared with each other. */
 export function unionOfMap(set: Value, body: (x: Value) => Value, mapAt?: Site, unionAt?: Site): TlaSet {
   return unionOfMembers(mappedValues(set, body, mapAt), unionAt);
 }
@@ -66,7 +66,7 @@ export function countWhere(
   return count;
 }
 
-/** `x \in {y \in S : p}`: p is asked of x alone, as in TLC. */
+/** `x \in {y \in S : p}`. As in TLC, p is evaluated only for x. */
 export function inFiltered(
   x: Value,
   set: Value,

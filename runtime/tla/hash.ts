@@ -1,3 +1,7 @@
+/**
+ * Structural hashes of values. The checker builds its fingerprints from them, and saved searches store those
+ * fingerprints. Any change to a hash, here or in a value class, needs a new VERSION in checker/search/checkpoint.ts.
+ */
 import type { Lane, Value } from './value.ts';
 
 const SEEDS = [0x2545f491, 0x6c8e9cf5] as const;
@@ -19,7 +23,7 @@ export function combine(h: number, item: number, lane: Lane): number {
   return (Math.imul(h, MULTIPLIERS[lane]) + item) | 0;
 }
 
-/** By what an item's hash has been multiplied when `count` more have been combined with the running hash. */
+/** The factor by which an item's hash has been multiplied after `count` more items were combined. */
 export function weightAfter(count: number, lane: Lane): number {
   let weight = 1;
   let power: number = MULTIPLIERS[lane];
@@ -42,7 +46,7 @@ function computeStringHash(s: string, lane: Lane): number {
   return mix(h ^ s.length);
 }
 
-/** Strings cannot carry their hashes, and states are full of the same ones: labels, kinds of messages. */
+/** A string cannot store its own hash, so we cache it here. States repeat the same labels and message types. */
 const MAX_KNOWN_STRINGS = 4096;
 const MAX_KNOWN_LENGTH = 64;
 const knownStrings = new Map<string, readonly [number, number]>();
@@ -57,7 +61,7 @@ export function hashString(s: string, lane: Lane): number {
   return hashes[lane];
 }
 
-/** What the upper halves of integers of 32 bits contribute: of those that are not negative, and of those that are. */
+/** The precomputed hash of the upper half of a 32-bit integer, non-negative and negative. */
 const SHORT_UPPER = [mix(SEEDS[0]), mix(SEEDS[1])] as const;
 const SHORT_UPPER_NEGATIVE = [mix(SEEDS[0] - 1), mix(SEEDS[1] - 1)] as const;
 

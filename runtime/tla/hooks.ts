@@ -3,8 +3,8 @@ import type { Value } from './value.ts';
 import { toTlaString } from './value.ts';
 
 /**
- * What evaluation asks of its surroundings: a place for warnings and printed lines, random numbers, statistics. The host
- * sets them, for the whole process; without a host warnings and lines are dropped, and there are no statistics.
+ * Process-wide hooks through which the host handles warnings, output, random numbers and statistics. By default,
+ * warnings and output are discarded and there are no statistics.
  */
 let warningHook: ((message: string, at?: Site) => void) | undefined;
 let isWarningWanted: ((at?: Site) => boolean) | undefined;
@@ -19,11 +19,11 @@ export interface Surroundings {
   readText(path: string): string | undefined;
   writeText(path: string, text: string, mode: 'replace' | 'append'): void;
   environment(): Readonly<Record<string, string | undefined>>;
-  /** Since 1970. */
+  /** Milliseconds since the Unix epoch. */
   milliseconds(): number;
 }
 
-/** `isWanted` is asked first: a message with large values in it takes a while to make. */
+/** `isWanted` is called first, because formatting a message with large values is slow. */
 export function setWarningHook(
   hook: ((message: string, at?: Site) => void) | undefined,
   isWanted?: (at?: Site) => boolean,
@@ -42,7 +42,7 @@ export function setRandomSource(source: (() => number) | undefined): void {
   randomSource = source;
 }
 
-/** What TLCGet answers for names such as "distinct"; undefined for those it does not know. */
+/** Supplies TLCGet's values for names such as "distinct". The source returns undefined for unknown names. */
 export function setStatisticsSource(source: ((name: string) => Value | undefined) | undefined): void {
   statisticsSource = source;
 }
@@ -56,7 +56,7 @@ export function currentSurroundings(): Surroundings | undefined {
   return surroundings;
 }
 
-/** Evaluates with `source` answering TLCGet first. Names that it does not know go to the source that was set before. */
+/** Evaluates with `source` as TLCGet's first source. Unknown names fall through to the previous one. */
 export function withStatistics<T>(source: (name: string) => Value | undefined, evaluate: () => T): T {
   const outer = statisticsSource;
   statisticsSource = (name) => source(name) ?? outer?.(name);
@@ -82,7 +82,7 @@ export function statistic(name: string): Value | undefined {
   return statisticsSource?.(name);
 }
 
-/** The message is made only if somebody listens. */
+/** Builds the message only if a hook wants it. */
 export function warn(message: () => string, at?: Site): void {
   if (warningHook !== undefined && isWarningWanted?.(at) !== false) warningHook(message(), at);
 }
@@ -91,7 +91,7 @@ export function printLine(line: string): void {
   outputHook?.(line);
 }
 
-/** What the PlusCal statement `print` does. */
+/** The PlusCal `print` statement. */
 export function printValue(v: Value): void {
   printLine(toTlaString(v));
 }

@@ -1,2 +1,2 @@
-/** The one door to persistent sequences. */
+/** The only import of the library that provides persistent sequences. */
 export { List } from 'immutable';

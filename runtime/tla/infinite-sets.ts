@@ -5,8 +5,8 @@ import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 import { Kind } from './value.ts';
 
-/** What all infinite sets share: membership works, enumeration is an error. */
-export abstract class InfiniteSet extends TlaSet {
+/** An infinite set supports membership tests, but enumerating it is an error. */
+abstract class InfiniteSet extends TlaSet {
   constructor() {
     super(Kind.LazySet);
   }
@@ -24,7 +24,7 @@ export abstract class InfiniteSet extends TlaSet {
   }
 }
 
-/** Nat, Int, STRING or Any, given by a test; `undefined` from the test means that TLC refuses the question. */
+/** A built-in set such as Nat, defined by a predicate. The predicate returns undefined where TLC reports an error. */
 class NamedSet extends InfiniteSet {
   readonly #name: string;
   readonly #test: (x: Value) => boolean | undefined;
@@ -53,7 +53,7 @@ class NamedSet extends InfiniteSet {
 
 export const Nat: TlaSet = new NamedSet('Nat', (x) => (typeof x === 'number' ? x >= 0 : undefined));
 export const Int: TlaSet = new NamedSet('Int', (x) => (typeof x === 'number' ? true : undefined));
-/** Of the reals only the integers are values. */
+/** The integers are the only reals that can be represented. */
 export const Real: TlaSet = new NamedSet('Real', (x) => (typeof x === 'number' ? true : undefined));
 /** STRING. */
 export const Str: TlaSet = new NamedSet('STRING', (x) => (typeof x === 'string' ? true : undefined));
@@ -115,7 +115,7 @@ export class FilteredSet extends InfiniteSet {
     return this.#base.has(x, at) && this.#test(x);
   }
 
-  /** It has none: like TLC, which cannot have such a set in a state. */
+  /** Throws. TLC does not allow such a set in a state either. */
   override hash(): number {
     return fail('not-enumerable', 'Attempted to enumerate {0}, whose elements are infinitely many', [this]);
   }

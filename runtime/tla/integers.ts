@@ -4,7 +4,7 @@ import { intervalOf } from './interval.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 
-/** Integers are exact up to 2^53 - 1 in magnitude; what lies beyond is an error (code `overflow`). */
+/** Integers are exact up to 2^53 - 1 in magnitude. A larger result is an error (code `overflow`). */
 function exact(result: number, operator: string, a: number, b: number, at?: Site): number {
   if (Number.isSafeInteger(result)) return result;
   return fail('overflow', `Overflow when computing {0} ${operator} {1}`, [a, b], at);
@@ -32,7 +32,7 @@ export function subtract(a: Value, b: Value, at?: Site): number {
 
 export function multiply(a: Value, b: Value, at?: Site): number {
   if (typeof a !== 'number' || typeof b !== 'number') return failOperand('*', a, b, at);
-  // There is one zero: + 0 turns -0 into 0.
+  // Adding 0 turns -0 into 0.
   return exact(a * b, '*', a, b, at) + 0;
 }
 
@@ -73,7 +73,7 @@ export function power(a: Value, b: Value, at?: Site): number {
   if (a === 0 && b === 0) return fail('undefined-power', '0^0 is undefined.', [a, b], at);
   if (a === 0 || a === 1) return a;
   if (a === -1) return b % 2 === 0 ? 1 : -1;
-  // |a| >= 2, so that this overflows before it takes long.
+  // Here |a| >= 2, so the loop overflows before it can run for long.
   let result = 1;
   for (let i = 0; i < b; i++) {
     result *= a;

@@ -79,7 +79,7 @@ export class LazyFunction extends TlaFunctionLike {
     }
   }
 
-  /** The function with another value at a key of its domain. */
+  /** Returns a copy with a new value at an existing key. */
   with(key: Value, value: Value, at?: Site): TlaFunctionLike {
     const evaluated = this.evaluated();
     if (evaluated instanceof TlaTuple) return evaluated.with((key as number) - 1, value);
@@ -108,7 +108,7 @@ export class LazyFunction extends TlaFunctionLike {
     return this.compute(this.keyAt(position));
   }
 
-  /** A function on an infinite domain has none: like TLC, which cannot have it in a state. */
+  /** Throws if the domain is infinite. TLC does not allow such a function in a state either. */
   override hash(lane: Lane): number {
     const evaluated = this.evaluated();
     if (evaluated !== this) return evaluated.hash(lane);

@@ -3,7 +3,7 @@ import type { TlaSet } from './set.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 
-/** An element whose components belong to an infinite set cannot be given by its position. */
+/** Elements with components from an infinite set cannot be looked up by position. */
 export function failInfinite(set: TlaSet): never {
   return fail('not-enumerable', 'Attempted to enumerate the infinite set {0}', [set]);
 }

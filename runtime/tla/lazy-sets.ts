@@ -30,7 +30,7 @@ function productSize(sets: readonly TlaSet[]): number {
   return sets.reduce((size, set) => size * set.size, 1);
 }
 
-/** Whether the domain of f is the set; elements TLC cannot compare are an error. */
+/** True if `domain` is the domain of f. Throws on elements that TLC cannot compare. */
 function hasDomain(f: TlaFunctionLike, domain: TlaSet, at?: Site): boolean {
   const size = f.size;
   if (size !== domain.size) return false;

@@ -1,6 +1,6 @@
 /**
- * A value computed at the first call, at most once: LET definitions and operator arguments. A computation that
- * throws is tried again at the next call (and throws again).
+ * Computes a value on first use and caches it, for LET definitions and operator arguments. An exception is not cached,
+ * so the next call runs the computation again.
  */
 export function lazy<T>(compute: () => T): () => T {
   let pending: (() => T) | undefined = compute;

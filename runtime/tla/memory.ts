@@ -1,8 +1,8 @@
-/** Of the memory there is, this much may go into one list of values. */
+/** The fraction of the heap that one list of values may use. */
 const shareOfOneList = 0.5;
 let heapBytes = Infinity;
 
-/** Says how much memory there is for values, so that a set that would not fit is an error instead of the end of the process. */
+/** Sets the memory available for values, so that an oversized set throws an error instead of crashing the process. */
 export function setHeapLimit(bytes: number): void {
   heapBytes = bytes;
 }

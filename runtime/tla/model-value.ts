@@ -48,7 +48,7 @@ export function modelValue(name: string): ModelValue {
 const MAX_NAMES_FROM_OUTSIDE = 1 << 16;
 const MAX_NAME_LENGTH_FROM_OUTSIDE = 1 << 10;
 
-/** As modelValue, for names that come from peers: undefined where they would fill the table of names. */
+/** Like `modelValue`, for names received from peers. Returns undefined if the name is too long or the table is full. */
 export function boundedModelValue(name: string): ModelValue | undefined {
   const found = interned.get(name);
   if (found !== undefined) return found;
@@ -56,5 +56,5 @@ export function boundedModelValue(name: string): ModelValue | undefined {
   return modelValue(name);
 }
 
-/** The value of a PlusCal variable without initial value. */
+/** The value of a PlusCal variable declared without an initial value. */
 export const defaultInitValue: ModelValue = modelValue('defaultInitValue');

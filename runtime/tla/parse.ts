@@ -8,7 +8,7 @@ import { intervalOf } from './interval.ts';
 import { modelValue } from './model-value.ts';
 import type { Value } from './value.ts';
 
-/** Text is no TLA+ value in TLC's notation; `offset` is where, in UTF-16 units from the start. */
+/** The text is not a TLA+ value in TLC's notation. `offset` locates the error, in UTF-16 units. */
 export class TlaParseError extends Error {
   readonly offset: number;
 
@@ -236,8 +236,8 @@ class ValueParser {
 }
 
 /**
- * Reads a value in the notation of toTlaString, which is TLC's; other identifiers are model values. Throws
- * TlaParseError, also for text that stands for no value, such as {1, "a"}.
+ * Parses a value in TLC's notation, as toTlaString prints it. Unknown identifiers are model values. Throws a
+ * TlaParseError for bad syntax and for invalid values such as {1, "a"}.
  */
 export function parseTlaValue(text: string): Value {
   try {

@@ -52,7 +52,7 @@ export class PowerSet extends TlaSet {
     return EnumeratedSet.ofSorted(chosen);
   }
 
-  /** The set that all elements are subsets of. */
+  /** The S of `SUBSET S`. */
   get base(): TlaSet {
     return this.#base;
   }

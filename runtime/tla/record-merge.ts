@@ -10,7 +10,7 @@ interface MergePlan {
   readonly sources: readonly number[];
 }
 
-/** By the left shape, the plan that was used last. */
+/** The most recently used plan for each left shape. */
 const plans = new WeakMap<RecordShape, MergePlan>();
 
 function planOf(left: RecordShape, right: RecordShape): MergePlan {

@@ -5,20 +5,20 @@ import type { Site } from './site.ts';
 import type { Lane, TlaObject, Value } from './value.ts';
 import { Kind, compare, compareStrings, toTlaString } from './value.ts';
 
-/** Functions on more strings than this are TlaFunctions, since an update copies all fields of a record. */
+/** A function on more strings than this is a TlaFunction, because updating a record copies all its fields. */
 export const MAX_RECORD_FIELDS = 32;
 
-/** What separates the names in a shape's key. */
+/** Separates the names in a shape's key. */
 export const NAME_SEPARATOR = '\u0000';
 const UNFIT_FOR_KEY = /\0|\p{Surrogate}/u;
 
 const LINEAR_SEARCH_LIMIT = 12;
 const MAX_INTERNED_SHAPES = 4096;
 
-/** The field names of records, distinct and in code point order. Usually, not always, one object per set of names. */
+/** A record's field names, distinct and in code point order. Shapes are usually interned, but not always. */
 export class RecordShape {
   readonly names: readonly string[];
-  /** Null until it is asked for. */
+  /** Null until first use. */
   #key: string | undefined | null = null;
   readonly #positions: Map<string, number> | null;
   readonly #nameHashes: [Int32Array | null, Int32Array | null];
@@ -48,8 +48,8 @@ export class RecordShape {
   }
 
   /**
-   * As `indexOf`, for a name that is written in the program. The loop stands here again so that V8 sees only such names in it, and compares
-   * pointers. `indexOf` also sees the keys of data, and compares characters.
+   * Like `indexOf`, for names that are literals in the program. The loop is duplicated so that V8 sees only interned
+   * strings here and compares pointers. `indexOf` also sees keys from data, so it compares characters.
    */
   indexOfField(name: string): number {
     if (this.#positions !== null) return this.#positions.get(name) ?? -1;
@@ -83,7 +83,7 @@ export function shapeOfSorted(names: readonly string[]): RecordShape {
   const key = names.join(NAME_SEPARATOR);
   const found = shapes.get(key);
   if (found === undefined) {
-    // Shapes also come from peers and from growing maps: forgetting them bounds the memory and costs only sharing.
+    // Peers and growing maps create shapes too. Clearing the cache bounds its memory, and only loses some sharing.
     if (shapes.size >= MAX_INTERNED_SHAPES) shapes.clear();
     const shape = new RecordShape(names.slice());
     shapes.set(key, shape);
@@ -94,14 +94,17 @@ export function shapeOfSorted(names: readonly string[]): RecordShape {
   return same ? found : new RecordShape(names.slice());
 }
 
-/** The shape of `name :> value`. A program that updates a large map makes one for every key: these must not push out the shapes of its records. */
+/**
+ * The shape of `name :> value`. Updating a large map creates one per key, and these must not evict the shapes of real
+ * records.
+ */
 export function shapeOfOne(name: string): RecordShape {
   return shapes.size < MAX_INTERNED_SHAPES / 8 ? shapeOfSorted([name]) : new RecordShape([name]);
 }
 
 /**
- * The shape whose names, joined by the separator, are the key; undefined if they are not distinct and in code point
- * order or too many for a record. For decoding.
+ * Finds the shape for a decoded key. Returns undefined if the names are repeated, out of order, or too many for a
+ * record.
  */
 export function shapeOfKey(key: string): RecordShape | undefined {
   const found = shapes.get(key);
@@ -142,7 +145,7 @@ export class TlaRecord extends TlaFunctionLike {
 
   override get(name: Value): Value | undefined {
     const position = typeof name === 'string' ? this.shape.indexOf(name) : -1;
-    // V8 takes a negative index for the name of a property, which is slow.
+    // V8 treats a negative index as a property name, which is slow.
     return position < 0 ? undefined : this.fields[position];
   }
 
@@ -154,7 +157,7 @@ export class TlaRecord extends TlaFunctionLike {
     return this.fields[position] as Value;
   }
 
-  /** The record with another value in the field at a position of the shape. */
+  /** Returns a copy with a new value in the field at `position`. */
   with(position: number, value: Value): TlaRecord {
     const fields = this.fields.slice();
     fields[position] = value;
@@ -216,7 +219,7 @@ export class TlaRecord extends TlaFunctionLike {
 
 const FIELD_NAME = /^(?=.*[A-Za-z])[A-Za-z0-9_]+$/;
 
-/** TLC's notation of a function that is no tuple; as a record if all arguments are strings that can be field names. */
+/** Prints a function other than a tuple in TLC's notation. Uses record syntax if every key is a valid field name. */
 export function showFunction(f: TlaFunctionLike): string {
   const parts: string[] = [];
   let isRecord = true;

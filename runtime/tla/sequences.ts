@@ -4,7 +4,7 @@ import type { Site } from './site.ts';
 import { TlaTuple, emptyTuple } from './tuple.ts';
 import type { Value } from './value.ts';
 
-/** Sequence operators work on strings too, as sequences of characters (code points), where TLC's do. */
+/** The operators that accept strings in TLC do so here too, treating them as sequences of code points. */
 const SURROGATES = /[\ud800-\udfff]/;
 
 function characters(s: string): string | string[] {

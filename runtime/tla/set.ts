@@ -10,7 +10,7 @@ import { TlaObject, compare, toTlaString } from './value.ts';
 export const ELEMENTWISE_HASH_LIMIT = 65_536;
 /** A set with more elements is never turned into an array. */
 const ENUMERATION_LIMIT = 1 << 26;
-/** The least size of a structured value, and the size of each component. */
+/** Size estimates: the minimum for a structured value, and the cost of each component. */
 const BYTES_PER_OBJECT = 100;
 const BYTES_PER_COMPONENT = 8;
 const MAX_LISTED_ELEMENTS = 4096;
@@ -22,7 +22,7 @@ export function hashElement(x: Value, lane: Lane): number {
 
 /** A set: finite or infinite, enumerated or lazy. */
 export abstract class TlaSet extends TlaObject implements Iterable<Value> {
-  /** What toArray made. */
+  /** The cached result of toArray. */
   declare private array: readonly Value[] | null;
 
   constructor(kind: number) {
@@ -36,7 +36,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
   abstract has(x: Value, at?: Site): boolean;
   /** The element at a 0-based position of the canonical order; 0 <= position < size. */
   abstract elementAt(position: number): Value;
-  /** True if the elements are not known yet, so that even their number takes listing them. */
+  /** True if the elements are not known yet, so that even `size` has to enumerate them. */
   get isDeferred(): boolean {
     return false;
   }
@@ -46,7 +46,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     return 0;
   }
 
-  /** The construction of a set too large to be listed. */
+  /** Prints the expression that built the set, for sets too large to list. */
   protected abstract describe(): string;
 
   /** All elements in canonical order, if they have been listed already. */
@@ -54,7 +54,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     return this.array;
   }
 
-  /** Visits elements in canonical order until the visitor answers true; says whether it did. */
+  /** Visits elements in canonical order until `visit` returns true, like `Array.some`. */
   some(visit: (x: Value) => boolean, at?: Site): boolean {
     this.checkEnumerable(at);
     const size = this.size;
@@ -72,7 +72,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     return this.array;
   }
 
-  /** Fails if so many of the elements are more than there is memory for. */
+  /** Throws if `count` elements would not fit in memory. */
   checkListable(count: number, at?: Site, components = this.componentsOfElements): void {
     const bytes = components === 0 ? 0 : BYTES_PER_OBJECT + BYTES_PER_COMPONENT * components;
     if (count > ENUMERATION_LIMIT || count * (BYTES_PER_COMPONENT + bytes) > memoryForValues())
@@ -95,7 +95,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     return this.toArray()[Symbol.iterator]();
   }
 
-  /** What a lazy set was built by and of; infinite sets are equal exactly if these are. */
+  /** The operator that built a lazy set. Two infinite sets are equal exactly if their operators and `parts` are. */
   protected get constructedBy(): string {
     return '';
   }

@@ -13,14 +13,14 @@ import { isSubset } from './subset.ts';
 import type { Value } from './value.ts';
 
 export const FILTER = '{x \\in S : P} as P';
-/** Sets at most this many times smaller than the other operand are added or removed element by element. */
+/** An operand this many times smaller than the other is added or removed element by element. */
 const MERGE_FACTOR = 16;
-/** So many elements are kept between two looks at the memory that they take. */
+/** The number of elements collected between memory checks. */
 const CHECKED_EVERY = 1 << 16;
-/** Nobody waits for a filter of more elements. */
+/** Filtering a larger set would take too long. */
 const MOST_VISITED = 2 ** 32;
 
-/** A set given to an operator; `form` is how the operator is written. */
+/** Checks that an operand is a set. `form` shows the operator in the error message. */
 export function operand(v: Value, form: string, at?: Site): TlaSet {
   if (v instanceof TlaSet) return v;
   return fail('not-a-set', `A set was expected in ${form}, but instead it is: {0}`, [v], at);
@@ -31,7 +31,7 @@ function enumerated(set: TlaSet, at?: Site): EnumeratedSet {
   return set instanceof EnumeratedSet ? set : EnumeratedSet.ofSorted(set.toArray(at));
 }
 
-/** What a predicate answers; `form` is where it stands. */
+/** Checks that a predicate returned a boolean. `form` shows the expression in the error message. */
 export function isTrue(answer: Value, form: string, at?: Site): boolean {
   if (typeof answer === 'boolean') return answer;
   return fail('not-a-boolean', `A boolean was expected in ${form}, but instead it is: {0}`, [answer], at);
@@ -57,7 +57,7 @@ export function subsetOf(a: Value, b: Value, at?: Site): boolean {
 
 // ---- combination
 
-/** `S \cup T`; O(log n) per element of a small operand. As in TLC, what is joined with the empty set is not looked at. */
+/** `S \cup T`, in O(log n) per element of a small operand. As in TLC, if one operand is empty the other is not checked. */
 export function union(a: Value, b: Value, at?: Site): Value {
   if (
     a instanceof TlaSet ? !(b instanceof TlaSet) && isKnownEmpty(a) : b instanceof TlaSet && isKnownEmpty(b)
@@ -242,7 +242,7 @@ export function mappedValues(set: Value, body: (x: Value) => Value, at?: Site): 
   if (listed !== null) {
     for (let i = 0; i < listed.length; i++) values.push(body(listed[i] as Value));
   } else {
-    // The elements are not kept, only what becomes of each.
+    // Only the results are stored, not the elements.
     base.checkListable(base.size, at, 0);
     base.some((x) => {
       values.push(body(x));
@@ -272,7 +272,7 @@ function forEachCombination(sets: readonly Value[], visit: (xs: Value[]) => void
 
 // ---- quantifiers and choice
 
-/** The first element in canonical order of which the predicate says what is wanted. */
+/** The first element, in canonical order, for which the predicate returns `wanted`. */
 function firstWhere(
   base: TlaSet,
   predicate: (x: Value) => Value,

@@ -1,4 +1,4 @@
-/** Where an expression stands in the specification; lines and columns count from 1. */
+/** The position of an expression in the spec. Lines and columns start at 1. */
 export interface Site {
   readonly file: string;
   readonly line: number;

@@ -6,7 +6,7 @@ import { compare } from './value.ts';
 /** Position of x in an array in canonical order, or `~p` where p is the position at which it would be inserted. */
 export function searchSorted(sorted: readonly Value[], x: Value): number {
   if (typeof x === 'number') {
-    // Integers are often consecutive, and then the first says where the others are.
+    // Integers are often consecutive, so try the offset from the first one.
     const first = sorted[0];
     if (typeof first === 'number') {
       const position = x - first;
@@ -34,7 +34,7 @@ export function checkNeighbours(sorted: readonly Value[], position: number, x: V
   if (position < sorted.length) equals(x, sorted[position] as Value, at);
 }
 
-/** Shorter arrays are sorted by insertion: the library's sort costs more than their comparisons. */
+/** Shorter arrays use insertion sort, because the overhead of `Array.sort` exceeds the cost of their comparisons. */
 const INSERTION_LIMIT = 16;
 
 function sortShort(values: Value[]): void {
@@ -49,12 +49,12 @@ function sortShort(values: Value[]): void {
   }
 }
 
-/** The distinct values of an array in canonical order; incomparable values are an error. Leaves its argument alone. */
+/** Returns the distinct values in canonical order, as a new array. Throws on incomparable values. */
 export function sortDistinct(values: readonly Value[], at?: Site): Value[] {
   return sortDistinctOwned(values.slice(), at);
 }
 
-/** The same in place; answers its argument. */
+/** Like `sortDistinct`, but in place. Returns its argument. */
 export function sortDistinctOwned(values: Value[], at?: Site): Value[] {
   if (values.length < 2) return values;
   if (values.length <= INSERTION_LIMIT) sortShort(values);
@@ -68,7 +68,6 @@ export function sortDistinctOwned(values: Value[], at?: Site): Value[] {
   return values;
 }
 
-/** An array with x inserted at a position. */
 export function withInserted(values: readonly Value[], position: number, x: Value): Value[] {
   const result = new Array<Value>(values.length + 1);
   for (let i = 0; i < position; i++) result[i] = values[i] as Value;
@@ -77,7 +76,6 @@ export function withInserted(values: readonly Value[], position: number, x: Valu
   return result;
 }
 
-/** An array without what is at a position. */
 export function withRemoved(values: readonly Value[], position: number): Value[] {
   const result = new Array<Value>(values.length - 1);
   for (let i = 0; i < position; i++) result[i] = values[i] as Value;

@@ -66,7 +66,7 @@ function rebalance(key: Value, value: Value, left: Tree, right: Tree): TreeNode 
   return node(key, value, left, right);
 }
 
-/** Without these code units in one of two strings, JavaScript orders them by code point, and much faster than a loop does. */
+/** If either string lacks these code units, JavaScript's `<` orders them by code point, much faster than a loop. */
 const HIGH_UNITS = /[\ud800-\uffff]/;
 
 function isPlainString(key: Value): boolean {
@@ -111,7 +111,10 @@ export function insertNode(tree: Tree, key: Value, value: Value): TreeNode {
     : rebalance(tree.key, tree.value, tree.left, insertNode(tree.right, key, value));
 }
 
-/** The tree with another value at a key that it has; null if it lacks the key. Sizes stay, so only the nodes on the path are looked at. */
+/**
+ * Replaces the value at a key, or returns null if the key is absent. Sizes do not change, so only the search path is
+ * visited.
+ */
 export function replaceValue(tree: Tree, key: Value, value: Value, isPlain = isPlainString(key)): Tree {
   if (tree === null) return null;
   const order = orderOf(key, isPlain, tree.key);
@@ -162,7 +165,7 @@ export function treeFromSorted(keys: readonly Value[], values: readonly Value[])
   return build(0, keys.length);
 }
 
-/** Visits the nodes in order until the visitor answers true; says whether it did. */
+/** Visits the nodes in order until `visit` returns true, like `Array.some`. */
 export function visitNodes(tree: Tree, visit: (node: TreeNode) => boolean): boolean {
   if (tree === null) return false;
   return visitNodes(tree.left, visit) || visit(tree) || visitNodes(tree.right, visit);

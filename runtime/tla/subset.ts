@@ -5,7 +5,7 @@ import type { TlaSet } from './set.ts';
 import type { Site } from './site.ts';
 import { sameValue } from './value.ts';
 
-/** Whether every element of a is one of b; enumerates a unless it can see the answer. */
+/** `a \subseteq b`. Enumerates a unless a shortcut applies. */
 export function isSubset(a: TlaSet, b: TlaSet, at?: Site): boolean {
   if (a === b) return true;
   if (a.size === Infinity) {

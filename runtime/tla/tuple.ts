@@ -33,7 +33,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     return new TlaTuple(items.length, null, List(items));
   }
 
-  /** For the constant `emptyTuple` alone. */
+  /** Only for creating `emptyTuple`. */
   static makeEmpty(): TlaTuple {
     return new TlaTuple(0, [], null);
   }
@@ -46,7 +46,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     return this.length;
   }
 
-  /** The element at a 0-based position; undefined outside. */
+  /** The element at a 0-based position, or undefined if it is out of range. */
   at(position: number): Value | undefined {
     if (this.#items !== null) return this.#items[position];
     return position < 0 ? undefined : (this.#list as List<Value>).get(position);
@@ -87,7 +87,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     return result;
   }
 
-  /** The tuple with another element at a 0-based position inside it. */
+  /** Returns a copy with a new element at a valid 0-based position. */
   with(position: number, x: Value): TlaTuple {
     let result: TlaTuple;
     if (this.#items === null) {
@@ -127,7 +127,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     return result;
   }
 
-  /** Without the first element: the start of the running hash takes its place. */
+  /** Derives the tail's hash by replacing the first element's contribution with the initial hash. */
   #hashOfTail(lane: Lane): number {
     const withFirst = combine(HASH_START, hashInLane(this.at(0) as Value, lane), lane);
     const weight = weightAfter(this.length - 1, lane);
@@ -140,7 +140,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     if (this.length === 0) return other;
     if (this.#items !== null && other.#items !== null) return TlaTuple.of(this.#items.concat(other.#items));
     if (other.length === 1) return this.append(other.valueAt(0));
-    // Between the limits either form occurs, so that the longer operand need not be the tree.
+    // Both representations occur between the two limits, so the longer operand may be the array.
     if (this.#list !== null && (other.#list === null || this.length >= other.length)) {
       return TlaTuple.#ofList(this.#list.concat(other.toArray()));
     }

@@ -2,7 +2,7 @@ import { hashOf } from './hash.ts';
 import type { Value } from './value.ts';
 import { sameValue } from './value.ts';
 
-/** A mutable map whose keys are TLA+ values; any two values may stand side by side, those TLC calls incomparable too. */
+/** A mutable map keyed by TLA+ values. It accepts keys that TLC considers incomparable. */
 export class ValueMap<T> {
   private readonly simple = new Map<Value, T>();
   private readonly buckets = new Map<number, [Value, T][]>();

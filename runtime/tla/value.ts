@@ -1,16 +1,15 @@
 import type { Site } from './site.ts';
 
 /**
- * The type of all TLA+ values and what the classes of values have in common.
+ * Any TLA+ value.
  *
- * Booleans, integers and strings are the JavaScript ones; everything else is a TlaObject. Values are
- * immutable, and equal values have one form (see canonicalFunction for tuples, records and functions),
- * except that sets and recursive functions may still be unevaluated: they compare, hash and print as what
- * they stand for.
+ * Booleans, integers and strings are JavaScript primitives, and everything else is a TlaObject. Values are immutable.
+ * Equal values have one canonical form (see canonicalFunction for tuples, records and functions). The exceptions are
+ * lazy sets and recursive functions, which compare, hash and print like their evaluated form.
  */
 export type Value = boolean | number | string | TlaObject;
 
-/** `kind >> 4` is the rank of a value's type in the total order, the rest tells the classes apart. */
+/** `kind >> 4` is the rank of a value's type in the total order. The low bits identify the class. */
 export const Kind = {
   ModelValue: 0x00,
   Tuple: 0x40,
@@ -25,12 +24,12 @@ export const Kind = {
 export const Rank = { ModelValue: 0, Boolean: 1, Integer: 2, String: 3, Function: 4, Set: 5 } as const;
 
 /**
- * Fields are only declared (`declare`), here and in TlaSet: V8 defines the class fields of a base class with many
- * subclasses through a slow path that would make every object cost a microsecond instead of 20 ns.
+ * Fields use `declare`, here and in TlaSet. V8 defines the class fields of a base class with many subclasses on a slow
+ * path, which would make each object cost a microsecond instead of 20 ns.
  */
 export abstract class TlaObject {
   declare readonly kind: number;
-  /** Caches of the two hash lanes, 0 while unknown; their meaning is the subclass's own. */
+  /** Caches for the two hash lanes, 0 until computed. Each subclass decides what they hold. */
   declare protected lane0: number;
   declare protected lane1: number;
 
@@ -42,7 +41,7 @@ export abstract class TlaObject {
 
   /** Total order among objects of the same rank; never throws. */
   abstract compareTo(other: TlaObject): number;
-  /** TLA+ equality with an object of the same rank; `at` is where, for the error of incomparable nested values. */
+  /** TLA+ equality with an object of the same rank. `at` locates the error if nested values are incomparable. */
   abstract equalTo(other: TlaObject, at: Site | undefined): boolean;
   /** 32-bit hash; the two lanes are independent. */
   abstract hash(lane: Lane): number;
@@ -52,7 +51,7 @@ export abstract class TlaObject {
 
 export type Lane = 0 | 1;
 
-export function rankOf(v: Value): number {
+function rankOf(v: Value): number {
   switch (typeof v) {
     case 'object':
       return v.kind >> 4;

@@ -12,14 +12,14 @@ export function bagAdd(bag: Value, x: Value, at?: Site): Value {
   return withCopies(before, x, copies(before, x, at) + 1, at);
 }
 
-/** `BagRemove(B, x)`: one copy of x less, if there is one. */
+/** `BagRemove(B, x)`: removes one copy of x, if there is one. */
 export function bagRemove(bag: Value, x: Value, at?: Site): Value {
   const before = asBag(bag, 'BagRemove', at);
   const count = copies(before, x, at);
   return count === 0 ? before : withCopies(before, x, count - 1, at);
 }
 
-/** `BagRemoveAll(B, x)`: no copy of x. */
+/** `BagRemoveAll(B, x)`: removes every copy of x. */
 export function bagRemoveAll(bag: Value, x: Value, at?: Site): Value {
   const before = asBag(bag, 'BagRemoveAll', at);
   return copies(before, x, at) === 0 ? before : withCopies(before, x, 0, at);

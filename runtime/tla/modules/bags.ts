@@ -1,4 +1,4 @@
-/** The standard module Bags: a bag is a function from its elements to how many copies there are. */
+/** The standard module Bags. A bag is a function from elements to their counts. */
 import { asSet } from '../coerce.ts';
 import { makeSet } from '../enumerated-set.ts';
 import { fail } from '../errors.ts';
@@ -21,7 +21,6 @@ export type Bag = TlaFunctionLike;
 
 export const emptyBag: TlaTuple = emptyTuple;
 
-/** A value as a bag. */
 export function asBag(v: Value, operator: string, at?: Site): Bag {
   const f = v instanceof TlaFunctionLike ? v.evaluated() : undefined;
   if (f !== undefined && hasPositiveCounts(f)) return f;
@@ -38,7 +37,7 @@ function hasPositiveCounts(f: TlaFunctionLike): boolean {
   return true;
 }
 
-/** Copies of x in a bag; an x incomparable with the elements is an error. */
+/** Counts the copies of x. Throws if x is incomparable with the elements. */
 export function copies(bag: Bag, x: Value, at?: Site): number {
   const count = bag.get(x);
   if (count !== undefined) return count as number;
@@ -46,7 +45,7 @@ export function copies(bag: Bag, x: Value, at?: Site): number {
   return 0;
 }
 
-/** The bag with another number of copies of x, 0 to remove it. */
+/** Returns a bag with `count` copies of x. A count of 0 removes it. */
 export function withCopies(bag: Bag, x: Value, count: number, at?: Site): Bag {
   if (count === 0) return withoutKey(bag, x);
   return mergeFunctions(singletonFunction(x, count), bag, at) as Bag;

@@ -5,7 +5,7 @@ import { currentSurroundings } from '../hooks.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
 
-/** Parsed files by path. A spec may name its log in every step. */
+/** Caches parsed files by path, because a spec may refer to its log in every step. */
 const parsedFiles = new WeakMap<
   Surroundings,
   Map<string, { readonly format: string; readonly value: Value }>
@@ -66,7 +66,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The lines of a text, whatever ends them. */
+/** Splits text into lines, accepting any line ending. */
 export function linesOf(text: string): readonly string[] {
   const lines = text.split(/\r\n|\r|\n/);
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;

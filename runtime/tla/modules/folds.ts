@@ -1,4 +1,4 @@
-/** The operators of the community module Folds, and what other modules fold with. */
+/** The community module Folds, and fold helpers for the other modules. */
 import { asSet } from '../coerce.ts';
 import { fail } from '../errors.ts';
 import type { TlaSet } from '../set.ts';

@@ -23,12 +23,12 @@ export function restrict(f: Value, set: Value, at?: Site): Value {
   return makeFunction(set, (x) => applyFunction(f, x, at), at);
 }
 
-/** `RestrictDomain(f, P)`: where the argument satisfies P. */
+/** `RestrictDomain(f, P)`: keeps the pairs whose argument satisfies P. */
 export function restrictDomain(f: Value, predicate: Operator1, at?: Site): Value {
   return restrict(f, setFilter(domain(f, at), predicate, at), at);
 }
 
-/** `RestrictValues(f, P)`: where the value satisfies P. */
+/** `RestrictValues(f, P)`: keeps the pairs whose value satisfies P. */
 export function restrictValues(f: Value, predicate: Operator1, at?: Site): Value {
   return restrictDomain(f, (x) => predicate(applyFunction(f, x, at)), at);
 }
@@ -49,7 +49,7 @@ export function pointwise(op: Operator2, f: Value, g: Value, at?: Site): Value {
   return makeFunction(domain(f, at), (x) => op(applyFunction(f, x, at), applyFunction(g, x, at)), at);
 }
 
-/** `Inverse(f, S, T)`: for each element of T one of S that f takes to it, an arbitrary one if there is none. */
+/** `Inverse(f, S, T)`: maps each element of T to a preimage in S, or to an arbitrary element if it has none. */
 export function inverse(f: Value, from: Value, to: Value, at?: Site): Value {
   const values = range(f, at);
   return makeFunction(

@@ -1,4 +1,4 @@
-/** The standard module Randomization, as far as it draws from sets that can be enumerated. */
+/** The standard module Randomization, for enumerable sets. */
 import { asInteger } from '../coerce.ts';
 import { EnumeratedSet, makeSet } from '../enumerated-set.ts';
 import { fail } from '../errors.ts';
@@ -15,7 +15,8 @@ export function randomSubset(size: Value, set: Value, at?: Site): TlaSet {
   const count = elementCount(set, at);
   if (wanted < 0 || wanted > count)
     return fail('not-in-domain', 'RandomSubset cannot take {0} elements out of {1}', [size, set], at);
-  // Floyd's sampling: for each of the last k places, a place up to it that is not taken, or itself.
+  // Floyd's sampling: for each of the last k indices, draw an index up to it. If that one is taken, use the index
+  // itself.
   const places = new Set<number>();
   for (let last = count - wanted; last < count; last++) {
     const place = Math.floor(random() * (last + 1));

@@ -73,7 +73,7 @@ export function allSubSeqs(s: Value, at?: Site): TlaSet {
   );
 }
 
-/** First position, from the given one on, at which s occurs in t; 0 if it does not. */
+/** The first index of s in t, starting at `from`, or 0 if there is none. */
 function positionOf(s: Value, t: Value, from: number, at?: Site): number {
   const length = len(s, at);
   for (let i = from; i + length - 1 <= len(t, at); i++) {
@@ -82,7 +82,7 @@ function positionOf(s: Value, t: Value, from: number, at?: Site): number {
   return 0;
 }
 
-/** `IndexFirstSubSeq(s, t)`: where s first occurs in t; an error if it does not. */
+/** `IndexFirstSubSeq(s, t)`: the first index of s in t. Throws if there is none. */
 export function indexFirstSubSeq(s: Value, t: Value, at?: Site): number {
   const found = positionOf(s, t, 1, at);
   return found > 0 ? found : fail('no-choice', '{0} does not occur in {1}', [s, t], at);
@@ -101,7 +101,7 @@ export function replaceFirstSubSeq(r: Value, s: Value, t: Value, at?: Site): Val
   return found === 0 ? t : replaceSubSeqAt(found, r, s, t, at);
 }
 
-/** `ReplaceAllSubSeqs(r, s, t)`: t with r in place of every s, from the left; an empty s stands before every element. */
+/** `ReplaceAllSubSeqs(r, s, t)`: replaces every s in t with r, left to right. An empty s matches before every element. */
 export function replaceAllSubSeqs(r: Value, s: Value, t: Value, at?: Site): Value {
   if (equals(s, t, at)) return r;
   const length = len(s, at);

@@ -1,4 +1,4 @@
-/** The community module SequencesExt, without what searches and replaces subsequences (sequences-ext-search.ts). */
+/** The community module SequencesExt. Its search and replace operators are in sequences-ext-search.ts. */
 import { asInteger, asSet, asTuple } from '../coerce.ts';
 import { EnumeratedSet, makeSet } from '../enumerated-set.ts';
 import { equals } from '../equality.ts';
@@ -38,7 +38,7 @@ export function setToSeq(set: Value, at?: Site): TlaTuple {
   return TlaTuple.of(asSet(set, at).toArray(at));
 }
 
-/** `SetToSeqs(S)`: all orders of the elements. */
+/** `SetToSeqs(S)`: all permutations of the elements. */
 export function setToSeqs(set: Value, at?: Site): TlaSet {
   const orders = ordersOf(asSet(set, at).toArray(at));
   return EnumeratedSet.ofSorted(orders.map((order) => TlaTuple.of(order)));
@@ -49,7 +49,7 @@ export function setToSortSeq(set: Value, before: Operator2, at?: Site): TlaTuple
   return sortSeq(setToSeq(set, at), before, at);
 }
 
-/** `SetToAllKPermutations(S)`: all orders of all subsets. */
+/** `SetToAllKPermutations(S)`: all permutations of all subsets. */
 export function setToAllKPermutations(set: Value, at?: Site): TlaSet {
   const found: Value[] = [];
   const extend = (chosen: readonly Value[], rest: readonly Value[]): void => {
@@ -86,7 +86,7 @@ export function reverse(s: Value, at?: Site): TlaTuple {
   return TlaTuple.of(items(s, at).toReversed());
 }
 
-/** `Remove(s, x)`: all of them. */
+/** `Remove(s, x)`: removes every occurrence. */
 export function remove(s: Value, x: Value, at?: Site): TlaTuple {
   return TlaTuple.of(items(s, at).filter((y) => !equals(x, y, at)));
 }
@@ -96,7 +96,7 @@ export function replaceAll(s: Value, old: Value, replacement: Value, at?: Site):
   return TlaTuple.of(items(s, at).map((x) => (equals(x, old, at) ? replacement : x)));
 }
 
-/** `InsertAt(s, i, x)`: before what is at i. */
+/** `InsertAt(s, i, x)`: inserts before index i. */
 export function insertAt(s: Value, index: Value, x: Value, at?: Site): Value {
   const before = asTuple(s, at);
   const i = asInteger(index, at);
@@ -134,7 +134,7 @@ export function snoc(s: Value, x: Value, at?: Site): Value {
   return asTuple(s, at).append(x);
 }
 
-/** `Front(s)`: all but the last; the empty sequence of the empty sequence. */
+/** `Front(s)`: all but the last element. `Front(<<>>)` is `<<>>`. */
 export function front(s: Value, at?: Site): Value {
   return subSeq(s, 1, len(s, at) - 1, at);
 }
@@ -144,7 +144,7 @@ export function last(s: Value, at?: Site): Value {
   return applyFunction(asTuple(s, at), len(s, at), at);
 }
 
-/** `SeqMod(a, b)`: as `%`, but from 1 to b. */
+/** `SeqMod(a, b)`: like `%`, but the result is in 1..b. */
 export function seqMod(a: Value, b: Value, at?: Site): Value {
   return modulo(a, b, at) || asInteger(b, at);
 }
@@ -210,12 +210,12 @@ export function foldSeq(op: Operator2, base: Value, s: Value, at?: Site): Value 
   return foldRightOver(op, items(s, at), base);
 }
 
-/** `FoldLeft(op, base, s)`: op(accumulated, x), from the first element on. */
+/** `FoldLeft(op, base, s)`: op(accumulated, x), starting at the first element. */
 export function foldLeft(op: Operator2, base: Value, s: Value, at?: Site): Value {
   return foldLeftOver(op, base, items(s, at));
 }
 
-/** `FoldRight(op, s, base)`: op(x, accumulated), from the last element on. */
+/** `FoldRight(op, s, base)`: op(x, accumulated), starting at the last element. */
 export function foldRight(op: Operator2, s: Value, base: Value, at?: Site): Value {
   return foldRightOver(op, items(s, at), base);
 }

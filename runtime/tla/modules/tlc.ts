@@ -1,4 +1,4 @@
-/** The standard modules TLC and TLCExt, as far as they mean something outside TLC. */
+/** The operators of the standard modules TLC and TLCExt that make sense outside TLC. */
 import { asSet, asTuple } from '../coerce.ts';
 import { EnumeratedSet } from '../enumerated-set.ts';
 import { abbreviate, fail, failAssertion } from '../errors.ts';
@@ -16,7 +16,7 @@ import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';
 import type { Operator2 } from './folds.ts';
 
-/** `Print(out, v)` prints both and is v. */
+/** `Print(out, v)` prints both arguments and returns v. */
 export function print(out: Value, v: Value): Value {
   printLine(`${toTlaString(out)}  ${toTlaString(v)}`);
   return v;
@@ -43,7 +43,7 @@ export function assertThat(condition: Value, message: Value, at?: Site): boolean
   return failAssertion(text, [], at);
 }
 
-/** All orders of the items, lexicographically by position. */
+/** All permutations of the items, in lexicographic order of their indices. */
 export function ordersOf(items: readonly Value[]): Value[][] {
   if (items.length === 0) return [[]];
   return items.flatMap((first, i) => ordersOf(items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
@@ -55,7 +55,7 @@ export function permutations(set: Value, at?: Site): TlaSet {
   return EnumeratedSet.ofSorted(ordersOf(items).map((values) => canonicalFunction(items, values)));
 }
 
-/** `SortSeq(s, Before)`; stable, so that a test that also holds for equal elements does no harm. */
+/** `SortSeq(s, Before)`. The sort is stable, and `Before` may be non-strict. */
 export function sortSeq(s: Value, before: Operator2, at?: Site): TlaTuple {
   const holds = (x: Value, y: Value): boolean => {
     const answer = before(x, y);
@@ -93,7 +93,7 @@ export function tlcEval(v: Value): Value {
 
 const registers = new Map<number | string, Value>();
 
-/** Forgets what TLCSet has set, so that one check does not see the registers of another. */
+/** Clears the registers of TLCSet, so that they do not leak from one check to the next. */
 export function clearRegisters(): void {
   registers.clear();
 }
@@ -103,7 +103,7 @@ export function isExitRequested(): boolean {
   return registers.get('exit') === true;
 }
 
-/** `TLCGet(i)`: what the process set before, or what the host says of the name. */
+/** `TLCGet(i)`: the value stored by TLCSet, or the host's statistic of that name. */
 export function tlcGet(register: Value, at?: Site): Value {
   const value = registerValue(register, at);
   return value ?? fail('unknown-register', 'TLCGet({0}) was undefined: nothing was set', [register], at);
@@ -135,14 +135,14 @@ export function tlcGetOrDefault(register: Value, otherwise: Value, at?: Site): V
   return registerValue(register, at) ?? otherwise;
 }
 
-/** `TLCGetAndSet(i, Op, v, default)`: sets Op(old, v) and is the old value. */
+/** `TLCGetAndSet(i, Op, v, default)`: stores Op(old, v) and returns the old value. */
 export function tlcGetAndSet(register: Value, op: Operator2, v: Value, otherwise: Value, at?: Site): Value {
   const old = tlcGetOrDefault(register, otherwise, at);
   tlcSet(register, op(old, v), at);
   return old;
 }
 
-/** `AssertEq(a, b)`: prints values that should be equal and are not. */
+/** `AssertEq(a, b)`: like `a = b`, but prints the values if they differ. */
 export function assertEq(a: Value, b: Value, at?: Site): boolean {
   if (equals(a, b, at)) return true;
   printLine(`AssertEq: ${toTlaString(a)} is not ${toTlaString(b)}`);
@@ -165,12 +165,12 @@ export function tlcNoOp(v: Value): Value {
   return v;
 }
 
-/** `TLCDefer(v)`: TLC evaluates v when the next state is complete. Here it is evaluated where it stands. */
+/** `TLCDefer(v)`: TLC evaluates v once the next state is complete. We evaluate it immediately. */
 export function tlcDefer(_v: Value): Value {
   return true;
 }
 
-/** `TLCCache(v, key)`: v. TLC keeps it to save time; here an argument is evaluated once anyway. */
+/** `TLCCache(v, key)` returns v. TLC caches it to save time, but we evaluate an argument only once anyway. */
 export function tlcCache(v: Value, _key: Value): Value {
   return v;
 }
