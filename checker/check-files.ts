@@ -24,15 +24,16 @@ export function startCrew(texts: SpecTexts, workers: number): Crew | undefined {
 }
 
 export interface CheckFilesOptions extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config'> {
-  /** Path of the .tla file; modules it extends are looked for beside it. */
+  /** Path of the .tla file. The modules that it extends must be in the same folder. */
   readonly spec: string;
-  /** Path of the TLC configuration file; without it the spec is checked for deadlock and what the options ask for. */
+  /** Path of the TLC configuration file. Without one, only deadlock and the formulas in these options are checked. */
   readonly config?: string;
 }
 
 /**
- * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`. Throws SpecProblem if the spec or its
- * configuration does not make sense, and what the file system throws; a file that is no text in UTF-8 or UTF-16 is an Error too.
+ * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`.
+ * Throws SpecProblem if the spec or its configuration is invalid. Also throws if a file cannot be read, or is not UTF-8
+ * or UTF-16 text.
  */
 export async function check(options: CheckFilesOptions): Promise<CheckReport> {
   const folder = dirname(options.spec);

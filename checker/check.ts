@@ -21,36 +21,39 @@ import type { Checkpoint, SearchOptions, SearchOutcome, StateGraph, TimedProgres
 import { minimizeFinding, minimizeNotes } from './minimize-finding.ts';
 import type { TraceExpression } from './trace/index.ts';
 
-/** A spec with its configuration, as texts. */
+/** The source text of a spec and its configuration. */
 export interface SpecTexts {
   readonly source: Source;
   readonly findModule: FindModule;
-  /** Undefined: no configuration file. */
+  /** Undefined if there is no configuration file. */
   readonly config: Source | undefined;
   /** Added to the configuration: names (or expressions) of invariants and properties, and `N = 3` or `N <- M`. */
   readonly invariants?: readonly string[];
   readonly properties?: readonly string[];
   readonly constants?: readonly string[];
-  /** FALSE: as `CHECK_DEADLOCK FALSE` in the configuration. */
+  /** `false` has the effect of `CHECK_DEADLOCK FALSE` in the configuration. */
   readonly deadlock?: boolean;
-  /** Gives a specification without an algorithm integers of 53 bits, which algorithms always have, instead of TLC's 32. */
+  /** Gives a plain TLA+ spec 53-bit integers instead of TLC's 32-bit ones. Algorithms always have 53 bits. */
   readonly bigIntegers?: boolean | undefined;
-  /** The files, environment and clock that the spec sees; by default those of the process. Other threads cannot share these, so one searches. */
+  /**
+   * The files, environment and clock that the spec sees. Default: those of the process. Threads cannot share them, so
+   * setting this limits the search to one thread.
+   */
   readonly surroundings?: Surroundings | undefined;
 }
 
-/** A model, and what the configuration says of it that is not part of the model. */
+/** A compiled model, together with its configuration. */
 export interface PreparedModel {
   readonly model: Model;
   readonly config: Config;
-  /** Equal only if all texts are: of the spec, the modules it extends, the configuration and what was added to it. */
+  /** Identifies the source text: the spec, the modules it extends, the configuration and its overrides. */
   readonly identity: string;
-  /** How other threads make the same model. */
+  /** Lets other threads build the same model. */
   readonly recipe: SpecRecipe;
   readonly surroundings?: Surroundings | undefined;
 }
 
-/** Compiles a spec under its configuration. `value` is undefined if something is wrong with either. */
+/** Compiles a spec under its configuration. `value` is undefined if either has errors. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
   const { deadlock, surroundings } = texts;
   const parsed =
@@ -94,33 +97,33 @@ export function beginRun({ surroundings }: PreparedModel, workers = 1): number {
 export interface CheckOptions {
   /** Breadth-first, the default, finds shortest counterexamples. */
   readonly order?: 'breadth-first' | 'depth-first';
-  /** States on longer paths are not visited; initial states are at 1. */
+  /** The depth limit. Initial states have depth 1. */
   readonly maximumDepth?: number;
-  /** Threads that search; 1 unless said otherwise. One searches in any case where several cannot. */
+  /** The number of search threads. Default: 1. A search that cannot run in parallel uses one thread regardless. */
   readonly workers?: number;
-  /** Where states go when memory is short, with one thread and with several. */
+  /** Storage for the frontier when memory runs low: `spill` for one thread, `workerSpill` for several. */
   readonly spill?: SearchOptions['spill'];
   readonly workerSpill?: ParallelOptions['spill'];
   /** See `startCrew`. */
   readonly crew?: Crew | undefined;
   /** Expressions to show in every state of a counterexample. */
   readonly traceExpressions?: readonly string[];
-  /** Look for a shorter counterexample; of interest where the search is not breadth-first. */
+  /** Tries to shorten the counterexample. Useful after a depth-first search. */
   readonly minimize?: boolean;
   readonly keepGraph?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: TimedProgress) => void;
-  /** Saves the search when it is stopped, or goes on with one that was. */
+  /** Saves the search when it is stopped, or resumes a saved search. */
   readonly checkpoint?: Omit<Checkpoint, 'identity'>;
 }
 
 export interface Checked {
   readonly report: CheckReport;
-  /** If it was asked for. */
+  /** Present with `keepGraph`, or if liveness checking needed it. */
   readonly graph: StateGraph | undefined;
 }
 
-/** Explores a model and says what it found. */
+/** Explores a model and returns the report. */
 export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
   const begin = performance.now();
   const { model, config, identity, recipe } = prepared;
@@ -162,7 +165,7 @@ export async function checkModel(prepared: PreparedModel, options: CheckOptions 
   return { report: { ...report, explanation: explain({ model, recipe }, report) }, graph };
 }
 
-/** Explores; where a specification gave other states the second time because of what it reads of registers, that is a problem of its own. */
+/** Explores the model. Throws SpecProblem if a counterexample cannot be rebuilt because steps read TLC registers. */
 async function explored(model: Model, options: ExploreOptions): Promise<Exploration> {
   try {
     return await explore(model, options);
@@ -206,7 +209,10 @@ function reportOf(
   };
 }
 
-/** What is shown of every state: the configuration's ALIAS instead of the variables, and what was asked for besides. Throws SpecProblem. */
+/**
+ * The expressions to show in each state of a trace: the configuration's ALIAS, which replaces the variables, and
+ * `texts`. Throws SpecProblem.
+ */
 export function traceExpressions(
   model: Model,
   { alias }: Config,
@@ -218,7 +224,7 @@ export function traceExpressions(
   return [{ name: text, isAlias: true, evaluate: traceExpression(model, text, span) }, ...asked];
 }
 
-/** `at` is where a configuration has the expression. */
+/** `at` is the position of the expression in the configuration, if it comes from there. */
 function traceExpression(model: Model, text: string, at: Span | undefined): TraceExpression['evaluate'] {
   try {
     return model.traceExpression(text);
@@ -231,7 +237,7 @@ function traceExpression(model: Model, text: string, at: Span | undefined): Trac
   }
 }
 
-/** Something is wrong with a spec or its configuration. The message shows what, where. */
+/** A spec or its configuration is invalid. The message holds the rendered diagnostics. */
 export class SpecProblem extends Error {
   readonly diagnostics: readonly Diagnostic[];
 

@@ -11,7 +11,7 @@ import type { CheckReport } from './report.ts';
 import type { Place } from './trace/index.ts';
 import { placeOf } from './trace/index.ts';
 
-/** The part of a formula that makes it FALSE, with the values that make it so. Values are texts in TLA+'s notation. */
+/** The subformula that makes a formula FALSE, with the relevant values in TLA+ notation. */
 export interface ExplainedPart {
   readonly text: string;
   readonly place: Place;
@@ -20,28 +20,28 @@ export interface ExplainedPart {
   readonly values: readonly { readonly name: string; readonly value: string }[];
 }
 
-/** An `await` that is FALSE, or the set of a `with` that is empty. */
+/** An `await` whose condition is FALSE, or a `with` whose set is empty. */
 export interface ExplainedWait extends ExplainedPart {
   readonly kind: 'await' | 'with';
-  /** Choices of the step that end here; `values` are those of the first. */
+  /** The number of choice combinations that block here. `values` come from the first. */
   readonly attempts: number;
 }
 
-/** A process that has not ended, and where it waits. */
+/** An unfinished process and the label at which it is blocked. */
 export interface ExplainedProcess {
   readonly process: string;
   readonly self: string | null;
   readonly label: string;
   readonly place: Place;
-  /** Empty if the algorithm could take the step, and the specification leaves it out. */
+  /** Empty if the algorithm could take the step but the specification excludes it. */
   readonly waitsFor: readonly ExplainedWait[];
 }
 
-/** Why the last state of a trace is wrong. */
+/** Explains the violation in the last state of a trace. */
 export interface Explanation {
-  /** Of a deadlock. */
+  /** The blocked processes of a deadlock. */
   readonly waiting: readonly ExplainedProcess[];
-  /** Of an invariant, an assumption, or a property that a single state or step violates. */
+  /** Set for an invariant, an assumption, or a property that a single state or step violates. */
   readonly falsePart: ExplainedPart | undefined;
 }
 
@@ -49,8 +49,8 @@ type Explained = Pick<CheckReport, 'result' | 'violated' | 'place' | 'path'>;
 type Explainable = Pick<PreparedModel, 'model' | 'recipe'>;
 
 /**
- * Explains what a check of the model has found; undefined where the message of the report says it all. Never throws: the verdict is worth more than its
- * explanation.
+ * Explains a violation. Returns undefined if there is nothing to add to the report's message. Never throws, because the
+ * verdict matters more than its explanation.
  */
 export function explain(prepared: Explainable, report: Explained): Explanation | undefined {
   try {
@@ -60,7 +60,7 @@ export function explain(prepared: Explainable, report: Explained): Explanation |
   }
 }
 
-/** The same, but that it throws if there is a defect in it. */
+/** Like `explain`, but lets internal errors propagate. */
 export function explained(prepared: Explainable, report: Explained): Explanation | undefined {
   const { model } = prepared;
   const { result, violated, place, path } = report;
@@ -138,7 +138,7 @@ function explainedPart({ span, value, values }: DecisivePart): ExplainedPart {
     value,
     values: values
       .map((named) => ({ name: named.name, value: toTlaString(named.value) }))
-      // Nat is Nat.
+      // Omit trivial bindings such as `Nat = Nat`.
       .filter((named) => named.name !== named.value),
   };
 }

@@ -17,18 +17,17 @@ import type {
 } from './search/index.ts';
 import { Search, safetyChecksOf, supervise, tellingMemory } from './search/index.ts';
 
-/** How a model is to be explored. */
 export interface ExploreOptions {
   readonly order: 'breadth-first' | 'depth-first';
   readonly maximumDepth: number | undefined;
   readonly spill: SearchOptions['spill'] | undefined;
-  /** Threads that are to search, how each makes its model, and where its states go when memory is short. */
+  /** The number of search threads. Each builds its model from `recipe`, and uses `workerSpill` when memory runs low. */
   readonly workers: number;
   readonly recipe: ModelRecipe;
   readonly workerSpill: ParallelOptions['spill'];
-  /** Threads that make their models already. */
+  /** Threads that are already building their models. */
   readonly crew: Crew | undefined;
-  /** Keep the state graph, for whoever wants to see it. */
+  /** Returns the state graph to the caller. */
   readonly keepGraph: boolean;
   /** Stops the search; its result is then `incomplete`. */
   readonly signal: AbortSignal | undefined;
@@ -36,7 +35,7 @@ export interface ExploreOptions {
   readonly checkpoint: Checkpoint | undefined;
 }
 
-/** A search for properties of whole behaviours keeps the graph of all states, and is neither saved nor resumed. */
+/** A search that keeps the state graph, as liveness checking does, cannot be saved or resumed. */
 export class NotSaveable extends Error {
   constructor(properties: readonly string[]) {
     const why =
@@ -52,12 +51,12 @@ export interface Exploration {
   readonly finding: Finding;
   readonly outcome: SearchOutcome;
   readonly graph: StateGraph | undefined;
-  /** Threads that searched. */
+  /** The number of threads actually used. */
   readonly workers: number;
   readonly notes: readonly string[];
 }
 
-/** Explores the states, then checks on their graph what is about whole behaviours. */
+/** Explores the states, then checks the temporal properties on the state graph. */
 export async function explore(model: Model, options: ExploreOptions): Promise<Exploration> {
   const { temporal } = safetyChecksOf(model);
   const recordGraph = options.keepGraph || temporal.length > 0;
@@ -97,7 +96,7 @@ export function figuresAfter(
   return { mode, distinct, generated, diameter: depth, level: depth, queue: 0, traces: 0, workers, seconds };
 }
 
-/** Several threads search breadth-first, and do not keep the graph. */
+/** The reason that the search cannot run in parallel, or undefined if it can. */
 function whyOneThread(model: Model, options: ExploreOptions, recordGraph: boolean): string | undefined {
   if (asksFigures(model))
     return 'TLCGet is asked for registers or figures, of which several would have different ones';
@@ -117,7 +116,7 @@ function supervisionOf({ signal, onProgress }: ExploreOptions): Supervision {
   };
 }
 
-/** Runs a search that TLCGet may be asked about. It is not while the search pauses: another may run then. */
+/** Runs a search and exposes its statistics to TLCGet. They are withdrawn during pauses, when another search may run. */
 async function tellingFigures(
   model: Model,
   search: Search,
@@ -157,7 +156,7 @@ async function tellingFigures(
 
 async function searchByThreads(model: Model, options: ExploreOptions): Promise<SearchOutcome> {
   const { checkpoint, crew, maximumDepth, workerSpill, workers, recipe } = options;
-  // Only assumptions ask for figures here, before there is anything to count.
+  // Only assumptions can call TLCGet here, and they run before the search starts.
   const nothing = { distinct: 0, generated: 0, queue: 0, diameter: 0, traces: 0, level: 0, seconds: 0 };
   setStatisticsSource((name) => figureOf(model, { ...nothing, mode: 'bfs', workers }, name));
   const found = parallelSearch(
@@ -205,7 +204,7 @@ function checkTemporal(
   finding: Finding,
 ): { readonly finding: Finding; readonly notes: readonly string[] } {
   const isIncomplete = finding.result === 'incomplete';
-  // A safety violation is reported alone, and nothing can be said where there is no state.
+  // Skip liveness after a safety violation, or if there are no states.
   if ((finding.result !== 'ok' && !isIncomplete) || graph.stateCount === 0) return { finding, notes: [] };
   const result = checkProperties(checkedFor(model, temporal), graph, { isIncomplete });
   const notes = livenessNotes(result);
@@ -215,7 +214,7 @@ function checkTemporal(
   return { finding: established ? finding : { ...finding, result: 'incomplete' }, notes };
 }
 
-/** What liveness needs of the model, with other properties. */
+/** The part of the model that liveness checking needs, with its properties replaced. */
 function checkedFor(model: Model, properties: readonly TemporalProperty[]): CheckedModel {
   const { steps, fairness, assumedFormulas, hasSymmetry, hasView } = model;
   return {

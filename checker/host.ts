@@ -1,4 +1,4 @@
-/** All that a check needs from Node. The browser build uses `host.browser.ts` instead. */
+/** Everything that the checker needs from Node. The browser build uses `host.browser.ts` instead. */
 import { createHash } from 'node:crypto';
 
 export {
@@ -7,12 +7,12 @@ export {
   processSurroundings as hostSurroundings,
 } from './parallel/index.ts';
 
-/** A name for a text that no other text has. */
+/** A collision-resistant hash of the text. */
 export function identityOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** Lets signals, timers and messages be served. */
+/** Yields to the event loop, so that signals, timers and messages are handled. */
 export function pause(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,9 +1,12 @@
 /**
- * `mpcal-ts/checker`: proves or refutes a spec. `check` reads a spec and its configuration and explores the states; the parts it is made of
- * are here too.
+ * `mpcal-ts/checker`: the model checker, the simulator and the log validator.
+ *
+ * Start reading at `check` in check-files.ts. It compiles a spec (`prepareModel`), explores it (explore.ts) and builds
+ * a report (report.ts). The files in this folder connect the subfolders, which do the work. Add an option to
+ * `CheckOptions` in check.ts, a report field to report.ts, and a caveat on an `ok` to limits-of-verdict.ts.
  */
 
-// All at once.
+// Entry points.
 export { check, startCrew } from './check-files.ts';
 export type { CheckFilesOptions } from './check-files.ts';
 export { checkModel, prepareModel, SpecProblem, traceExpressions } from './check.ts';
@@ -16,7 +19,7 @@ export { nothingClaimed } from './limits-of-verdict.ts';
 export { replayReport } from './replay-report.ts';
 export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report.ts';
 
-// Logs of programs.
+// Log validation.
 export { validateRun, validateTrace, withAssumptions } from './validate-trace.ts';
 export type { TraceSpec, ValidateTraceOptions } from './validate-trace.ts';
 export { readLogs } from './log-files.ts';

@@ -6,7 +6,10 @@ import { placeText } from './report.ts';
 import type { SearchStatistics } from './search/index.ts';
 import { placeOf } from './trace/index.ts';
 
-/** What no search of all states can go through: steps and formulas that draw at random. Initial values may: they are drawn once. */
+/**
+ * Rejects random operators in steps and formulas, which an exhaustive search cannot cover. Initial values may be
+ * random, because they are drawn once.
+ */
 export function drawsWhereAllCount({ impurities }: Model): readonly Diagnostic[] {
   if (impurities === undefined) return [];
   return [...impurities.steps, ...impurities.formulas].filter(isDraw).map(({ operator, span }) =>
@@ -24,7 +27,7 @@ function placesOf(uses: readonly ImpureUse[]): string {
   return uses.map(({ operator, span }) => `${operator} (${placeText(placeOf(span))})`).join(', ');
 }
 
-/** Takes back from an ok what was not established, and says what limits it. */
+/** Adds caveats to an `ok`, and downgrades it to `incomplete` if the initial states were drawn at random. */
 export function established(
   model: Model,
   finding: Finding,
@@ -38,14 +41,14 @@ export function established(
   return { finding: { ...finding, result: 'incomplete', message }, notes };
 }
 
-/** Where steps read registers, or figures of the search. */
+/** The expressions in steps that read TLC registers or search statistics. */
 export function readsOfRegisters({ impurities }: Model): readonly ImpureUse[] {
   return (impurities?.steps ?? []).filter(
     ({ operator, impurity }) => impurity === 'remembers' && operator !== 'TLCSet',
   );
 }
 
-/** What steps read of registers depends on what was explored before. */
+/** Warns that the values in registers depend on the order of exploration. */
 function registerNotes(model: Model): readonly string[] {
   const reads = readsOfRegisters(model);
   if (reads.length === 0) return [];
@@ -54,7 +57,7 @@ function registerNotes(model: Model): readonly string[] {
   ];
 }
 
-/** A search that never left the initial states. */
+/** Warns if the search never left the initial states. */
 function stepNotes(model: Model, { initial, distinct, generated }: SearchStatistics): readonly string[] {
   if (distinct > initial) return [];
   const isConstrained = model.constraints.length + model.actionConstraints.length > 0;
@@ -66,7 +69,7 @@ function stepNotes(model: Model, { initial, distinct, generated }: SearchStatist
 /** The beginning of the note that no invariant or property was checked. */
 export const nothingClaimed = 'No invariant or property was given';
 
-/** A check of nothing but what steps assert. */
+/** Warns if there was no invariant or property to check. */
 function claimNotes({ invariants, properties, possible = [], checksDeadlock }: Model): readonly string[] {
   if (invariants.length + properties.length + possible.length > 0) return [];
   const besides = checksDeadlock ? ', assertions and deadlock' : ' and assertions';

@@ -18,7 +18,7 @@ const mostLineCharacters = 1 << 26;
 /** A short line still costs the memory of an event. */
 const leastLineCost = 300;
 
-/** The files that paths name, each once. A folder stands for its .log, .jsonl and .ndjson files. */
+/** Expands paths to a list of distinct files. A folder contributes its .log, .jsonl and .ndjson files. */
 export function logFilesIn(paths: readonly string[]): readonly string[] {
   const files = paths.flatMap((path) => {
     if (!statSync(path).isDirectory()) return [path];
@@ -30,7 +30,7 @@ export function logFilesIn(paths: readonly string[]): readonly string[] {
   return [...new Map(files.map((file) => [resolve(file), file])).values()];
 }
 
-/** Reads files and folders of logs. Throws LogProblem, and the errors of the file system. */
+/** Reads log files and folders. Throws LogProblem or a file system error. */
 export function readLogs(
   paths: readonly string[],
   { maxMegabytes, nameOf = (path) => path }: ReadLogsOptions = {},
@@ -45,7 +45,7 @@ export function readLogs(
   let open = files;
   try {
     while (open.length > 0) {
-      // Reading in the order of time makes all logs end at the same moment if memory runs out.
+      // Read in time order, so that all logs are cut at the same moment if the budget runs out.
       const file = open.reduce((earliest, other) => (other.time < earliest.time ? other : earliest));
       const { parser } = file;
       const { log } = parser;

@@ -1,6 +1,6 @@
 import type { Surroundings } from '../runtime/tla/index.ts';
 
-/** Surroundings whose files are the entries of a map, which receives what the spec writes. `./log.ndjson` is the entry `log.ndjson`. */
+/** Surroundings that read and write files in a map. The path `./log.ndjson` has the key `log.ndjson`. */
 export function memorySurroundings(
   files: Map<string, string> = new Map(),
   environment: Readonly<Record<string, string>> = {},

@@ -5,7 +5,7 @@ import { safetyChecksOf } from './search/index.ts';
 import { minimize } from './trace/index.ts';
 import type { Target } from './trace/index.ts';
 
-/** A finding with the shortest behaviour that can be found for the same violation; infinite behaviours stay as they are. */
+/** Shortens the counterexample of a finding, keeping the same violation. Infinite behaviours are left unchanged. */
 export function minimizeFinding(model: Model, finding: Finding): Finding {
   if (asksFigures(model)) return finding;
   const { path } = finding;
@@ -14,7 +14,7 @@ export function minimizeFinding(model: Model, finding: Finding): Finding {
   return { ...finding, path: minimize(model, path, target).path };
 }
 
-/** Says why a trace was left as it is. */
+/** Explains why a trace was not shortened. */
 export function minimizeNotes(model: Model, { path }: Finding): readonly string[] {
   if (path === undefined || !asksFigures(model)) return [];
   return ['The trace was not minimized: TLCGet may have other values on a shorter one'];

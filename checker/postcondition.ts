@@ -5,7 +5,7 @@ import type { Finding } from './report.ts';
 import { placeText } from './report.ts';
 import { placeOf } from './trace/index.ts';
 
-/** Evaluates the model's postconditions after a search or simulation that found nothing wrong; the first that does not hold counts. */
+/** Evaluates the postconditions after a search or simulation that found no violation. Reports the first that fails. */
 export function withPostconditions(model: Model, finding: Finding, figures: Figures): Finding {
   return (model.postconditions ?? []).reduce(
     (judged, postcondition) =>
@@ -45,7 +45,10 @@ function withPostcondition(
   }
 }
 
-/** After a search of all states: the first predicate of `_POSSIBLE` that none of them satisfies is a violation. `reached` are the places of the others. */
+/**
+ * After an exhaustive search, reports the first `_POSSIBLE` predicate that no state satisfies. `reached` holds the
+ * indices of the satisfied ones.
+ */
 export function withPossible(model: Model, finding: Finding, reached: readonly number[]): Finding {
   const never = neverReached(model, reached)[0];
   if (finding.result !== 'ok' || never === undefined) return finding;

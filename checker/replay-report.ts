@@ -5,10 +5,10 @@ import type { RecordedTrace, ReplayOutcome, TraceExpression } from './trace/inde
 
 export type Replayed =
   | { readonly kind: 'reproduced'; readonly report: CheckReport }
-  /** The trace is no behaviour any more, or a harmless one; the message says which and why. */
+  /** The spec no longer allows the trace, or the trace no longer violates anything. The message explains which. */
   | { readonly kind: 'refuted'; readonly message: string };
 
-/** What following a recorded trace showed, as the report of a check that looked at this one behaviour. */
+/** Turns the outcome of a replay into a check report that covers this one behaviour. */
 export function replayReport(
   model: Model,
   recorded: RecordedTrace,

@@ -23,58 +23,58 @@ import type {
 
 export type CheckResult = 'ok' | 'assumption' | ViolationKind | 'incomplete';
 
-/** What was found, before it is told: a verdict with the behaviour that shows it. */
+/** A verdict and its counterexample, before they are formatted as a report. */
 export interface Finding {
   readonly result: CheckResult;
-  /** The invariant or property. */
+  /** The name of the violated invariant or property. */
   readonly violated: string | undefined;
-  /** Of a property: whether only an infinite behaviour can violate it. */
+  /** True if only an infinite behaviour can violate the property. */
   readonly isLiveness: boolean;
-  /** One sentence for people, and what an evaluation said. */
+  /** A one-sentence summary, including the evaluation error if there is one. */
   readonly message: string;
   readonly place: Place | undefined;
   readonly path: Path | undefined;
 }
 
-/** Of one label of one process. */
+/** Coverage of one label of one process. */
 export interface LabelCoverage {
   readonly process: string;
   readonly self: string | undefined;
   readonly label: string;
   readonly place: Place;
-  /** How often the step was taken, and how many states were first found by it. */
+  /** The number of times the step was taken. `newStates` counts the states that it discovered. */
   readonly taken: number;
   readonly newStates: number;
 }
 
-/** What a check established. */
+/** The result of a check or a simulation. */
 export interface CheckReport {
   readonly spec: string;
   readonly result: CheckResult;
   readonly violated: string | undefined;
   readonly isLiveness: boolean;
   readonly message: string;
-  /** Of the assumption that is violated. */
+  /** The source position of the violated assumption. */
   readonly place: Place | undefined;
-  /** Undefined if nothing was found, or if not even an initial state could be evaluated. */
+  /** Undefined if there is no violation, or if evaluation failed before the first state. */
   readonly trace: Trace | undefined;
-  /** Places in the model's steps and states: the trace for programs that go on with it. */
+  /** The trace as model states and step indices, for further processing. */
   readonly path: Path | undefined;
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
   readonly initial: number;
   readonly statistics: SearchStatistics | undefined;
-  /** Of a simulation: how many there were, and which one (from 0) found the violation. */
+  /** Simulations only: the number of walks, and the zero-based index of the walk that found the violation. */
   readonly walks: { readonly count: number; readonly violating: number | undefined } | undefined;
   readonly coverage: readonly LabelCoverage[];
-  /** What limits the verdict, in sentences. */
+  /** Caveats on the verdict, one sentence each. */
   readonly notes: readonly string[];
   readonly seconds: number;
   readonly workers: number;
-  /** Of a simulation. */
+  /** Simulations only. */
   readonly seed: number | undefined;
-  /** Why the last state of the trace is wrong, where more can be said than that. */
+  /** Details of the violation in the last state of the trace, if there are any. */
   readonly explanation?: Explanation | undefined;
 }
 
@@ -88,19 +88,19 @@ export interface JsonReport {
   readonly generated: number;
   readonly depth: number;
   readonly initial: number;
-  /** States of the trace; null without one. */
+  /** The number of states in the trace, or null if there is no trace. */
   readonly traceLength: number | null;
   readonly seconds: number;
   readonly workers: number;
   readonly seed: number | null;
-  /** Of a simulation. */
+  /** Simulations only. */
   readonly walks: number | null;
   readonly notes: readonly string[];
   readonly collisionProbability: number | null;
   readonly coverage: readonly LabelCoverage[];
-  /** Of a deadlock: every process that has not ended, and what it waits for. */
+  /** Deadlocks only: every unfinished process and the conditions that block it. */
   readonly waiting?: readonly ExplainedProcess[];
-  /** Of a violated invariant: the part that makes it FALSE. */
+  /** The subformula that makes a violated invariant FALSE. */
   readonly falsePart?: ExplainedPart;
   readonly trace: JsonTrace | null;
 }
@@ -138,7 +138,7 @@ const incompleteness: Readonly<Record<IncompleteReason, string>> = {
   stopped: 'The search was stopped before its end; nothing wrong was found so far',
 };
 
-/** What a search's verdict says. */
+/** Converts the verdict of a search to a finding. */
 export function findingOf(model: Model, verdict: Verdict): Finding {
   const base = { violated: undefined, isLiveness: false, place: undefined, path: undefined };
   switch (verdict.kind) {
@@ -220,7 +220,7 @@ function pathOf({ states, steps }: StatePath, end?: PathEnd): Path {
   return { states, steps, end };
 }
 
-/** True if all processes have ended where a path ends. */
+/** True if every process is done in the last state of the path. */
 function isAtEnd(model: Model, { states }: StatePath): boolean {
   const last = states.at(-1);
   const values = last === undefined ? [] : model.valuesOf(last);
@@ -241,7 +241,7 @@ function stepText(model: Model, id: number): string {
   return `${label} of ${name}${self === undefined ? '' : `(${toTlaString(self)})`} (${place})`;
 }
 
-/** What checking the temporal properties found; undefined if they all hold. */
+/** The first temporal property that is violated or fails to evaluate. Undefined if all hold. */
 export function livenessFinding(graph: StateGraph, { verdicts }: LivenessResult): Finding | undefined {
   for (const verdict of verdicts) {
     const { name } = verdict.property;
@@ -275,7 +275,7 @@ export function livenessFinding(graph: StateGraph, { verdicts }: LivenessResult)
 }
 
 function behaviourPath(graph: StateGraph, { kind, states, loop }: Counterexample): Path {
-  // Stuttering at the end of a finite behaviour is its end, and nowhere else is it a step.
+  // Stuttering is shown only as the end of a behaviour, never as a step.
   const shown = states.filter(({ step }, i) => i === 0 || step !== undefined);
   const endsInStuttering = kind === 'stuttering' || shown.length < states.length;
   const lasso: PathEnd | undefined =
@@ -297,7 +297,7 @@ const warnings: Readonly<Record<LivenessWarning, string>> = {
   'no-behaviour': 'Nothing was checked: no behaviour satisfies the fairness that the specification asks for',
 };
 
-/** What limits the verdicts on temporal properties. */
+/** Caveats on the verdicts for temporal properties. */
 export function livenessNotes({ verdicts, warnings: given }: LivenessResult): readonly string[] {
   const vacuous = verdicts.flatMap((verdict) =>
     verdict.kind === 'holds'
@@ -310,7 +310,7 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
   return [...given.map((warning) => warnings[warning]), ...vacuous];
 }
 
-/** `coverage` is by place in `Model.steps`. The steps of one action, such as Send(1) and Send(2), are added up. */
+/** `coverage` is indexed like `Model.steps`. The steps of one action, such as Send(1) and Send(2), are added up. */
 export function coverageOfSteps(model: Model, coverage: readonly StepCoverage[]): readonly LabelCoverage[] {
   const rows = new Map<string, LabelCoverage>();
   model.steps.forEach(({ process, label, owner, span, isForFailures }, i) => {

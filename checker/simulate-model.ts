@@ -12,28 +12,28 @@ import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
 
 export interface SimulateOptions extends Pick<CheckOptions, 'traceExpressions' | 'minimize' | 'signal'> {
-  /** How many walks; Infinity: until a violation or a stop. */
+  /** The number of walks. With Infinity, the simulation runs until it finds a violation or is stopped. */
   readonly walks: number;
-  /** The most states of a walk. */
+  /** The maximum number of states in a walk. */
   readonly depth: number;
   /** From 0 to 2^32 - 1. The same seed gives the same walks. */
   readonly seed: number;
-  /** Threads that walk; 1 unless said otherwise. */
+  /** The number of threads. Default: 1. */
   readonly workers?: number;
-  /** Told how many states have been visited. */
+  /** Called with the number of states visited so far. */
   readonly onProgress?: (states: number) => void;
 }
 
 /**
- * Walks at random through a model. The report counts states visited, not distinct ones, which nobody remembers; where no walk finds a
- * violation its result is `incomplete`, since that proves nothing.
+ * Runs random walks through a model. States are not stored, so the report counts visits rather than distinct states.
+ * Finding no violation proves nothing, so the result is then `incomplete`.
  */
 export async function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
   const { model, config } = prepared;
   const begin = performance.now();
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const { walks, depth, seed } = options;
-  // What is printed by several would be mixed up.
+  // Output from several threads would be interleaved.
   const workers = beginRun(prepared, prints(model) ? 1 : options.workers);
   const walk = { walks, depth, seed };
   const { verdict, violatingWalk, statistics } =
@@ -87,7 +87,7 @@ export async function simulateModel(prepared: PreparedModel, options: SimulateOp
   };
 }
 
-/** Between two looks at signals. */
+/** The interval between checks of the abort signal. */
 const sliceMilliseconds = 50;
 const reportMilliseconds = 1000;
 

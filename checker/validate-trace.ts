@@ -18,7 +18,7 @@ import type { Assumptions, ConformanceReport, Log, ValidationOptions } from './c
 import { readLogs } from './log-files.ts';
 import type { ReadLogsOptions } from './log-files.ts';
 
-/** A spec with its configuration, as texts. */
+/** The source text of a spec and its configuration. */
 export interface TraceSpec {
   readonly source: Source;
   readonly findModule: FindModule;

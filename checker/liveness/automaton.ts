@@ -1,27 +1,30 @@
 import type { Term, TermTable } from './terms.ts';
 
-/** One way to meet the obligations of an automaton's state with a step. */
+/** One way for a step to meet the obligations of an automaton state. */
 export interface Transition {
-  /** Place in `Automaton.transitions`. */
+  /** Index into `Automaton.transitions`. */
   readonly id: number;
   /** The automaton's state after the step. */
   readonly target: number;
-  /** What was due and has been put off: eventualities by their numbers. */
+  /** The ids of the eventualities that this transition postpones. */
   readonly postponed: ReadonlySet<number>;
 }
 
-/** What the transitions on a step are, as far as they depend on propositional terms: a term to ask about, or the answer. */
+/**
+ * A decision tree that selects the transitions for a step. Inner nodes test a propositional term, and leaves hold
+ * transitions.
+ */
 type Decision =
   | {
       readonly ask: Term;
-      /** What has been asked to get here. */
+      /** The test results on the path to this node. */
       readonly answers: ReadonlyMap<Term, boolean>;
       yes: Decision | undefined;
       no: Decision | undefined;
     }
   | { readonly ask: undefined; readonly transitions: readonly Transition[] };
 
-/** A set of obligations under way to being met by a step. */
+/** A partly expanded tableau node. */
 interface Partial {
   readonly open: readonly Term[];
   readonly next: ReadonlySet<Term>;
@@ -29,10 +32,12 @@ interface Partial {
 }
 
 /**
- * A generalised Büchi automaton of a conjunction of terms, made on demand (after Gerth, Peled, Vardi, Wolper: "Simple on-the-fly automatic
- * verification of linear temporal logic", with conditions on transitions). A state is the set of terms that the rest of the behaviour has to
- * satisfy. A run is accepting if every eventuality is infinitely often not postponed. Transitions are made for a step at hand, not for all
- * steps one can think of: a conjunction of n formulas P ~> Q then has one transition in place of 3^n.
+ * A generalised Büchi automaton for a conjunction of terms, built on demand. It follows Gerth, Peled, Vardi and Wolper,
+ * "Simple on-the-fly automatic verification of linear temporal logic", with acceptance on transitions.
+ *
+ * A state is the set of terms that the rest of the behaviour must satisfy. A run is accepting if no eventuality is
+ * postponed for ever. Transitions are built only for steps that occur, so a conjunction of n formulas P ~> Q has one
+ * transition per step instead of 3^n.
  */
 export class Automaton {
   private readonly table: TermTable;
@@ -48,12 +53,15 @@ export class Automaton {
     this.initial = this.stateOf(new Set(obligations.filter((each) => each !== table.true)));
   }
 
-  /** How many eventualities have been met with so far. */
+  /** The number of eventualities seen so far. */
   get eventualityCount(): number {
     return this.eventualityNumbers.size;
   }
 
-  /** The transitions on a step of which `holds` says what propositional terms are true; it is asked only where the answer matters. */
+  /**
+   * Returns the transitions for a step. `holds` evaluates a propositional term on that step, and is called only when
+   * the result matters.
+   */
   transitionsOn(state: number, holds: (term: Term) => boolean): readonly Transition[] {
     let decision = (this.decisions[state] ??= this.decide(state, new Map()));
     while (decision.ask !== undefined) {
@@ -108,7 +116,7 @@ export class Automaton {
     return { ask: undefined, transitions };
   }
 
-  /** The ways to go on with one obligation: now, or from the next state on. Or what has to be known first. */
+  /** Expands one obligation into the ways to meet it, now or later. Returns `ask` if a term must be evaluated first. */
   private waysToMeet(
     term: Term,
     partial: Partial,
@@ -134,7 +142,7 @@ export class Automaton {
       case 'and':
         return only({ ...partial, open: [...term.operands, ...open] });
       case 'or': {
-        // What is true of the step is the way that asks nothing more.
+        // A true propositional disjunct is the best choice, because it adds no obligation.
         for (const each of term.operands.filter((operand) => operand.isPropositional)) {
           const answer = answerTo(each);
           if (answer === undefined) return { ask: each };
@@ -174,7 +182,10 @@ export class Automaton {
   }
 }
 
-/** Without those that leave no less to be done than another: what is postponed is part of what is left. */
+/**
+ * Drops each alternative whose obligations include those of another. Comparing `next` is enough, because it contains
+ * the postponed terms.
+ */
 function leastDemanding(partials: readonly Partial[]): readonly Partial[] {
   const kept: Partial[] = [];
   for (const each of partials) {

@@ -6,25 +6,24 @@ export interface Streett {
   readonly then: Term;
 }
 
-/** One way for a formula to be true of a behaviour: everything in it holds. */
+/** One disjunct of a formula. A behaviour satisfies it by satisfying all its fields. */
 export interface Branch {
-  /** What an automaton has to watch. */
+  /** The terms that need an automaton. */
   readonly obligations: readonly Term[];
-  /** The obligations need to hold of some suffix only, not from an initial state on. */
+  /** True if the obligations need only hold for some suffix of the behaviour. */
   readonly startsAnywhere: boolean;
   /** Propositional terms, each true infinitely often. */
   readonly recurring: readonly Term[];
-  /** Propositional; true from some time on. */
+  /** A propositional term that is eventually always true. */
   readonly persisting: Term;
   readonly streett: readonly Streett[];
 }
 
-/** More branches than this are not made. */
 const MAX_BRANCHES = 256;
 
 /**
- * The formula as a disjunction of branches. What would give more than `maximum` is left to the automaton, which can do all by itself, with
- * more states.
+ * Splits a formula into a disjunction of branches. Splitting stops at `maximum`. The automaton handles the remaining
+ * disjunctions, at the cost of more states.
  */
 export function branchesOf(
   table: TermTable,
@@ -49,12 +48,12 @@ export function branchesOf(
   return branches;
 }
 
-/** A disjunction with limits in it that is not one condition on what happens infinitely often. */
+/** True for a disjunction that contains limits and is not a single Streett pair. */
 function mustBranch(term: Term): boolean {
   return term.kind === 'or' && term.containsLimit && streettOf(term) === undefined;
 }
 
-/** `recurs(p) \/ persists(q)` as two terms. */
+/** Matches `recurs(p) \/ persists(q)` and returns p and q. */
 function streettOf(term: Term): { readonly recurs: Term; readonly persists: Term } | undefined {
   if (term.kind !== 'or' || term.operands.length !== 2) return undefined;
   const recurs = term.operands.find((each) => each.kind === 'recurs');
@@ -63,7 +62,10 @@ function streettOf(term: Term): { readonly recurs: Term; readonly persists: Term
   return { recurs: recurs.operand, persists: persists.operand };
 }
 
-/** What has no limits in it stays together; one `persists` can stay with the `recurs` (there is at most one of those). */
+/**
+ * Groups disjuncts into branches. Those without limits stay together. There is at most one `recurs`, and it pairs with
+ * one `persists`.
+ */
 function choicesOf(table: TermTable, operands: readonly Term[]): Term[] {
   const others = operands.filter((each) => !each.containsLimit);
   const recurs = operands.filter((each) => each.kind === 'recurs');
@@ -89,7 +91,7 @@ function branchOf(table: TermTable, conjuncts: readonly Term[]): Branch {
   }
   const limits = { recurring, persisting: table.and(persisting), streett };
   const [only] = obligations;
-  // The limits are true of a behaviour if they are of a suffix, and so is <>f; every state of the graph can be reached.
+  // Limits and <>f hold for a behaviour if they hold for a suffix, and every state of the graph is reachable.
   if (only === undefined) return { obligations: [], startsAnywhere: true, ...limits };
   if (only.kind === 'eventually' && obligations.length === 1) {
     return { obligations: [only.operand], startsAnywhere: true, ...limits };

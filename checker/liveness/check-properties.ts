@@ -21,7 +21,10 @@ export type PropertyVerdict =
       readonly counterexample: Counterexample;
     }
   | {
-      /** A predicate of the property (or of what is assumed) has no value in the last state, or on the last step, of `behaviour`. */
+      /**
+       * A predicate of the property or of an assumed formula failed to evaluate in the last state or step of
+       * `behaviour`.
+       */
       readonly kind: 'error';
       readonly property: TemporalProperty;
       readonly predicate: string;
@@ -30,14 +33,16 @@ export type PropertyVerdict =
     };
 
 /**
- * Why a verdict may say less than it seems to. `constraint`: behaviours end where a constraint cuts them off, so violations beyond are not
- * found. `symmetry`, `view`: states stand for others, so a cycle of the graph need not be one of the specification. `incomplete`: not all
- * states were explored. `no-behaviour`: no behaviour of the graph satisfies the specification's fairness, so everything holds of all of them.
+ * A caveat on the verdicts.
+ * - `constraint`: a constraint cuts behaviours off, so violations beyond it are missed.
+ * - `symmetry`, `view`: states are merged, so a cycle in the graph may not exist in the specification.
+ * - `incomplete`: not all states were explored.
+ * - `no-behaviour`: no behaviour satisfies the fairness conditions, so every property holds vacuously.
  */
 export type LivenessWarning = 'constraint' | 'symmetry' | 'view' | 'incomplete' | 'no-behaviour';
 
 export interface LivenessResult {
-  /** One for every property of the model that was checked, in its order; after one that does not hold there are others only if asked for. */
+  /** One verdict per property, in the model's order. The list ends at the first failure unless `checkAll` is set. */
   readonly verdicts: readonly PropertyVerdict[];
   readonly warnings: readonly LivenessWarning[];
 }
@@ -45,16 +50,17 @@ export interface LivenessResult {
 export interface LivenessOptions {
   /** The search ended before it had explored all states. */
   readonly isIncomplete?: boolean;
-  /** Go on after the first property that does not hold. */
+  /** Continue after the first property that fails. */
   readonly checkAll?: boolean;
   /** Do not look for implications that are never triggered. */
   readonly skipVacuity?: boolean;
 }
 
 /**
- * Checks the temporal properties of a model on its state graph, under the fairness of the specification. A behaviour is an infinite path from
- * an initial state that may stutter anywhere; a property holds if it is true of every behaviour that satisfies `Model.fairness` and
- * `Model.assumedFormulas`. Sound and complete for graphs that are complete. Predicates that have no value give a verdict, not an exception.
+ * Checks a model's temporal properties on its state graph. A behaviour is an infinite path from an initial state, and
+ * may stutter anywhere. A property holds if it is true of every behaviour that satisfies `Model.fairness` and
+ * `Model.assumedFormulas`. The check is sound and complete on a complete graph. Evaluation errors are returned as
+ * verdicts.
  */
 export function checkProperties(
   model: CheckedModel,
@@ -95,7 +101,7 @@ function checkProperty(
 function counterexampleTo(emptiness: Emptiness, formula: Term, assumed: Term): Counterexample | undefined {
   const { table } = emptiness;
   const conjuncts = formula.kind === 'and' ? formula.operands : [formula];
-  // With fairness of steps alone every finite behaviour can go on fairly, so what is wrong once is wrong whatever follows.
+  // With only step fairness, every finite behaviour has a fair extension, so a bad prefix is already a counterexample.
   const isMachineClosed = assumed === table.true;
   for (const conjunct of conjuncts) {
     const found =
@@ -113,7 +119,7 @@ function isSafety(term: Term): boolean {
   return term.isPropositional && term.isStateLevel;
 }
 
-/** A shortest behaviour at whose end a safety property is broken. */
+/** Finds a shortest finite behaviour that violates a safety property. */
 function violationOf(emptiness: Emptiness, term: Term): Counterexample | undefined {
   const { graph, propositions, paths } = emptiness;
   const [everywhere, predicate] = term.kind === 'always' ? [true, term.operand] : [false, term];
@@ -129,7 +135,7 @@ function violationOf(emptiness: Emptiness, term: Term): Counterexample | undefin
   return undefined;
 }
 
-/** The shortest behaviour to a state, and one step more if `edge` says which. */
+/** A shortest behaviour to a state, extended by `edge` if one is given. */
 function behaviourTo(emptiness: Emptiness, state: number, edge: number | undefined): Counterexample {
   const { start, edges } = emptiness.paths.pathTo(state);
   return finiteBehaviour(emptiness.graph, start, edge === undefined ? edges : [...edges, edge]);
@@ -148,7 +154,7 @@ function warningsOf(
   if (model.hasSymmetry) warnings.push('symmetry');
   if (model.hasView) warnings.push('view');
   if (options.isIncomplete === true) warnings.push('incomplete');
-  // Without assumptions and cuts every finite behaviour goes on fairly.
+  // Without assumed formulas or constraints, every finite behaviour has a fair extension.
   const mayBeEmpty = isCut || assumed !== emptiness.table.true || emptiness.graph.initialStates.length === 0;
   if (mayBeEmpty && verdicts.every((each) => each.kind === 'holds')) {
     if (isContradictory(emptiness, assumed)) warnings.push('no-behaviour');
@@ -160,7 +166,7 @@ function isContradictory(emptiness: Emptiness, assumed: Term): boolean {
   try {
     return emptiness.behaviourOf(assumed) === undefined;
   } catch (error) {
-    // No verdict needed the predicate that has no value, and of contradiction nothing is known.
+    // No verdict needed the predicate that failed, and no contradiction has been shown.
     if (error instanceof LeafFailure) return false;
     throw error;
   }

@@ -1,7 +1,7 @@
 import type { Fingerprint, Model, State, StepFairness } from '../model/index.ts';
 import { StepFailure } from '../model/index.ts';
 
-/** What of a model matters for its temporal properties. */
+/** The part of a model that liveness checking needs. */
 export type CheckedModel = Pick<
   Model,
   | 'steps'
@@ -14,7 +14,10 @@ export type CheckedModel = Pick<
   | 'fingerprint'
 >;
 
-/** Whether one of the steps changes the state, asked of the model itself. A step whose evaluation fails counts as if it did. */
+/**
+ * Runs the steps on the model and returns true if one changes the state. A step that fails to evaluate counts as
+ * enabled.
+ */
 export function isEnabled(model: CheckedModel, state: State, { steps }: StepFairness): boolean {
   const here: Fingerprint = { low: 0, high: 0 };
   const there: Fingerprint = { low: 0, high: 0 };

@@ -1,33 +1,33 @@
 import type { Condition } from './conditions.ts';
 import type { Product } from './product.ts';
 
-/** A strongly connected part of a product in which some cycle satisfies all conditions: one through all its edges does. */
+/** A strongly connected subgraph of a product. A cycle through all its edges satisfies every condition. */
 export interface FairComponent {
-  /** What `FairComponents.labels` says of its nodes. */
+  /** The value of `FairComponents.labels` for its nodes. */
   readonly label: number;
   readonly nodes: Int32Array;
-  /** The lowest of its nodes: the one that is reached first. */
+  /** Its lowest node, which is the first one reached. */
   readonly firstNode: number;
 }
 
 /**
- * Finds the parts of a product with a cycle that satisfies all conditions (Streett emptiness): strongly connected components (Tarjan, without
- * recursion); of one that fails a condition without trigger nothing is left; of one that fails another, the edges that trigger it go, and
- * what is left is taken apart again.
+ * Finds the subgraphs of a product that have a cycle satisfying all conditions (Streett emptiness). An iterative Tarjan
+ * search finds the strongly connected components. A component that fails a condition without a trigger is discarded. If
+ * it fails a triggered condition, the triggering edges are removed and the rest is decomposed again.
  */
 export class FairComponents {
   private readonly product: Product;
   private readonly conditions: readonly Condition[];
-  /** The edges that no fair cycle contains, as far as known. */
+  /** Marks the edges known to lie on no fair cycle. */
   readonly dead: Uint8Array;
-  /** By node: the component or the region (a set of nodes yet to be taken apart) it is in. */
+  /** The component or region of each node. A region is a set of nodes that has yet to be decomposed. */
   readonly labels: Int32Array;
   private readonly indices: Int32Array;
   private readonly lows: Int32Array;
   private readonly cursors: Int32Array;
   private labelCount = 1;
 
-  /** `dead`: 1 for the edges that must not be on the cycle; is changed. */
+  /** `dead` holds 1 for each edge that the cycle must avoid. `find` modifies it. */
   constructor(product: Product, conditions: readonly Condition[], dead: Uint8Array) {
     this.product = product;
     this.conditions = conditions;
@@ -59,7 +59,7 @@ export class FairComponents {
     return this.dead[edge] === 0 && this.labels[this.product.edgeTargets[edge] ?? 0] === label;
   }
 
-  /** Gives the strongly connected components of a region that have an edge; their nodes get the component's label. */
+  /** Labels the strongly connected components of a region, and calls `found` for each one that has an edge. */
   private takeApart(
     region: number,
     nodes: Int32Array,
@@ -92,7 +92,7 @@ export class FairComponents {
         if (edge < (edgeStart[node + 1] ?? 0)) {
           cursors[node] = edge + 1;
           const target = edgeTargets[edge] ?? 0;
-          // Nodes of finished components have another label.
+          // Nodes of finished components have a different label.
           if (dead[edge] !== 0 || labels[target] !== region) continue;
           const index = indices[target] ?? 0;
           if (index === 0) enter(target);

@@ -9,19 +9,22 @@ import type { Propositions } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
 
-/** What a cycle of a product has to satisfy: if one of its edges `triggers` it, one must fulfil it. Without `triggers` one must in any case. */
+/**
+ * An acceptance condition on a cycle: if an edge triggers it, some edge must fulfil it. Without `triggers`, it must
+ * always be fulfilled.
+ */
 export interface Condition {
   readonly triggers: ((edge: number) => boolean) | undefined;
   readonly fulfils: (edge: number) => boolean;
 }
 
-/** Where the step sets of the specification's fairness are enabled and taken in a state graph. */
+/** Records where in the state graph each fairness condition is enabled and taken. */
 export class FairnessTable {
   private readonly fairness: readonly StepFairness[];
   private readonly graph: StateGraph;
-  /** By step set: a bit per state. */
+  /** For each fairness condition, one bit per state. */
   private readonly enabledBits: readonly Uint32Array[];
-  /** A bit per edge: another step makes the same change. */
+  /** One bit per edge, set if another edge connects the same two states. */
   private readonly parallelBits: Uint32Array;
 
   constructor(graph: StateGraph, model: CheckedModel, isIncomplete: boolean) {
@@ -37,13 +40,13 @@ export class FairnessTable {
       const from = graph.firstEdge[state] ?? 0;
       const to = from + (graph.edgeCount[state] ?? 0);
       if (from === to && isIncomplete) {
-        // Perhaps not expanded: what can happen here is not in the graph.
+        // The state may not have been expanded, so evaluate its steps on the model.
         fairness.forEach((each, set) => {
           if (isEnabled(model, graph.stateAt(state), each)) setBit(enabledBits[set], state);
         });
       }
       for (let edge = from; edge < to; edge += 1) {
-        // ENABLED <<A>>_vars: a successor that differs, be it outside the constraints.
+        // ENABLED <<A>>_vars needs a successor that differs, even one outside the constraints.
         if (graph.edgeTargets[edge] === state) continue;
         for (const set of setsByStep[graph.edgeSteps[edge] ?? 0] ?? []) {
           setBit(enabledBits[set], state);
@@ -71,7 +74,7 @@ export class FairnessTable {
     });
   }
 
-  /** <<A>>_vars is about the two states only: a step of A is taken whenever one would lead from the one to the other. */
+  /** <<A>>_vars depends only on the two states, so A counts as taken if any of its steps connects them. */
   private makesSameChange(steps: ReadonlySet<number>, product: Product, productEdge: number): boolean {
     const state = product.states[product.edgeSources[productEdge] ?? 0] ?? 0;
     const target = product.states[product.edgeTargets[productEdge] ?? 0];
@@ -87,7 +90,7 @@ export class FairnessTable {
 
 function parallelEdges({ stateCount, firstEdge, edgeCount, edgeTargets }: StateGraph): Uint32Array {
   const bits = new Uint32Array((edgeTargets.length + 31) >>> 5);
-  /** By target: the last edge to it, counted from 1. */
+  /** For each state, the one-based number of the last edge to it. */
   const lastEdgeTo = new Uint32Array(stateCount);
   for (let state = 0; state < stateCount; state += 1) {
     const from = firstEdge[state] ?? 0;
@@ -114,7 +117,10 @@ function setBit(bits: Uint32Array | undefined, at: number): void {
   if (bits !== undefined) bits[at >>> 5] = (bits[at >>> 5] ?? 0) | (1 << (at & 31));
 }
 
-/** The conditions of a branch and of its automaton. Call it when the product is complete, for then all eventualities are known. */
+/**
+ * The acceptance conditions of a branch and its automaton. The product must be complete, so that all eventualities are
+ * known.
+ */
 export function conditionsOfBranch(
   branch: Branch,
   eventualityCount: number,
@@ -139,7 +145,7 @@ export function conditionsOfBranch(
   return conditions;
 }
 
-/** Whether a propositional term is true of the step that an edge of the product takes. */
+/** Returns a function that evaluates a propositional term on a product edge. */
 export function holdsOnEdge(
   product: Product,
   propositions: Propositions,

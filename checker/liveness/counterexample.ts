@@ -1,31 +1,38 @@
 import type { StateGraph } from '../search/state-graph.ts';
 import { STUTTER } from './propositions.ts';
 
-/** A state of a behaviour and the step (place in `Model.steps`) that led to it: undefined for the initial state, and for stuttering. */
+/**
+ * A state and the step that led to it, as an index into `Model.steps`. The step is undefined for the initial state and
+ * for stuttering.
+ */
 export interface BehaviourStep {
-  /** The state's number in the graph. */
+  /** The state's id in the graph. */
   readonly state: number;
   readonly step: number | undefined;
 }
 
-/** A behaviour of the specification, under its fairness, of which a property is false. */
+/** A fair behaviour of the specification that violates a property. */
 export interface Counterexample {
   /**
-   * `lasso`: after the last state the behaviour goes back to `loop.to` and repeats itself from there. `stuttering`: nothing happens any more
-   * after the last state. `finite`: the last state, or the step to it, is what must not be, whatever follows.
+   * - `lasso`: after the last state, the behaviour returns to `loop.to` and repeats.
+   * - `stuttering`: the behaviour stays in the last state for ever.
+   * - `finite`: the last state or step violates the property, whatever follows.
    */
   readonly kind: 'lasso' | 'stuttering' | 'finite';
   readonly states: readonly BehaviourStep[];
-  /** Place in `states` of the first state of the cycle, and the step that leads back to it; undefined if finite. */
+  /** The index in `states` at which the cycle starts, and the step that returns there. Undefined for a finite behaviour. */
   readonly loop: { readonly to: number; readonly step: number | undefined } | undefined;
 }
 
-/** The behaviour that takes `edges` (places in the graph's edges, or STUTTER) from `start` and ends. */
+/** The finite behaviour that follows `edges` (edge indices, or STUTTER) from `start`. */
 export function finiteBehaviour(graph: StateGraph, start: number, edges: readonly number[]): Counterexample {
   return { kind: 'finite', states: statesAlong(graph, start, edges), loop: undefined };
 }
 
-/** The behaviour that takes the edges of `prefix` from `start` and those of `cycle` for ever. Stuttering is left out where something happens. */
+/**
+ * The behaviour that follows `prefix` from `start`, then repeats `cycle`. Stuttering is omitted unless the cycle has
+ * nothing else.
+ */
 export function infiniteBehaviour(
   graph: StateGraph,
   start: number,
@@ -39,7 +46,7 @@ export function infiniteBehaviour(
     return { kind: 'stuttering', states, loop: { to: states.length - 1, step: undefined } };
   }
   const repeated = changes.slice(0, periodOf(changes));
-  // u a (v a) (v a) ... is u (a v) (a v) ...
+  // Rotate the cycle to shorten the prefix: u a (v a) (v a) ... equals u (a v) (a v) ...
   let turns = 0;
   const fromEnd = (edges: readonly number[], place: number): number | undefined =>
     edges[edges.length - 1 - (place % edges.length)];

@@ -1,6 +1,6 @@
 import type { Formula } from '../model/index.ts';
 
-/** A formula in TLA+ notation, for messages; every operand of an operator that is not a leaf is in parentheses. */
+/** Formats a formula in TLA+ notation for messages. Compound operands are always parenthesised. */
 export function describeFormula(formula: Formula): string {
   switch (formula.kind) {
     case 'constant':

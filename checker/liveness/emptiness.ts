@@ -22,7 +22,7 @@ export class Emptiness {
   readonly paths: ShortestPaths;
   private readonly fairness: FairnessTable;
 
-  /** `isIncomplete`: states without edges may be states that the search has not expanded. */
+  /** With `isIncomplete`, a state without edges may simply not have been expanded. */
   constructor(graph: StateGraph, table: TermTable, model: CheckedModel, isIncomplete: boolean) {
     this.graph = graph;
     this.table = table;

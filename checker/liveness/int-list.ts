@@ -1,15 +1,15 @@
 import { lengthAfter } from '../search/memory.ts';
 
-/** Places in a list must be integers of 32 bits themselves. */
+/** Indices must themselves fit in a signed 32-bit integer. */
 const MOST_ITEMS = 2 ** 31 - 1;
 
-/** A list of 32-bit integers that grows. */
+/** A growable list of 32-bit integers. */
 export class IntList {
   private items: Int32Array;
   private readonly most: number;
   length = 0;
 
-  /** Of more items `push` throws OutOfMemory. */
+  /** `push` throws OutOfMemory beyond `most` items. */
   constructor(most = MOST_ITEMS) {
     this.most = most;
     this.items = new Int32Array(Math.min(1024, most));
@@ -27,28 +27,31 @@ export class IntList {
     this.length += 1;
   }
 
-  /** The item at a place below `length`. */
+  /** The index must be below `length`. */
   at(place: number): number {
     return this.items[place] ?? 0;
   }
 
-  /** The items, of which only the first `length` count; valid until the next push. */
+  /** A view of the items, valid until the next `push`. */
   view(): Int32Array {
     return this.items.subarray(0, this.length);
   }
 }
 
-/** Second integers of a pair below this have a table of all first ones. */
+/** Pairs whose second integer is below this use a direct lookup table. */
 const MAX_DENSE = 16;
 
-/** Gives every pair of integers a number, in the order they come. First integers are below `firstCount`, second ones mostly small. */
+/**
+ * Numbers pairs of integers in order of first use. The first integer must be below `firstCount`, and the second is
+ * usually small.
+ */
 export class PairIndex {
   private readonly firstCount: number;
   readonly firsts = new IntList();
   readonly seconds = new IntList();
-  /** By second integer below MAX_DENSE: number + 1 by first; 0 is free. */
+  /** `dense[second][first]` is the pair's number plus 1, or 0 if it has none. */
   private readonly dense: (Int32Array | undefined)[] = [];
-  /** Of the other pairs: number + 1 by hash, open addressing; 0 is free. */
+  /** An open-addressed hash table for the other pairs, with the same entries. */
   private sparse = new Int32Array(1024);
   private sparseCount = 0;
 

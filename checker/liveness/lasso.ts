@@ -3,7 +3,7 @@ import type { Condition } from './conditions.ts';
 import type { Product } from './product.ts';
 import { ROOT } from './product.ts';
 
-/** A path of a product's edges from a node it started from, and a cycle from its end that satisfies all conditions. */
+/** A path of product edges from a start node, followed by a cycle that satisfies all conditions. */
 export interface ProductLasso {
   /** The node the prefix starts from. */
   readonly start: number;
@@ -11,15 +11,15 @@ export interface ProductLasso {
   readonly cycle: readonly number[];
 }
 
-/** So many fair components, those reached first, and nodes of each are tried as the place where the cycle begins. */
+/** Limits on the candidates for the start of the cycle: the nearest fair components, and the nodes in each. */
 const MAX_COMPONENTS = 8;
 const MAX_STARTS = 16;
-/** No other beginning is tried once so many edges have been looked at. */
+/** No further candidate is tried after scanning this many edges. */
 const MAX_EDGES_SCANNED = 20_000_000;
 
 /**
- * A lasso that is short as far as reasonable effort finds one; the conditions are met exactly. `depthOf` says how far a state that the product
- * starts from is from an initial one.
+ * Finds a short lasso with bounded effort. It satisfies all conditions, but may not be the shortest. `depthOf` returns
+ * the distance of a start state from the initial states.
  */
 export function shortLasso(
   product: Product,
@@ -51,7 +51,10 @@ export function shortLasso(
   return best;
 }
 
-/** Nodes to begin the cycle at: the first with a loop that is fair by itself, and others from the first on. */
+/**
+ * Candidates for the start of the cycle: the first node with a fair self-loop, the nearest nodes, and a sample of the
+ * rest.
+ */
 function startsOf(
   product: Product,
   conditions: readonly Condition[],
@@ -77,7 +80,7 @@ function startsOf(
   return starts;
 }
 
-/** The edges by which a node was first reached, from the start: a shortest path. */
+/** A shortest path from a start node, found by following parent edges. */
 function prefixTo(product: Product, node: number): number[] {
   const edges: number[] = [];
   for (let at = node; ;) {
@@ -93,7 +96,7 @@ class CycleSearch {
   private readonly product: Product;
   private readonly conditions: readonly Condition[];
   private readonly components: FairComponents;
-  /** By node: the search that reached it last, and the edge by which it did. */
+  /** For each node, the last search that reached it. `cameBy` holds the edge that the search used. */
   private readonly reachedBy: Int32Array;
   private readonly cameBy: Int32Array;
   private searchCount = 0;

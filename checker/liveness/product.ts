@@ -6,30 +6,30 @@ import type { Propositions } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
 
-/** In place of a parent edge: the node is one the exploration started from. */
+/** The parent edge of a start node. */
 export const ROOT = -1;
 
 /**
- * The state graph, each state with its stuttering step, times an automaton: nodes are pairs, numbered in breadth-first order from the start.
- * The edges of node n are `edgeStart[n]` up to `edgeStart[n + 1]`.
+ * The product of an automaton and the state graph, with a stuttering step added to each state. Nodes are numbered in
+ * breadth-first order. The edges of node n run from `edgeStart[n]` up to `edgeStart[n + 1]`.
  */
 export interface Product {
   readonly nodeCount: number;
-  /** The state of the graph a node is at. */
+  /** The graph state of each node. */
   readonly states: Int32Array;
   /** The edge by which a node was first reached, or ROOT. */
   readonly parentEdges: Int32Array;
   readonly edgeStart: Int32Array;
   readonly edgeSources: Int32Array;
   readonly edgeTargets: Int32Array;
-  /** The step taken: a place in the state graph's edges, or STUTTER. */
+  /** The index of the corresponding edge in the state graph, or STUTTER. */
   readonly edgeSteps: Int32Array;
-  /** Place in `transitions`, those of the automaton. */
+  /** Indices into `transitions`. */
   readonly edgeTransitions: Int32Array;
   readonly transitions: readonly Transition[];
 }
 
-/** Everything that can be reached from the states of `starts` in the automaton's initial state. */
+/** Builds the part of the product that is reachable from `starts`, paired with the automaton's initial state. */
 export function buildProduct(
   graph: StateGraph,
   automaton: Automaton,

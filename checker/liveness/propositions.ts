@@ -3,10 +3,13 @@ import type { StateGraph } from '../search/state-graph.ts';
 import { TlaEvaluationError, withStatistics } from '../../runtime/tla/index.ts';
 import type { Leaf, Term } from './terms.ts';
 
-/** In place of an edge: the step from a state to itself that no process takes. */
+/** A pseudo-edge for the stuttering step from a state to itself. */
 export const STUTTER = -1;
 
-/** A predicate of a formula has no value. `edge` is the step it was evaluated on (a place in the graph's edges, or STUTTER); of a state predicate undefined. */
+/**
+ * A predicate in a formula failed to evaluate. `edge` is an edge index or STUTTER for an action, and undefined for a
+ * state predicate.
+ */
 export class LeafFailure extends Error {
   readonly leaf: Leaf;
   readonly state: number;
@@ -23,7 +26,7 @@ export class LeafFailure extends Error {
   }
 }
 
-/** Truth values by number, of which some are known: two bits each. */
+/** A cache of truth values, with two bits per entry. */
 class Verdicts {
   private readonly known: Uint32Array;
   private readonly values: Uint32Array;
@@ -48,7 +51,7 @@ class Verdicts {
   }
 }
 
-/** Evaluates propositional terms on a state graph; every leaf at most once per state or step. Throws LeafFailure. */
+/** Evaluates propositional terms on a state graph. Each leaf runs at most once per state or step. Throws LeafFailure. */
 export class Propositions {
   private readonly graph: StateGraph;
   private readonly ofStates: Verdicts[] = [];
@@ -60,12 +63,12 @@ export class Propositions {
     this.graph = graph;
   }
 
-  /** Of a state-level term. */
+  /** The term must be state-level. */
   holdsInState(term: Term, state: number): boolean {
     return this.holdsOnStep(term, state, STUTTER);
   }
 
-  /** Of the step that `edge` (a place in the graph's edges, or STUTTER) takes from `state`. */
+  /** Evaluates a term on the step from `state` along `edge`, which is an edge index or STUTTER. */
   holdsOnStep(term: Term, state: number, edge: number): boolean {
     switch (term.kind) {
       case 'constant':
@@ -89,7 +92,7 @@ export class Propositions {
     }
   }
 
-  /** Of a state predicate in a state, or of a step predicate on stuttering there. */
+  /** Evaluates a state predicate in a state, or an action on the state's stuttering step. */
   private ofState(leaf: Leaf, index: number, id: number): boolean {
     const verdicts = (this.ofStates[index] ??= new Verdicts(this.graph.stateCount));
     const known = verdicts.get(id);
@@ -130,7 +133,7 @@ export class Propositions {
     );
   }
 
-  /** Successive questions are mostly about one state. */
+  /** Caches the last state, because consecutive calls usually need the same one. */
   private stateAt(id: number): State {
     if (id !== this.lastId) {
       this.lastState = this.graph.stateAt(id);
@@ -140,7 +143,7 @@ export class Propositions {
   }
 }
 
-/** Anything but an evaluation error is a mistake of ours and passes. */
+/** Wraps an evaluation error. Any other error is a bug and is returned unchanged. */
 function failure(leaf: Leaf, state: number, edge: number | undefined, error: unknown): unknown {
   return error instanceof TlaEvaluationError ? new LeafFailure(leaf, state, edge, error) : error;
 }

@@ -3,7 +3,7 @@ import { OUTSIDE } from '../search/state-graph.ts';
 
 const UNREACHED = 0xffffffff;
 
-/** Shortest paths from the initial states of a graph, in whatever order the search found the states. */
+/** Shortest paths from the initial states of a graph, regardless of the order of the search that built it. */
 export class ShortestPaths {
   /** The states, nearest first. */
   readonly order: Uint32Array;
@@ -44,7 +44,7 @@ export class ShortestPaths {
     this.previous = previous;
   }
 
-  /** How many steps a state is from the nearest initial one. */
+  /** The number of steps from the nearest initial state. */
   depthOf(state: number): number {
     return this.depths[state] ?? 0;
   }

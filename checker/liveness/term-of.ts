@@ -1,7 +1,7 @@
 import type { Formula } from '../model/index.ts';
 import type { Term, TermTable } from './terms.ts';
 
-/** A formula as a term: <> and [] remain, ~>, => and <=> are rewritten, negations stand at leaves. */
+/** Converts a formula to negation normal form, rewriting ~>, => and <=>. */
 export function termOf(table: TermTable, formula: Formula): Term {
   const of = (each: Formula): Term => termOf(table, each);
   switch (formula.kind) {

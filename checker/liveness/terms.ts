@@ -2,19 +2,19 @@ import type { Formula } from '../model/index.ts';
 
 type StateLeaf = Extract<Formula, { kind: 'state' }>;
 type ActionLeaf = Extract<Formula, { kind: 'action' }>;
-/** A predicate of states or of steps at a leaf of a formula. */
+/** A state predicate or an action at a leaf of a formula. */
 export type Leaf = StateLeaf | ActionLeaf;
 
 interface TermBase {
-  /** Equal terms of one table are the same object and have the same number. */
+  /** Equal terms in a table are the same object and have the same id. */
   readonly id: number;
-  /** No temporal operator below: true or false of one step of a behaviour. */
+  /** The term has no temporal operator, so a single step decides it. */
   readonly isPropositional: boolean;
-  /** No action leaf below: if propositional, true or false of one state. */
+  /** The term has no action leaf. If it is also propositional, a single state decides it. */
   readonly isStateLevel: boolean;
-  /** A boolean combination of `recurs` and `persists`: true of a behaviour exactly if it is true of its suffixes. */
+  /** The term is a boolean combination of `recurs` and `persists`, so no finite prefix affects its value. */
   readonly isLimit: boolean;
-  /** A `recurs` or `persists` somewhere below. */
+  /** The term contains a `recurs` or `persists`. */
   readonly containsLimit: boolean;
 }
 
@@ -43,8 +43,8 @@ const DUAL = {
 } as const;
 
 /**
- * Makes terms, each only once, and rewrites them as it makes them: whatever depends only on what happens infinitely often becomes `recurs` and
- * `persists` of propositional terms, and these move outwards as far as they can. The automaton is then left with little.
+ * Interns terms and simplifies them on construction. Subformulas that no finite prefix affects become `recurs` and
+ * `persists` of propositional terms, and move as far outwards as possible. This keeps the automaton small.
  */
 export class TermTable {
   private readonly terms = new Map<string, Term>();
@@ -103,7 +103,7 @@ export class TermTable {
       }
     }
     if (operand.kind === 'and') {
-      // [](f /\ g) = []f /\ []g. What stays under [] stays together, for that is one obligation and not two.
+      // [](f /\ g) = []f /\ []g. Conjuncts that remain under [] are kept together, as a single obligation.
       const inside: Term[] = [];
       const outside: Term[] = [];
       for (const each of operand.operands) {
@@ -139,12 +139,12 @@ export class TermTable {
     }
   }
 
-  /** <>[]f, likewise. */
+  /** <>[]f, in the same form. */
   almostAlways(operand: Term): Term {
     return this.not(this.infinitelyOften(this.not(operand)));
   }
 
-  /** []<>(f1 /\ f2 ...): of the operands only those that are true of one step must coincide. */
+  /** []<>(f1 /\ f2 ...). Only the propositional operands must hold at the same time. */
   private infinitelyOftenTogether(operands: readonly Term[]): Term {
     const choice = operands.findIndex((each) => each.kind === 'or' && !each.isPropositional && !each.isLimit);
     const chosen = operands[choice];
@@ -191,7 +191,7 @@ export class TermTable {
         flat.add(each);
       }
     }
-    // []f /\ []g = [](f /\ g), <>f \/ <>g = <>(f \/ g), and the same of <>[] and []<>.
+    // []f /\ []g = [](f /\ g) and <>f \/ <>g = <>(f \/ g). The same holds for <>[] and []<>.
     const parts = [...flat];
     const merged =
       this.merge(kind, kind === 'and' ? 'always' : 'eventually', parts) ??
@@ -207,7 +207,7 @@ export class TermTable {
     ]);
   }
 
-  /** Puts the operands of kind `unary` into one; undefined if there is nothing to put together. */
+  /** Merges the operands of kind `unary` into one. Returns undefined if there are fewer than two. */
   private merge(kind: Junction, unary: UnaryKind, operands: readonly Term[]): readonly Term[] | undefined {
     const below = operands.flatMap((each) => (each.kind === unary ? [each.operand] : []));
     if (below.length < 2) return undefined;
@@ -274,7 +274,7 @@ export class TermTable {
   }
 }
 
-/** The operands of nested junctions of one kind: a propositional junction is one operand of a temporal one. */
+/** Flattens nested junctions of one kind. Nesting arises because a temporal junction groups its propositional operands. */
 function flatten(kind: Junction, term: Term): readonly Term[] {
   return term.kind === kind ? term.operands.flatMap((each) => flatten(kind, each)) : [term];
 }

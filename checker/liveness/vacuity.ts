@@ -5,14 +5,14 @@ import { LeafFailure, STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
 import { termOf } from './term-of.ts';
 
-/** A property holds, but part of it asks for nothing: what stands to the left of `operator` is never true in any behaviour. */
+/** Part of a property holds vacuously: the left side of `operator` is never true in any behaviour. */
 export interface VacuityNote {
   readonly operator: '~>' | '=>';
   /** The left side, in TLA+ notation. */
   readonly never: string;
 }
 
-/** The implications of a property that are never triggered. `assumed` is what else every behaviour satisfies. */
+/** Finds the implications in a property that are never triggered. Only behaviours that satisfy `assumed` count. */
 export function vacuityOf(emptiness: Emptiness, formula: Formula, assumed: Term): readonly VacuityNote[] {
   const notes: VacuityNote[] = [];
   for (const { operator, left, isInitial } of implicationsOf(formula, true)) {
@@ -29,7 +29,10 @@ interface Implication {
   readonly isInitial: boolean;
 }
 
-/** Those in positive places: under a negation an implication that is never triggered makes the property stronger, not weaker. */
+/**
+ * Collects the implications in positive positions. Under a negation, an untriggered implication does not weaken the
+ * property.
+ */
 function implicationsOf(formula: Formula, isInitial: boolean): readonly Implication[] {
   switch (formula.kind) {
     case 'and':
@@ -55,7 +58,7 @@ function canBeTrue(emptiness: Emptiness, left: Formula, isInitial: boolean, assu
     const wanted = isInitial ? term : table.eventually(term);
     return emptiness.behaviourOf(table.and([wanted, assumed])) !== undefined;
   } catch (error) {
-    // The property holds without a value for its left side there; so nothing is known that a note could say.
+    // The property held without evaluating its left side here, so vacuity has not been shown.
     if (error instanceof LeafFailure) return true;
     throw error;
   }

@@ -1,21 +1,21 @@
 import type { Exclusion } from '../search/index.ts';
 
 const LOCK = 0;
-/** Grows with every change that somebody may wait for. */
+/** Incremented on every change that a worker may be waiting for. */
 const CHANGES = 1;
-/** Not zero: workers look at what is going on before they expand another state. */
+/** Non-zero if workers must check for requests before they expand another state. */
 const ATTENTION = 2;
-/** Workers that may use the set of visited states. */
+/** The number of workers that may be using the visited set. */
 const ACTIVE = 3;
-/** The worker that lets the set grow, plus 1. */
+/** One plus the index of the worker that is growing the set, or 0. */
 const GROWER = 4;
 const STOPPED = 5;
 const LEVEL = 6;
 const HUNGRY = 7;
 const FINISHED = 8;
-/** Workers that take part. */
+/** The number of workers that have joined. */
 const JOINED = 9;
-/** From here: of each worker, what it waits for, and how many states of the next level it has. */
+/** The start of the per-worker words: the worker's state, and its number of states on the next level. */
 const OF_WORKERS = 10;
 const WORDS_PER_WORKER = 2;
 
@@ -23,25 +23,24 @@ const FREE = 0;
 const HELD = 1;
 const HELD_AND_WANTED = 2;
 
-/** Not there yet. */
+/** The states of a worker. See the table above `Control`. */
 const ABSENT = 0;
 const BUSY = 1;
 const WAITING = 2;
-/** Another worker makes ready what it will give. */
 const PROMISED = 3;
 const GIVEN = 4;
 
-/** Of each worker: states generated, states waiting. */
+/** Each worker publishes its generated count and its frontier size. */
 const COUNTERS_PER_WORKER = 2;
 
-/** What the threads of a search share besides the visited states. */
+/** The memory that search threads share, apart from the visited set. */
 export interface ControlMemory {
   readonly words: SharedArrayBuffer;
   readonly counters: SharedArrayBuffer;
   readonly workers: number;
 }
 
-/** `level`: where the search begins. */
+/** `level` is the depth at which the search starts. */
 export function newControlMemory(workers: number, level = 1): ControlMemory {
   const words = new SharedArrayBuffer((OF_WORKERS + WORDS_PER_WORKER * workers) * 4);
   const view = new Int32Array(words);
@@ -49,25 +48,38 @@ export function newControlMemory(workers: number, level = 1): ControlMemory {
   return { words, counters: new SharedArrayBuffer(COUNTERS_PER_WORKER * workers * 8), workers };
 }
 
-/** What a worker is to do after a wait: go on, begin the next level, take the states it is given, or end. */
+/** A worker's next move after a wait: keep expanding, start the next level, receive donated states, or end. */
 export type NextMove = 'expand' | 'level' | 'take' | 'end';
 
-/** Something a worker waits for. Its parts are called with the lock. */
+/** A condition that a worker waits for. Both methods are called with the lock held. */
 export interface Awaited {
-  /** Whether there is nothing left to wait for. */
+  /** True once the wait is over. */
   isOver(): boolean;
-  /** Called once, when it is over: takes the worker back to its work. */
+  /** Called once after the wait, to put the worker back to work. */
   finish(): NextMove;
 }
 
 /**
- * How the workers of a search keep step: a monitor (one lock, one condition) in shared memory. Levels are finished together; a worker without
- * states waits until another gives it some of its own or all have finished the level. Workers may join at any time.
+ * Synchronises the workers of a search through a monitor (one lock, one condition) in shared memory. Each thread has
+ * its own Control, created with its worker index.
  *
- * `worker` is the place of the thread that uses the object.
+ * All workers finish a level before any starts the next. A worker that runs out of states waits until another donates
+ * some, or the level ends. Workers may join at any time.
+ *
+ *     from      to        moved by             in              when
+ *     ABSENT    BUSY      the worker           join            its model is ready
+ *     BUSY      WAITING   the worker           waitingForWork  it has no states left on this level
+ *     WAITING   PROMISED  a donor              promise         the donor has states to spare
+ *     PROMISED  GIVEN     the same donor       fulfil          the states are in the worker's port
+ *     GIVEN     BUSY      the worker           finish          it wakes up to take them
+ *     WAITING   BUSY      the last to run out  #endLevel       all joined workers are waiting
+ *     WAITING   BUSY      the worker           finish          the search is over
+ *
+ * HUNGRY counts the WAITING workers. Growing the visited set changes no worker's state: the grower sets GROWER and
+ * waits until it is the only ACTIVE worker, while the others wait in `standingAside`.
  */
 export class Control implements Exclusion {
-  /** How many there may be. */
+  /** The maximum number of workers. */
   readonly workers: number;
   readonly #words: Int32Array;
   readonly #counters: Float64Array;
@@ -80,7 +92,7 @@ export class Control implements Exclusion {
     this.#worker = worker;
   }
 
-  /** The worker takes part from now on. */
+  /** Adds this worker to the search. */
   join(): void {
     this.#lock();
     this.#words[this.#stateOf(this.#worker)] = BUSY;
@@ -89,7 +101,7 @@ export class Control implements Exclusion {
     this.#unlock();
   }
 
-  /** How many workers have joined. */
+  /** The number of workers that have joined. */
   get joined(): number {
     return Atomics.load(this.#words, JOINED);
   }
@@ -106,25 +118,25 @@ export class Control implements Exclusion {
     return Atomics.load(this.#words, STOPPED) !== 0;
   }
 
-  /** Whether `attend` should be called. */
+  /** True if the search is stopped, the set is about to grow, or a worker needs states. */
   get wantsAttention(): boolean {
     return Atomics.load(this.#words, ATTENTION) !== 0;
   }
 
-  /** Makes all workers end. Any thread may call it. */
+  /** Stops all workers. Any thread may call it. */
   stop(): void {
     Atomics.store(this.#words, STOPPED, 1);
     Atomics.store(this.#words, ATTENTION, 1);
     this.#announce();
   }
 
-  /** For the progress. */
+  /** Publishes this worker's counts for progress reports. */
   publish(generated: number, queued: number): void {
     this.#counters[this.#worker * COUNTERS_PER_WORKER] = generated;
     this.#counters[this.#worker * COUNTERS_PER_WORKER + 1] = queued;
   }
 
-  /** Sums over the workers, as they were published last. */
+  /** Sums the counts that the workers last published. */
   published(): { readonly generated: number; readonly queued: number } {
     let generated = 0;
     let queued = 0;
@@ -135,12 +147,12 @@ export class Control implements Exclusion {
     return { generated, queued };
   }
 
-  /** Whether another worker wants the set for itself, and waits for the others to keep away from it. */
+  /** True if another worker is waiting for exclusive access to the visited set. */
   get isSetWanted(): boolean {
     return Atomics.load(this.#words, GROWER) !== 0;
   }
 
-  /** The worker does not use the set any more. */
+  /** Declares that this worker no longer uses the visited set. */
   leave(): void {
     this.#lock();
     this.#change(ACTIVE, -1);
@@ -149,14 +161,14 @@ export class Control implements Exclusion {
   }
 
   /**
-   * Waits, and finishes what was waited for; undefined if it is not over yet. With infinite patience it always is; otherwise the thread is held
-   * up once, for so many milliseconds at most.
+   * Blocks until `awaited` is over and returns the next move. With finite patience, it blocks only once, for at most
+   * that long, and returns undefined if the wait is not over.
    */
   waitFor(awaited: Awaited, patienceMilliseconds: number): NextMove | undefined {
     this.#lock();
     try {
       for (let hasWaited = false; ; hasWaited = true) {
-        // Read before the condition, so that a change after the look is not missed.
+        // Read the counter before testing the condition, so that no wake-up is lost.
         const changes = Atomics.load(this.#words, CHANGES);
         if (awaited.isOver()) return awaited.finish();
         if (hasWaited && patienceMilliseconds < Infinity) return undefined;
@@ -169,7 +181,7 @@ export class Control implements Exclusion {
     }
   }
 
-  /** The set is left alone until nobody wants it for himself. */
+  /** Releases the visited set until no worker wants exclusive access. */
   standingAside(): Awaited {
     this.#lock();
     const awaited = this.#aside();
@@ -177,7 +189,10 @@ export class Control implements Exclusion {
     return awaited;
   }
 
-  /** The action is done once no other worker uses the set; or not at all, if another wants the same: it is to be asked for again. */
+  /**
+   * Runs the action once no other worker uses the set. If another worker asked first, the action is skipped and the
+   * caller must retry.
+   */
   haveSetAlone(action: () => void): Awaited {
     this.#lock();
     try {
@@ -213,7 +228,7 @@ export class Control implements Exclusion {
       );
   }
 
-  /** A worker that waits and to which nobody has promised anything: it is promised something by this. -1 if there is none. */
+  /** Reserves a waiting worker for a donation and returns its index, or -1 if none is waiting. */
   promise(): number {
     this.#lock();
     let receiver = -1;
@@ -228,7 +243,7 @@ export class Control implements Exclusion {
     return receiver;
   }
 
-  /** What was promised is in the receiver's port. */
+  /** Signals that the promised states are in the receiver's port. */
   fulfil(receiver: number): void {
     this.#lock();
     this.#words[this.#stateOf(receiver)] = GIVEN;
@@ -236,12 +251,12 @@ export class Control implements Exclusion {
     this.#unlock();
   }
 
-  /** How many workers wait for states. */
+  /** The number of workers waiting for states. */
   get hungry(): number {
     return Atomics.load(this.#words, HUNGRY);
   }
 
-  /** The worker has no state of this level left, and so many of the next. */
+  /** Declares that this worker has no states left on the current level. */
   waitingForWork(statesOfNextLevel: number): Awaited {
     this.#lock();
     const level = this.#words[LEVEL];
@@ -257,7 +272,7 @@ export class Control implements Exclusion {
     return {
       isOver: () =>
         this.#words[GROWER] === 0 &&
-        // What was promised comes, even if the search is stopped; it must not be lost.
+        // Promised states arrive even after a stop, and must not be lost.
         this.#words[mine] !== PROMISED &&
         (this.#isOver() || this.#words[LEVEL] !== level || this.#words[mine] === GIVEN),
       finish: () => {
@@ -265,7 +280,7 @@ export class Control implements Exclusion {
         this.#words[mine] = BUSY;
         this.#change(ACTIVE, 1);
         if (wasGiven) return 'take';
-        // A level that was ended before the search was stopped is over for all.
+        // If the level ended before the stop, every worker must still move to the next one.
         return this.#words[LEVEL] === level ? 'end' : 'level';
       },
     };
@@ -299,11 +314,11 @@ export class Control implements Exclusion {
   #setAttention(): void {
     const isWanted = this.isStopped || this.#words[GROWER] !== 0 || (this.#words[HUNGRY] ?? 0) > 0;
     Atomics.store(this.#words, ATTENTION, isWanted ? 1 : 0);
-    // A stop between the look and the store must not be lost.
+    // Do not lose a stop that arrived between the read and the store.
     if (this.isStopped) Atomics.store(this.#words, ATTENTION, 1);
   }
 
-  /** With the lock. */
+  /** The caller must hold the lock. */
   #aside(): Awaited {
     this.#change(ACTIVE, -1);
     this.#announce();

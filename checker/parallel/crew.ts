@@ -2,19 +2,23 @@ import type { ModelRecipe, SpecRecipe } from './recipe.ts';
 import { Hand } from './team.ts';
 
 /**
- * Threads that make their models while whoever is to search makes its own. Whoever has a crew ends it, whether a search took its threads or not.
+ * Threads that build their models while the main thread builds its own. The owner must call `end`, even if a search
+ * took the threads.
  */
 export class Crew {
   readonly #recipe: SpecRecipe;
   #hands: readonly Hand[];
 
-  /** `workers` counts the one that has the crew. */
+  /** `workers` includes the calling thread. */
   constructor(recipe: SpecRecipe, workers: number) {
     this.#recipe = recipe;
     this.#hands = Array.from({ length: workers - 1 }, (_, before) => new Hand(before + 1, recipe));
   }
 
-  /** The threads, which are the caller's from now on; undefined if they are not as many, make another model or have been taken. */
+  /**
+   * Hands the threads over to the caller. Returns undefined if their number or model does not match, or if they were
+   * already taken.
+   */
   take(recipe: ModelRecipe, workers: number): readonly Hand[] | undefined {
     const hands = this.#hands;
     if (workers < 2 || hands.length !== workers - 1 || !isEnough(this.#recipe, recipe)) return undefined;
@@ -22,13 +26,13 @@ export class Crew {
     return hands;
   }
 
-  /** Ends the threads that nobody took. */
+  /** Terminates the threads unless they were taken. */
   async end(): Promise<void> {
     await Promise.all(this.#hands.map(({ thread }) => thread.terminate()));
   }
 }
 
-/** Whether the model made by `has` is that of `wanted`: of modules it may know more than are needed. */
+/** True if both recipes build the same model. `has` may include unused modules. */
 function isEnough(has: SpecRecipe, wanted: ModelRecipe): boolean {
   if (wanted.kind !== 'spec') return false;
   const { modules: known, ...own } = has.spec;

@@ -4,7 +4,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { BlockStore, Spill } from '../search/index.ts';
 import type { SpillPlan } from './messages.ts';
 
-/** A disk took no more states: it is full, or cannot be written. */
+/** States could not be spilled, because the disk is full or not writable. */
 export class BlockStoreFailure extends Error {
   constructor(path: string, cause: unknown) {
     super(
@@ -22,7 +22,10 @@ interface Place {
   readonly length: number;
 }
 
-/** Keeps blocks in one file, which is removed at once where the system allows it, so that nothing is left behind. Gaps are used again. */
+/**
+ * Stores blocks in one file and reuses freed space. The file is unlinked at once if the system allows it, so nothing is
+ * left behind.
+ */
 export class FileBlockStore implements BlockStore {
   readonly #path: string;
   readonly #file: number;
@@ -43,7 +46,7 @@ export class FileBlockStore implements BlockStore {
     try {
       unlinkSync(this.#path);
     } catch {
-      // Some systems do not remove open files; the next run of the same name overwrites it.
+      // Some systems cannot unlink an open file. A later run with the same name overwrites it.
     }
   }
 
@@ -91,7 +94,7 @@ export class FileBlockStore implements BlockStore {
   }
 }
 
-/** Lets this thread's waiting states go to a file of the worker's, which is made when it is needed. */
+/** Spills a worker's frontier to its own file, which is created on first use. */
 export function spillOf(plan: SpillPlan, worker: number): Spill & { close(): void } {
   let made: FileBlockStore | undefined;
   const store = (): FileBlockStore => (made ??= new FileBlockStore(plan.directory, `worker-${worker}`));

@@ -1,4 +1,9 @@
-/** The exploration of a model's states by several threads. */
+/**
+ * Search and simulation on several threads.
+ *
+ * parallel-search.ts runs on the main thread and worker.ts on the others. Each drives a `Searcher`, and control.ts
+ * synchronises them. Add data that crosses threads to messages.ts, and anything that changes the model to recipe.ts.
+ */
 export type { ModelRecipe, SpecRecipe } from './recipe.ts';
 export type { ParallelOptions } from './parallel-search.ts';
 export type { SpillPlan } from './messages.ts';

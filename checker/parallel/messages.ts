@@ -6,66 +6,66 @@ import type { ControlMemory } from './control.ts';
 import type { ModelRecipe } from './recipe.ts';
 import type { SharePart } from './saving.ts';
 
-/** What a worker is given to do. */
+/** The parameters of one worker's search. */
 export interface WorkerTask {
   readonly worker: number;
   readonly control: ControlMemory;
   readonly visited: FingerprintMemory;
   readonly maximumDepth: number;
-  /** Numbers below were given to states before the search was resumed. */
+  /** The first free state id. Lower ids belong to the resumed checkpoint. */
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;
-  /** By worker: a channel to it, for states; undefined for the worker itself. */
+  /** A port to each worker, for donating states. The worker's own entry is undefined. */
   readonly channels: readonly (MessagePort | undefined)[];
 }
 
-/** What one in a thread of its own is given when the thread starts; its task comes later. */
+/** The start-up data of a worker thread. Its task arrives later. */
 export interface ThreadStart {
   readonly recipe: ModelRecipe;
 }
 
-/** Where a worker keeps waiting states when its heap is larger. */
+/** A worker spills its frontier to `directory` once its heap exceeds `heapBytesPerWorker`. */
 export interface SpillPlan {
   readonly directory: string;
   readonly heapBytesPerWorker: number;
 }
 
-/** States that go from one worker to another. */
+/** States that one worker donates to another. */
 export interface StateBlock {
   readonly ids: Uint32Array<ArrayBuffer>;
   readonly states: StateMessage;
 }
 
-/** How a worker's part of the search ended. */
+/** The result of one worker's search. */
 export interface DoneMessage {
   readonly kind: 'done';
   readonly counters: CounterData;
-  /** States it numbered. */
+  /** The number of states that this worker discovered. */
   readonly numbered: number;
-  /** States of this level that wait with it; not 0 only if the search was stopped. */
+  /** The number of its unexpanded states on the current level. Non-zero only after a stop. */
   readonly leftInLevel: number;
-  /** It found states of the next level; true only if the search was stopped. */
+  /** True if it holds states of the next level, which happens only after a stop. */
   readonly isLevelBegun: boolean;
   readonly ancestryBytes: number;
-  /** There was an initial state, inside the constraints or not. Of the worker that visited them. */
+  /** True if this worker visited an initial state, even one outside the constraints. */
   readonly hasInitial: boolean;
-  /** States at the bound of the depth were not expanded. */
+  /** States at the depth limit were not expanded. */
   readonly wasCut: boolean;
-  /** It found a violation while it expanded this state; NO_PARENT: among the initial states. */
+  /** The id of the state whose expansion found a violation, or NO_PARENT for a violation in an initial state. */
   readonly findingAt: number | undefined;
 }
 
-/** Where a state came from: its parent's number, and its place among the parent's successors. */
+/** The id of a state's parent, and the state's index among the parent's successors. */
 export interface Origin {
   readonly parent: number;
   readonly ordinal: number;
 }
 
-/** What a worker thread answers; `piece` is undefined if there is no further one. */
+/** The reply to a WorkerQuestion. `piece` is undefined after the last piece. */
 export type WorkerAnswer =
   ({ readonly kind: 'origin' } & Origin) | { readonly kind: 'piece'; readonly piece: Uint8Array | undefined };
 
-/** What a worker thread says: at the end of its work, and then to questions about the states it numbered. */
+/** A message from a worker thread to the main thread. */
 export type WorkerMessage =
   | DoneMessage
   | WorkerAnswer
@@ -79,13 +79,13 @@ export type WorkerMessage =
       readonly isForeseen: boolean;
     };
 
-/** What a worker thread is told when there is something to search. */
+/** Starts a worker's search. */
 export interface TaskMessage {
   readonly kind: 'task';
   readonly task: WorkerTask;
 }
 
-/** What a worker thread is asked when it is done: where a state of its came from (the place in its ancestry), the next piece of what it has, or to end. */
+/** A request to a finished worker: look up an index in its ancestry, send its next checkpoint piece, or exit. */
 export type WorkerQuestion =
   | { readonly kind: 'origin'; readonly place: number }
   | { readonly kind: 'piece'; readonly part: SharePart }

@@ -1,6 +1,6 @@
 /**
- * The numbers that several workers give to states. Those below `before` were given before the search was resumed; of the others worker w gives
- * before + w, before + w + workers, and so on.
+ * Assigns state ids to workers. Ids below `before` belong to the resumed checkpoint. Worker w uses before + w, before +
+ * w + workers, and so on.
  */
 export class Numbering {
   readonly before: number;
@@ -11,7 +11,7 @@ export class Numbering {
     this.workers = workers;
   }
 
-  /** For the worker's Explorer. */
+  /** The numbering for a worker's Explorer. */
   of(worker: number): { readonly stride: number; readonly offset: number } {
     return { stride: this.workers, offset: this.before + worker };
   }
@@ -20,17 +20,20 @@ export class Numbering {
     return id < this.before;
   }
 
-  /** Who gave the number, if it is not an earlier one. */
+  /** The worker that assigned the id, which must not come from the checkpoint. */
   workerOf(id: number): number {
     return (id - this.before) % this.workers;
   }
 
-  /** Its place among the numbers of that worker. */
+  /** The index of the id in that worker's ancestry. */
   placeOf(id: number): number {
     return Math.floor((id - this.before) / this.workers);
   }
 
-  /** New numbers without gaps if the workers gave so many each: first the earlier ones, then worker by worker. */
+  /**
+   * Maps ids to a contiguous range, given each worker's state count. Checkpoint ids come first, then each worker's in
+   * turn.
+   */
   withoutGaps(given: readonly number[]): (id: number) => number {
     const starts: number[] = [];
     let start = this.before;

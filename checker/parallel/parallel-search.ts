@@ -29,25 +29,25 @@ import { Searcher } from './searcher.ts';
 import { Team } from './team.ts';
 
 export interface ParallelOptions {
-  /** At least 1: this thread, and others. */
+  /** The number of threads, including this one. */
   readonly workers: number;
-  /** States on longer paths are not visited; initial states are at 1. */
+  /** The depth limit. Initial states have depth 1. */
   readonly maximumDepth?: number;
-  /** Where states wait when memory is short. */
+  /** Storage for the frontier when memory runs low. */
   readonly spill?: SpillPlan;
-  /** Limit of each other worker's heap, in megabytes; Node's default without it. */
+  /** The heap limit of each worker thread. Default: Node's own. */
   readonly heapMegabytesPerWorker?: number;
-  /** How long this thread searches alone before it has the others started; 50 if not given. Small searches end before, and do without. */
+  /** The delay before the other threads start, so that small searches finish without them. Default: 50. */
   readonly aloneMilliseconds?: number;
-  /** Threads that make their models already; used if they make this one, and are as many as the search wants. */
+  /** Threads that are already building their models. They are used if their model and number match. */
   readonly crew?: Crew;
-  /** The search does not begin before all the threads are ready. */
+  /** Delays the search until all threads are ready. */
   readonly waitsForAll?: boolean;
-  /** How the search is saved if it is stopped, and what it goes on with. */
+  /** Saves the search when it is stopped, or resumes a saved search. */
   readonly checkpoint?: Checkpoint;
 }
 
-/** What `--workers auto` means: one for each processor that may be used. */
+/** The value of `--workers auto`: one worker per available processor. */
 export const automaticWorkers = (): number => availableParallelism();
 
 const ALONE_MILLISECONDS = 50;
@@ -55,13 +55,14 @@ const ALONE_MILLISECONDS = 50;
 const SLICE_STATES = 64;
 const SLICE_GENERATED = 256;
 const SLICE_MILLISECONDS = 20;
-/** How long a wait for other workers may hold up this thread, which has signals to serve. */
+/** The longest that the main thread may block on other workers, since it must handle signals. */
 const PATIENCE_MILLISECONDS = 20;
 
 /**
- * Searches breadth-first with several threads: this one, which has the model, and others, each with a model of its own made by the recipe. Verdict,
- * counts and the length of a counterexample are those of a search by one thread; which of several shortest counterexamples is given may differ.
- * @throws WorkerFailure, CheckpointMismatch, DamagedCheckpoint; what the model throws but a search does not expect
+ * Searches breadth-first on several threads. This thread uses `model`, and the others build theirs from `recipe`. The
+ * verdict, counts and counterexample length match a single-threaded search, but the choice among shortest
+ * counterexamples may differ.
+ * @throws WorkerFailure, CheckpointMismatch, DamagedCheckpoint, or an unexpected error from the model
  */
 export async function parallelSearch(
   model: Model,
@@ -139,7 +140,7 @@ export async function parallelSearch(
   }
 }
 
-/** Restores all but what waits; undefined if there is nothing to go on with. */
+/** Restores everything except the frontier. Returns undefined if there is no checkpoint to resume. */
 function restoreFirst(
   { identity, resumed }: Checkpoint,
   mode: string,
@@ -159,7 +160,10 @@ async function assemble(team: Team, control: Control, supervision: Supervision):
   }
 }
 
-/** What this thread does: its part of the search, in slices; between them it lets others join, reports the progress, passes on the wish to stop. */
+/**
+ * Runs the main thread's share of the search in slices. Between slices it starts workers, reports progress and forwards
+ * a stop request.
+ */
 async function searchHere(
   search: {
     readonly searcher: Searcher;
@@ -209,18 +213,18 @@ async function searchHere(
   }
 }
 
-/** The ordinals from an initial state to the one with this number. */
+/** Returns the ordinals from an initial state to the state with this id. */
 type Trace = (id: number) => Promise<readonly number[]>;
 
 interface Origins {
-  /** Of the states that were numbered before the search was resumed, and of this thread's. */
+  /** The ancestry from the resumed checkpoint. `own` is that of this thread. */
   readonly earlier: Ancestry;
   readonly own: Ancestry;
   readonly team: Team;
   readonly numbering: Numbering;
 }
 
-/** From the workers that numbered the states on the way; the first is this thread. */
+/** Collects the ordinals from the workers that discovered each state on the path. Worker 0 is this thread. */
 async function ordinalsTo({ earlier, own, team, numbering }: Origins, id: number): Promise<number[]> {
   const ordinals: number[] = [];
   for (let at = id; at !== NO_PARENT;) {
@@ -237,7 +241,7 @@ async function ordinalsTo({ earlier, own, team, numbering }: Origins, id: number
   return ordinals.reverse();
 }
 
-/** What the expansion of one state (or of the initial states) finds. Errors do not cross threads, so it is done again here. */
+/** Reproduces a worker's finding by expanding its state again on this thread, because errors cannot cross threads. */
 async function findingVerdict(model: Model, trace: Trace, id: number): Promise<Verdict> {
   const explorer = new Explorer(model, {
     visited: new FingerprintSet(),

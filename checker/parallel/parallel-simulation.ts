@@ -7,22 +7,22 @@ import { simulate } from '../simulate/index.ts';
 import type { ModelRecipe } from './recipe.ts';
 import { WorkerFailure, newThread } from './thread.ts';
 
-/** Words that the workers share. */
+/** Indices into `SimulationTask.shared`. */
 export const LEAST_VIOLATING_WALK = 0;
 export const STOPPED = 1;
 const NO_WALK = 0x7fffffff;
 
-/** What a simulation's worker is given. */
+/** The parameters of a simulation worker. */
 export interface SimulationTask {
   readonly worker: number;
   readonly recipe: ModelRecipe;
   readonly options: SimulationOptions;
   readonly shared: SharedArrayBuffer;
-  /** States visited, by worker. */
+  /** The number of states that each worker has visited. */
   readonly progress: SharedArrayBuffer;
 }
 
-/** What it says when it has ended. */
+/** A message from a simulation worker to the main thread. */
 export type SimulationReply =
   | {
       readonly kind: 'done';
@@ -64,8 +64,8 @@ function summed(model: Model, parts: readonly SimulationStatistics[]): Simulatio
 }
 
 /**
- * Divides the walks of a simulation among several threads. The verdict is that of one thread: of several walks with violations the first counts.
- * `onStates` is told how many states have been visited, at the interval of the supervision.
+ * Divides the walks of a simulation among several threads. The lowest-numbered violating walk is reported, so the
+ * verdict matches a single-threaded run. `onStates` receives the number of visited states at each progress interval.
  * @throws WorkerFailure
  */
 export async function parallelSimulation(
@@ -77,7 +77,7 @@ export async function parallelSimulation(
   const { workers, ...simulation } = options;
   const one = (remainder: number, divisor: number): SimulationOutcome =>
     simulate(model, { ...simulation, share: { remainder, divisor } });
-  // Whatever does not depend on the walks is decided here.
+  // Run the checks that need no walks before starting any thread.
   const beginning = simulate(model, { ...simulation, walks: 0 });
   if (beginning.verdict.kind !== 'ok') return beginning;
 
@@ -119,7 +119,7 @@ export async function parallelSimulation(
   };
 }
 
-/** Until the work is done, or has failed. Returns whether it was asked to stop. */
+/** Reports progress until `work` settles. Returns true if a stop was requested. */
 async function watch(
   work: Promise<unknown>,
   words: Int32Array,

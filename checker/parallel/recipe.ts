@@ -4,16 +4,16 @@ import { emptyConfig, parseConfig } from '../config/index.ts';
 import type { Model, ModelOverrides } from '../model/index.ts';
 import { buildModel } from '../model/index.ts';
 
-/** How a worker makes its model, as data that cross threads by structured cloning. Equal recipes must give equal models. */
+/** Instructions for building a model in a worker, sent by structured cloning. Equal recipes must give equal models. */
 export type ModelRecipe = SpecRecipe | ExportRecipe;
 
-/** The model of a spec. */
+/** Builds the model by compiling a spec. */
 export interface SpecRecipe {
   readonly kind: 'spec';
   readonly spec: SpecData;
 }
 
-/** What the export `name` of `module` (a URL) gives when it is called with the argument. */
+/** Builds the model by calling the export `name` of `module` (a URL) with `argument`. */
 export interface ExportRecipe {
   readonly kind: 'export';
   readonly module: string;
@@ -21,13 +21,13 @@ export interface ExportRecipe {
   readonly argument: unknown;
 }
 
-/** A source as data. */
+/** A Source as plain data. */
 interface Text {
   readonly name: string;
   readonly text: string;
 }
 
-/** All the texts that a spec consists of, and what was added to its configuration. */
+/** The source text of a spec, its modules and its configuration, with any overrides. */
 export interface SpecData {
   readonly source: Text;
   readonly modules: readonly (readonly [string, Text])[];
@@ -36,7 +36,7 @@ export interface SpecData {
   readonly overrides: ModelOverrides;
 }
 
-/** Remembers the modules that were found, so that a worker can find them again. */
+/** Records the modules that were loaded, so that they can be sent to workers. */
 export class ModuleRecorder {
   readonly found = new Map<string, Source>();
   readonly findModule: FindModule;
@@ -50,7 +50,10 @@ export class ModuleRecorder {
   }
 }
 
-/** All modules that a text and those modules may use: those whose names stand behind EXTENDS and INSTANCE, in comments too, and that are found. */
+/**
+ * Finds every module that `root` may use, transitively, without parsing. It follows each name after EXTENDS or
+ * INSTANCE, even in comments, and skips missing modules.
+ */
 export function modulesNamed(root: Source, findModule: FindModule): ReadonlyMap<string, Source> {
   const found = new Map<string, Source>();
   const pending = [root];
@@ -65,12 +68,12 @@ export function modulesNamed(root: Source, findModule: FindModule): ReadonlyMap<
   return found;
 }
 
-/** The recipe of a spec with its configuration. `modules` have been recorded while the caller built the same model. */
+/** The recipe for a spec and its configuration. `modules` must include every module that the spec loads. */
 export function specRecipe(spec: {
   readonly source: Source;
   readonly modules: ReadonlyMap<string, Source>;
   readonly config: Source | undefined;
-  /** FALSE: as `CHECK_DEADLOCK FALSE` in the configuration. */
+  /** `false` has the effect of `CHECK_DEADLOCK FALSE` in the configuration. */
   readonly deadlock?: boolean | undefined;
   readonly overrides?: ModelOverrides;
 }): SpecRecipe {
@@ -85,7 +88,7 @@ export function specRecipe(spec: {
   return { kind: 'spec', spec: data };
 }
 
-/** In a worker: the model that the recipe describes. */
+/** Builds a worker's model from its recipe. */
 export async function modelOf(recipe: ModelRecipe): Promise<Model> {
   if (recipe.kind === 'spec') return modelOfSpec(recipe.spec);
   const made = (await import(recipe.module)) as Record<string, (argument: unknown) => Model>;

@@ -2,37 +2,40 @@ import type { Ancestry, CheckpointHead, CounterData, FingerprintSet } from '../s
 import { Counters, NO_PARENT, foundPieces, lastPiece } from '../search/index.ts';
 import type { Numbering } from './numbering.ts';
 
-/** What each worker has of a search: where the states it numbered came from, and the states that wait, of this level and of the next. */
+/** The parts of a worker's share of a checkpoint: its ancestry, and its frontier on the current and next levels. */
 export type SharePart = 'parents' | 'ordinals' | 'level' | 'nextLevel';
 
 /** A worker whose search has been stopped. */
 export interface Member {
   readonly counters: CounterData;
   readonly wasCut: boolean;
-  /** How many states it numbered. */
+  /** The number of states that it discovered. */
   readonly numbered: number;
-  /** How many of this level wait with it. */
+  /** The number of its unexpanded states on the current level. */
   readonly leftInLevel: number;
-  /** Of parents and ordinals, numbers of 32 bits; of what waits, by turns such numbers and states. */
+  /** Ancestry pieces hold 32-bit integers. Frontier pieces alternate between ids and states. */
   part(part: SharePart): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 }
 
-/** A search that several workers made and that was stopped. */
+/** A parallel search that was stopped. */
 export interface StoppedSearch {
   readonly identity: string;
   readonly mode: string;
   readonly level: number;
   readonly numbering: Numbering;
   readonly visited: FingerprintSet;
-  /** Where the states came from that were numbered before the search was resumed. Takes the others. */
+  /** The ancestry from the resumed checkpoint. Saving appends the workers' entries to it. */
   readonly ancestry: Ancestry;
-  /** By worker; undefined for one that never took part. */
+  /** One entry per worker, undefined if the worker never joined. */
   readonly members: readonly (Member | undefined)[];
 }
 
 const numbersOf = (piece: Uint8Array): Uint32Array<ArrayBuffer> => new Uint32Array(piece.slice().buffer);
 
-/** The search as one thread would have saved it, so that any number of workers can go on with it: states get numbers without gaps. */
+/**
+ * Serialises the search in the single-threaded format, with contiguous ids, so that any number of workers can resume
+ * it.
+ */
 export async function* savedByMany(search: StoppedSearch): AsyncGenerator<Uint8Array> {
   const { ancestry, members, numbering, visited } = search;
   const renumber = numbering.withoutGaps(members.map((member) => member?.numbered ?? 0));

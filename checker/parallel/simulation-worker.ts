@@ -7,7 +7,10 @@ import { modelOf } from './recipe.ts';
 import { setSurroundings } from '../../runtime/tla/index.ts';
 import { processSurroundings } from './process-surroundings.ts';
 
-/** The entry of a simulation's worker threads: makes its share of the walks until a violation in an earlier one makes the rest idle. */
+/**
+ * Entry point of a simulation thread. It runs its share of the walks, and stops once an earlier walk has found a
+ * violation.
+ */
 
 async function main(task: SimulationTask): Promise<SimulationReply> {
   listenToWarnings((message, at) => {

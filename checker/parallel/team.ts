@@ -21,7 +21,7 @@ import { WorkerFailure, newThread } from './thread.ts';
 
 const YOUNG_GENERATION_MEGABYTES = 64;
 
-/** What a search gives its team. */
+/** The parameters that all workers of a search share. */
 export interface TeamPlan {
   readonly recipe: ModelRecipe;
   readonly control: ControlMemory;
@@ -30,7 +30,7 @@ export interface TeamPlan {
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;
   readonly heapMegabytesPerWorker: number | undefined;
-  /** Threads that have been started already; undefined if there are none. */
+  /** Threads that are already running, if any. */
   readonly hands: readonly Hand[] | undefined;
 }
 
@@ -38,7 +38,10 @@ function isHeapFull(error: Error): boolean {
   return 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
 }
 
-/** One thread as the searcher sees it from outside: it makes its model at once, and begins to search when it has a task. */
+/**
+ * The main thread's handle on a worker thread. The thread builds its model at once, and searches when it receives a
+ * task.
+ */
 export class Hand {
   readonly worker: number;
   readonly done: Promise<DoneMessage>;
@@ -74,7 +77,7 @@ export class Hand {
       this.thread.on('error', (error: Error) => fail(error.message, error, isHeapFull(error)));
       this.thread.on('exit', (code) => fail(`it ended with code ${code}`));
     });
-    // Whoever waits for the result is told; until then `failure` is looked at.
+    // Avoid an unhandled rejection. The search polls `failure` until it awaits `done`.
     this.done.catch(() => undefined);
   }
 
@@ -83,7 +86,7 @@ export class Hand {
     this.thread.postMessage({ kind: 'task', task } satisfies TaskMessage, ports);
   }
 
-  /** One question at a time. Rejects with a WorkerFailure. */
+  /** Only one question may be pending at a time. Rejects with a WorkerFailure. */
   ask(question: WorkerQuestion): Promise<WorkerAnswer> {
     return new Promise((resolve, reject) => {
       this.#asked = { resolve, reject };
@@ -93,10 +96,10 @@ export class Hand {
   }
 }
 
-/** The workers of a search but for the first, which is the thread that has the team: each has a thread of its own, with a model of its own. */
+/** All workers of a search except worker 0, which is the calling thread. Each has its own thread and model. */
 export class Team {
   readonly #plan: TeamPlan;
-  /** Between every two workers. */
+  /** `#channels[a][b]` is worker a's port to worker b. */
   readonly #channels: readonly (readonly (MessagePort | undefined)[])[];
   #hands: readonly Hand[] = [];
 
@@ -132,7 +135,7 @@ export class Team {
     };
   }
 
-  /** The threads take part in the search as soon as they have their models. */
+  /** Sends out the tasks. Each thread joins the search as soon as its model is ready. */
   start(): void {
     const { recipe, heapMegabytesPerWorker, hands } = this.#plan;
     const others = Array.from({ length: this.#channels.length - 1 }, (_, before) => before + 1);
@@ -140,13 +143,13 @@ export class Team {
     for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker));
   }
 
-  /** @throws WorkerFailure if a thread has failed, as far as its messages have been received */
+  /** @throws WorkerFailure if a thread has reported a failure */
   throwIfFailed(): void {
     for (const { failure } of this.#hands) if (failure !== undefined) throw failure;
   }
 
   /**
-   * Of the workers that take part in a search that has ended: how it ended, from the second worker on; undefined for those that do not take part.
+   * The results of a finished search, starting with worker 1. A worker that never joined has the result undefined.
    * @throws WorkerFailure
    */
   results(control: Control): Promise<(DoneMessage | undefined)[]> {
@@ -154,7 +157,7 @@ export class Team {
   }
 
   /**
-   * Where the state at this place of a worker's ancestry came from.
+   * Looks up an index in a worker's ancestry.
    * @throws WorkerFailure
    */
   async origin(worker: number, place: number): Promise<Origin> {
@@ -165,7 +168,7 @@ export class Team {
   }
 
   /**
-   * What a worker has of a search that was stopped. Each part can be asked for once.
+   * Fetches one part of a stopped worker's checkpoint data. Each part can be fetched only once.
    * @throws WorkerFailure
    */
   async *part(worker: number, part: SharePart): AsyncGenerator<Uint8Array> {
@@ -182,7 +185,7 @@ export class Team {
     return this.#hands[worker - 1] as Hand;
   }
 
-  /** Ends the threads, whatever they do. */
+  /** Terminates the threads, even if they are busy. */
   async end(): Promise<void> {
     const hands = this.isStarted ? this.#hands : (this.#plan.hands ?? []);
     await Promise.all(hands.map(({ thread }) => thread.terminate()));

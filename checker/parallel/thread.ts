@@ -5,7 +5,7 @@ import type { WorkerOptions } from 'node:worker_threads';
 
 /** A worker thread ended before its work was done. */
 export class WorkerFailure extends Error {
-  /** Memory or a disk was not enough; otherwise it is a defect. */
+  /** True if memory or disk space ran out. Any other failure is a bug. */
   readonly isForeseen: boolean;
 
   constructor(worker: number, message: string, options?: ErrorOptions & { readonly isForeseen?: boolean }) {
@@ -16,8 +16,8 @@ export class WorkerFailure extends Error {
 }
 
 /**
- * Runs one of this folder's entries. What is installed is JavaScript, and package.json ("imports") says where; sources are run through the loader
- * that tests and benches use.
+ * Starts a thread on one of this folder's entry points. The built package finds it through "imports" in package.json.
+ * Tests and benchmarks run the sources through the tsx loader.
  */
 export function newThread(name: 'worker' | 'simulation-worker', options: WorkerOptions): Worker {
   if (!import.meta.url.endsWith('.ts')) {
@@ -33,7 +33,10 @@ export function newThread(name: 'worker' | 'simulation-worker', options: WorkerO
   return new Worker(script, { ...options, eval: true });
 }
 
-/** What Node was told for threads too. `--input-type` is about the text of `--eval`, and threads that run files refuse it. */
+/**
+ * The Node options to pass to threads. `--input-type` applies only to `--eval`, and a thread that runs a file rejects
+ * it.
+ */
 function ownArguments(): string[] {
   return process.execArgv.filter((argument) => !argument.startsWith('--input-type'));
 }

@@ -13,7 +13,10 @@ import { Searcher } from './searcher.ts';
 import { setSurroundings } from '../../runtime/tla/index.ts';
 import { processSurroundings } from './process-surroundings.ts';
 
-/** The entry of a search's worker threads: builds its model, waits for its task, searches, then answers where its states came from until it may end. */
+/**
+ * Entry point of a search thread. It builds its model, waits for its task and searches. Then it serves requests for its
+ * ancestry and frontier until it is ended.
+ */
 
 function failureOf(error: unknown): WorkerMessage {
   const { name, message, stack } = error instanceof Error ? error : new Error(String(error));
@@ -27,7 +30,7 @@ const say = (message: WorkerMessage): void => parentPort?.postMessage(message);
 setSurroundings(processSurroundings());
 setHeapLimit(getHeapStatistics().heap_size_limit);
 
-/** Parts that have been asked for, and how far they have been given. */
+/** The iterators of the checkpoint parts requested so far. */
 const given = new Map<SharePart, Iterator<Uint8Array<ArrayBuffer>>>();
 
 function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'end' }>): void {
@@ -43,7 +46,7 @@ function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'e
   else say({ kind: 'piece', piece: value });
 }
 
-/** Does its part of a search, and then answers questions. */
+/** Runs this worker's share of the search, then serves the main thread's requests. */
 function work(model: Model, task: WorkerTask, control: Control): void {
   const searcher = new Searcher(model, task, task.spill && spillOf(task.spill, task.worker));
   parentPort?.on('message', (question: WorkerQuestion) => {
@@ -79,7 +82,7 @@ async function main({ recipe }: ThreadStart): Promise<void> {
     control = new Control(task.control, task.worker);
     work(model, task, control);
   } catch (error) {
-    // One that never joined is missed by nobody but the first, which is told.
+    // No other worker waits for one that never joined, so the failure message is enough in that case.
     if (task !== undefined && control?.hasJoined(task.worker) === true) {
       control.stop();
       control.leave();

@@ -4,7 +4,7 @@ import { NO_PARENT } from './state-graph.ts';
 const CHUNK_BITS = 16;
 const CHUNK_LENGTH = 1 << CHUNK_BITS;
 
-/** A growing array of unsigned 32-bit numbers that never moves what it holds. */
+/** A growable array of unsigned 32-bit integers. It grows in chunks, so elements are never copied. */
 export class NumberList {
   readonly #chunks: Uint32Array[] = [];
   #length = 0;
@@ -24,7 +24,7 @@ export class NumberList {
     this.set(this.#length - 1, value);
   }
 
-  /** 0 beyond the end. */
+  /** Returns 0 past the end. */
   get(place: number): number {
     return this.#chunks[place >>> CHUNK_BITS]?.[place & (CHUNK_LENGTH - 1)] ?? 0;
   }
@@ -45,7 +45,7 @@ export class NumberList {
     return all;
   }
 
-  /** Its numbers, 32 bits each, in copies. */
+  /** Yields copies of the chunks, trimmed to the length of the list. */
   *parts(): Generator<Uint8Array<ArrayBuffer>> {
     for (const [place, chunk] of this.#chunks.entries()) {
       const numbers = chunk.slice(0, this.#length - place * CHUNK_LENGTH);
@@ -53,13 +53,13 @@ export class NumberList {
     }
   }
 
-  /** For `restore`. */
+  /** Serialises the list for `restore`. */
   *pieces(): Generator<Uint8Array> {
     yield new Uint8Array(Float64Array.of(this.#length).buffer);
     for (const chunk of this.#chunks) yield new Uint8Array(chunk.buffer).slice();
   }
 
-  /** Takes over what `pieces` gave. */
+  /** Replaces the contents with the output of `pieces`. */
   restore(pieces: Iterator<Uint8Array>): void {
     const [length = 0] = numbersOf(nextPiece(pieces));
     this.#chunks.length = 0;
@@ -70,8 +70,9 @@ export class NumberList {
 }
 
 /**
- * Where every state was first reached from: its parent, and its ordinal: the place of the visit among those that `Model.successors` makes for
- * the parent (or `Model.initialStates`, for a state without one). Eight bytes per state, enough to walk from an initial state to any other.
+ * Records the parent and the ordinal of every state. The ordinal is the state's index among the parent's
+ * `Model.successors`, or among `Model.initialStates` if it has no parent. These eight bytes per state are enough to
+ * rebuild the path to any state.
  */
 export class Ancestry {
   readonly parents = new NumberList();
@@ -85,7 +86,7 @@ export class Ancestry {
     return this.parents.bytes + this.ordinals.bytes;
   }
 
-  /** The number of the new state. */
+  /** Returns the id of the new state. */
   add(parent: number, ordinal: number): number {
     this.parents.push(parent);
     this.ordinals.push(ordinal);

@@ -7,18 +7,19 @@ import { decodeStates, encodeStates } from './state-blocks.ts';
 import type { StateDeque } from './state-deque.ts';
 import type { CounterData } from './statistics.ts';
 
+/** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
 const VERSION = 1;
 
-/** What a saved search consists of, one after the other; several threads take a while to give theirs. */
+/** The byte arrays of a saved search, in order. A parallel search collects them asynchronously from its threads. */
 export type CheckpointPieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
-/** How a search is saved when it is stopped, and how it goes on. */
+/** Options for saving a stopped search and resuming it. */
 export interface Checkpoint {
-  /** Stands for the spec and its configuration. */
+  /** Identifies the spec and its configuration. */
   readonly identity: string;
-  /** Takes what was saved; not called if the search comes to its end. */
+  /** Stores the checkpoint. Not called if the search finishes. */
   readonly save: ((pieces: CheckpointPieces) => Promise<void>) | undefined;
-  /** What was saved before. */
+  /** The checkpoint to resume from. */
   readonly resumed: Iterator<Uint8Array> | undefined;
 }
 
@@ -30,9 +31,9 @@ export class CheckpointMismatch extends Error {
   }
 }
 
-/** What a saved search says of itself. */
+/** The header of a checkpoint. */
 export interface CheckpointHead {
-  /** Stands for the specification and its configuration: equal only if the texts are. */
+  /** Identifies the source text of the spec and its configuration. */
   readonly identity: string;
   /** The options that change which states are visited, or how they are kept. */
   readonly mode: string;
@@ -42,12 +43,12 @@ export interface CheckpointHead {
   readonly counters: CounterData;
 }
 
-/** What `CheckpointHead.mode` says of a search. */
+/** The value of `CheckpointHead.mode` for these options. */
 export function modeOf(order: 'breadth-first' | 'depth-first', maximumDepth: number): string {
   return `${order} to depth ${maximumDepth}`;
 }
 
-/** What a search knows of the states it has found. */
+/** The data that a search keeps about visited states. */
 export interface FoundParts {
   readonly visited: FingerprintSet;
   readonly ancestry: Ancestry;
@@ -56,7 +57,7 @@ export interface FoundParts {
 
 type Translator = Pick<Model, 'stateOf' | 'valuesOf'>;
 
-/** The beginning of a saved search. What waits follows: `waitingPieces`, the oldest states first, and at the end `lastPiece`. */
+/** Serialises the header and the visited states. A checkpoint continues with `waitingPieces` and ends with `lastPiece`. */
 export function* foundPieces(head: CheckpointHead, parts: FoundParts): Generator<Uint8Array> {
   yield new TextEncoder().encode(JSON.stringify({ version: VERSION, ...head }));
   yield* parts.visited.pieces();
@@ -65,7 +66,7 @@ export function* foundPieces(head: CheckpointHead, parts: FoundParts): Generator
   if (parts.depths !== undefined) yield* parts.depths.pieces();
 }
 
-/** By turns the numbers of some states (32 bits each) and these states. */
+/** Serialises the frontier, oldest first. Each block gives two pieces: its 32-bit ids, then its states. */
 export function* waitingPieces(model: Translator, queue: StateDeque): Generator<Uint8Array<ArrayBuffer>> {
   for (const { states, ids } of queue.blocks()) {
     if (states.length === 0) continue;
@@ -85,8 +86,8 @@ function headOf(piece: Uint8Array): CheckpointHead & { readonly version: number 
 }
 
 /**
- * Begins to read a saved search; `identity` and `mode` are those of the search that is to go on.
- * @throws CheckpointMismatch if they differ, DamagedCheckpoint
+ * Reads the header of a checkpoint. `identity` and `mode` describe the search that resumes it.
+ * @throws CheckpointMismatch if they differ from the header, DamagedCheckpoint if it is unreadable
  */
 export function readHead(pieces: Iterator<Uint8Array>, identity: string, mode: string): CheckpointHead {
   const head = headOf(nextPiece(pieces));
@@ -98,7 +99,7 @@ export function readHead(pieces: Iterator<Uint8Array>, identity: string, mode: s
 }
 
 /**
- * Fills the parts, which must be new, with what comes after the head.
+ * Reads the visited states, which follow the header, into empty `parts`.
  * @throws DamagedCheckpoint if pieces are missing
  */
 export function restoreFound(pieces: Iterator<Uint8Array>, parts: FoundParts): void {
@@ -109,7 +110,7 @@ export function restoreFound(pieces: Iterator<Uint8Array>, parts: FoundParts): v
 }
 
 /**
- * Gives what comes then, the states that wait, to the frontier, the oldest first.
+ * Reads the rest of a checkpoint into the frontier, oldest state first.
  * @throws DamagedCheckpoint if pieces are missing
  */
 export function restoreWaiting(pieces: Iterator<Uint8Array>, model: Translator, frontier: Frontier): void {

@@ -4,7 +4,10 @@ import { StepFailure } from '../model/model.ts';
 import type { Finding } from './explorer.ts';
 import type { StatePath, Verdict } from './outcome.ts';
 
-/** Exploring the model a second time gave other states: user code that is not deterministic, or a defect of ours. */
+/**
+ * Evaluating the model again gave different states. Either the spec's operators are not deterministic, or the checker
+ * has a bug.
+ */
 export class NondeterministicModel extends Error {
   constructor(what: string) {
     super(`the specification gave other states when it was evaluated again: ${what}`);
@@ -22,7 +25,7 @@ function initialStateAt(model: Model, ordinal: number): State {
   return found;
 }
 
-/** The successor that is given as number `ordinal` (from 0), with its step. */
+/** The successor with the zero-based index `ordinal`, and the step that leads to it. */
 function successorAt(model: Model, state: State, ordinal: number): { state: State; step: number } {
   let place = 0;
   let found: { state: State; step: number } | undefined;
@@ -37,7 +40,7 @@ function successorAt(model: Model, state: State, ordinal: number): { state: Stat
   return found;
 }
 
-/** The path that the ordinals of an Ancestry describe: the initial state with the first ordinal, then successor by successor. */
+/** Rebuilds a path from the ordinals of an Ancestry. The first selects an initial state, and each later one a successor. */
 export function pathTo(model: Model, ordinals: readonly number[]): StatePath {
   const [first, ...others] = ordinals;
   if (first === undefined) throw new Error('a path has at least one state');
@@ -54,7 +57,7 @@ export function pathTo(model: Model, ordinals: readonly number[]): StatePath {
 }
 
 /**
- * The path of a finding and the verdict; `ordinalsTo` is that of the ancestry that numbered the states.
+ * Rebuilds the path to a finding and returns the verdict. `ordinalsTo` must use the ancestry that numbered the states.
  * @throws NondeterministicModel if the path does not end in the state of the finding
  */
 export function pathOfFinding(

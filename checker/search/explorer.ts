@@ -9,7 +9,7 @@ import { allHold } from './safety.ts';
 import { NO_PARENT, OUTSIDE } from './state-graph.ts';
 import { Counters } from './statistics.ts';
 
-/** What was found, before its path is known. */
+/** A violation without its path. */
 export type FindingKind =
   | { readonly kind: 'invariant' | 'property'; readonly name: string }
   | { readonly kind: 'deadlock' }
@@ -20,16 +20,16 @@ export type FindingKind =
       readonly evaluating: string | undefined;
     };
 
-/** A violation: the path to the state `base` (if there is one) and the step from it (if that is part of the path). */
+/** A violation. Its counterexample is the path to `base` followed by `next`; either may be absent. */
 export interface Finding {
   readonly what: FindingKind;
-  /** The number and the state that was being expanded; undefined for initial states. */
+  /** The state that was being expanded. Undefined while initial states are visited. */
   readonly base: { readonly id: number; readonly state: State } | undefined;
-  /** The successor, or the initial state, that violates; `step` is -1 for an initial state. */
+  /** The violating successor or initial state. `step` is -1 for an initial state. */
   readonly next: { readonly state: State; readonly step: number } | undefined;
 }
 
-/** Where states wait that were found. */
+/** Holds the states that have been found but not yet expanded. */
 export interface Frontier {
   /** Keeps a copy of the state. */
   push(state: State, id: number): void;
@@ -43,15 +43,29 @@ export interface ExplorerParts {
   readonly graph?: GraphBuilder | undefined;
   /** The length of the path by which each state was reached. */
   readonly depths?: NumberList | undefined;
-  /** Whether a state that is reached by a shorter path is explored again. Needs `depths` and a numbered set. */
+  /** Expands a state again when a shorter path reaches it. Needs `depths` and a numbered set. */
   readonly revisits?: boolean;
-  /** Numbers of states are those of the ancestry times `stride` plus `offset`, so that several searchers give different ones. */
+  /** A state's id is its ancestry index times `stride` plus `offset`, which keeps ids unique across workers. */
   readonly numbering?: { readonly stride: number; readonly offset: number };
 }
 
 /**
- * The work that is done for one state whatever the order of the search: visits its successors, decides which are new, checks them, and puts the
- * new ones into the frontier. Stops at the first violation, which is `finding`.
+ * The body of the search loop. The caller (`Search`, or `Searcher` in a parallel search) owns the `while`, and so
+ * decides the order:
+ *
+ *     for each initial state: visit(state)                        begin()
+ *     while the frontier is not empty:
+ *       take a state from the frontier
+ *       for each successor: visit(next), check action properties  expand()
+ *       if there was none and the spec has not terminated: deadlock
+ *
+ *     visit(state):
+ *       if a constraint excludes it: check invariants, return
+ *       if its fingerprint is in the visited set: return
+ *       add the fingerprint and record the parent                 #admit()
+ *       push the state onto the frontier, check invariants
+ *
+ * The first violation ends the search and is stored in `finding`.
  */
 export class Explorer {
   readonly counters: Counters;
@@ -68,7 +82,10 @@ export class Explorer {
   readonly #possible: readonly StatePredicate[];
   readonly #sink: SuccessorSink;
   readonly #numbered: boolean;
-  /** Where a constraint must be known before the fingerprint is: it may tell apart states with one fingerprint. */
+  /**
+   * Under SYMMETRY or VIEW, a constraint may distinguish states with the same fingerprint, so it must run before the
+   * lookup.
+   */
   readonly #constraintsFirst: boolean;
   readonly #constrained: boolean;
 
@@ -76,10 +93,10 @@ export class Explorer {
   #id = NO_PARENT;
   #ordinal = 0;
   #newStates = 0;
-  /** Whether the state that is being visited has been looked up, and what came of it. */
+  /** True once the current successor has been looked up in the visited set. `#wasKnown` holds the result. */
   #isLocated = false;
   #wasKnown = false;
-  /** The name of what is being evaluated, for errors. */
+  /** The name of the formula being evaluated, for error messages. */
   #evaluating: string | undefined;
   readonly #noteEvaluating = (name: string): void => {
     this.#evaluating = name;
@@ -102,7 +119,7 @@ export class Explorer {
     };
   }
 
-  /** Visits the initial states. True if there was any, inside the constraints or not. */
+  /** Visits the initial states. Returns true if there are any, even outside the constraints. */
   begin(): boolean {
     this.#id = NO_PARENT;
     this.#ordinal = 0;
@@ -178,7 +195,10 @@ export class Explorer {
     }
   }
 
-  /** Whether the behaviour may go on in `next`. With constraints that are functions of the fingerprint, known states need no look. */
+  /**
+   * True if the step to `next` satisfies all constraints. Visited states skip the state constraints, unless
+   * `#constraintsFirst`.
+   */
   #isInside(next: State): boolean {
     const { actionConstraints } = this.#model;
     for (let place = 0; place < actionConstraints.length; place += 1) {
@@ -203,7 +223,7 @@ export class Explorer {
     return allHold(this.#model.constraints, state, this.#noteEvaluating);
   }
 
-  /** Adds a state unless it is known, and checks it. True if it is new. */
+  /** Adds and checks a state unless it was already visited. Returns true if it is new. */
   #admit(next: State, step: number, ordinal: number): boolean {
     const visited = this.#visited;
     const { ancestry, graph, depths } = this.#parts;
@@ -227,7 +247,7 @@ export class Explorer {
 
   #noteReached(state: State): void {
     for (const [place, predicate] of this.#possible.entries()) {
-      // What no step has touched is as it was in the state before, which was looked at.
+      // An untouched predicate has the same value as in the parent, which was already checked.
       if (this.counters.reached.has(place) || predicate.isUntouched?.() === true) continue;
       this.#evaluating = predicate.name;
       if (predicate.holds(state)) this.counters.reached.add(place);
@@ -279,7 +299,10 @@ export class Explorer {
     };
   }
 
-  /** An evaluation that failed in `next`; with no state at hand, the one of the initial states. Everything else is a defect and thrown on. */
+  /**
+   * Records an evaluation error in `next`, or in the initial predicate if there is no state. Any other error is a bug
+   * and is rethrown.
+   */
   #fail(error: unknown, next: State | undefined, step: number | undefined): void {
     if (!(error instanceof TlaEvaluationError || error instanceof TlaAssertionError)) {
       if (!(error instanceof StepFailure)) throw error;

@@ -2,18 +2,19 @@ import { OutOfMemory } from './memory.ts';
 import { nextPiece, numbersOf } from './pieces.ts';
 
 /**
- * The set of states seen, as 64-bit fingerprints: open addressing with linear probing in one block of shared memory, eight bytes per place.
+ * The visited set: a hash table of 64-bit fingerprints in one block of shared memory, with open addressing, linear
+ * probing and eight bytes per slot.
  *
- * A fingerprint's home is its high word scaled to the number of homes, and a probe never wraps round. So entries lie in the order of their
- * homes, and the set can grow in place: runs of occupied places are taken from the end and put where they belong in the larger set. No second
- * table is ever needed, whatever the factor of growth.
+ * A fingerprint's home slot is its high word scaled to the number of homes, and probes never wrap around. Runs of
+ * occupied slots are therefore sorted by home, so the table can grow in place: the runs are reinserted from last to
+ * first. No growth factor needs a second table.
  *
- * Threads may share the memory. A place is claimed by a compare-exchange of its first word; the second is written afterwards, and whoever sees
- * a matching first word waits for it. Growing needs the others to keep away: see Exclusion. Places that carry a number each (`numbered`, twelve
- * bytes) are for one thread only.
+ * Threads may share the table. A writer claims a slot with a compare-exchange on its first word, then writes the
+ * second. A reader that matches the first word spins until the second appears. Growing needs exclusive access (see
+ * Exclusion). A `numbered` set also stores a state id in each slot, which takes twelve bytes, and cannot be shared.
  */
 
-/** Runs an action while no other thread uses the set; after the wait somebody else may have done what it was for. */
+/** Runs an action while no other thread uses the set. Another thread may have done the same work during the wait. */
 export interface Exclusion {
   exclusively(action: () => void): void;
 }
@@ -34,7 +35,7 @@ export interface FingerprintMemory {
 interface GrowableBuffer extends SharedArrayBuffer {
   readonly maxByteLength: number;
   grow(bytes: number): void;
-  /** Takes the place of `grow` in memory that is not shared. */
+  /** The equivalent of `grow` for unshared memory. */
   resize?(bytes: number): void;
 }
 type GrowableConstructor = new (bytes: number, options: { maxByteLength: number }) => GrowableBuffer;
@@ -44,10 +45,10 @@ const HEADER_HOMES = 1;
 const HEADER_WORDS = 2;
 
 const FIRST_HOMES = 1 << 14;
-/** Places behind the last home, for entries that are pushed beyond it. */
+/** Extra slots after the last home, for probes that run past it. */
 const OVERFLOW_PLACES = 1 << 10;
 const HIGHEST_LOAD = 0.75;
-/** For sets of several threads, which are to be grown before they get there: when `isCrowded`, between the expansions of two states. */
+/** The hard limit for a shared set. Workers normally grow it earlier, between two expansions, once it `isCrowded`. */
 const HIGHEST_SHARED_LOAD = 0.9;
 const GROWTH = 1.4;
 const WORD_BYTES = 4;
@@ -59,7 +60,7 @@ const SMALLEST_RESERVATION_BYTES = 2 ** 28;
 /** A web page has shared memory only if it is cross-origin isolated. One thread does not need it. */
 const Memory = (globalThis.SharedArrayBuffer ?? ArrayBuffer) as SharedArrayBufferConstructor;
 
-/** Address space is reserved, memory is taken as the set grows. */
+/** Reserves address space. Memory is committed only as the set grows. */
 function reserve(bytes: number): GrowableBuffer {
   const Growable = Memory as unknown as GrowableConstructor;
   for (let reservation = LARGEST_RESERVATION_BYTES; ; reservation /= 2) {
@@ -94,9 +95,9 @@ export class FingerprintSet {
   #words: Int32Array;
   #homes = 0;
   #homesPerHash = 0;
-  /** How many fingerprints there were when this thread looked or added one: looking takes the memory away from threads that add. */
+  /** The size as this thread last saw it. Reading the shared counter each time would contend with threads that insert. */
   #count = 0;
-  /** First word of the place where the last `locate` ended. */
+  /** Index of the first word of the slot at which the last `locate` stopped. */
   #at = 0;
   #first = 0;
   #second = 0;
@@ -122,26 +123,26 @@ export class FingerprintSet {
     this.refresh();
   }
 
-  /** How many fingerprints there are. */
+  /** The number of fingerprints. */
   get size(): number {
     return Atomics.load(this.#header, HEADER_COUNT);
   }
 
-  /** What the set takes of memory now. */
+  /** The current memory use. */
   get bytes(): number {
     return this.#table.byteLength;
   }
 
-  /** Must be called when another thread may have let the set grow. */
+  /** Must be called whenever another thread may have grown the set. */
   refresh(): void {
     this.#homes = Atomics.load(this.#header, HEADER_HOMES);
     this.#homesPerHash = this.#homes / TWO_TO_32;
     this.#count = this.size;
-    // A view of fixed length: those that follow the length of a buffer are slow.
+    // Use a fixed-length view, because length-tracking views are slow.
     this.#words = new Int32Array(this.#table, 0, Math.floor(this.#table.byteLength / WORD_BYTES));
   }
 
-  /** Whether the fingerprint is in the set. `insert` and `numberFound` refer to the last one located. */
+  /** Returns true if the fingerprint is in the set. `insert` and `numberFound` act on the last fingerprint located. */
   locate(low: number, high: number): boolean {
     this.#first = high | 0 || 1;
     this.#second = low | 0 || 1;
@@ -197,13 +198,16 @@ export class FingerprintSet {
     return true;
   }
 
-  /** Whether `relieve` should be called, before the set grows in the midst of an expansion. May be out of date after a growth by others. */
+  /**
+   * True if `relieve` should be called, to avoid growing in the middle of an expansion. May be stale after another
+   * thread grows the set.
+   */
   get isCrowded(): boolean {
     return this.#count >= this.#homes * HIGHEST_LOAD;
   }
 
   /**
-   * Makes room if the set is crowded. Only while no other thread uses it.
+   * Grows the set if it is crowded. Needs exclusive access.
    * @throws FingerprintSetFull
    */
   relieve(): void {
@@ -213,7 +217,7 @@ export class FingerprintSet {
     this.refresh();
   }
 
-  /** More homes if the set is full, otherwise more places behind the last home; unless another thread has seen to it. */
+  /** Adds homes if the set is full, and overflow slots otherwise. Does nothing if another thread has already made room. */
   #makeRoom(isFull: boolean): void {
     const bytesBefore = this.#words.byteLength;
     const change = (): void => {
@@ -259,7 +263,7 @@ export class FingerprintSet {
         run[i] = words[start + i] ?? 0;
         words[start + i] = 0;
       }
-      // Homes move away from the start of the set only, so everything lands in places whose entries have moved already.
+      // Homes only move towards the end, so no entry lands in a run that has yet to move.
       for (let i = 0; i < length; i += stride) {
         let at = Math.floor(((run[i] ?? 0) >>> 0) * homesPerHash) * stride;
         while (at < words.length && words[at] !== 0) at += stride;
@@ -271,7 +275,7 @@ export class FingerprintSet {
     Atomics.store(this.#header, HEADER_HOMES, homes);
   }
 
-  /** Calls `visit` with the words of every fingerprint in ascending order of (high, low). Not while other threads add. */
+  /** Visits every fingerprint in ascending order of (high, low). No other thread may insert meanwhile. */
   forEachInOrder(visit: (low: number, high: number, number: number) => void): void {
     const words = this.#words;
     const stride = this.#stride;
@@ -289,14 +293,14 @@ export class FingerprintSet {
     }
   }
 
-  /** The table as it is, in pieces, for `restore`. Not while other threads add. */
+  /** Serialises the table for `restore`. No other thread may insert meanwhile. */
   *pieces(): Generator<Uint8Array> {
     yield new Uint8Array(Float64Array.of(this.#homes, this.size, this.#words.byteLength).buffer);
     for (let start = 0; start < this.#words.byteLength; start += PIECE_BYTES)
       yield new Uint8Array(this.#table, start, Math.min(PIECE_BYTES, this.#words.byteLength - start)).slice();
   }
 
-  /** Takes over what `pieces` gave for a set of the same kind. */
+  /** Replaces the contents with the output of `pieces`. Both sets must agree on `numbered`. */
   restore(pieces: Iterator<Uint8Array>): void {
     const [homes = 0, count = 0, bytes = 0] = numbersOf(nextPiece(pieces));
     if (bytes > this.#table.byteLength) this.#extend(bytes - this.#table.byteLength);

@@ -5,7 +5,7 @@ import { PackedStates } from './packed-states.ts';
 import type { StateGraph } from './state-graph.ts';
 
 const STATES_PER_BLOCK = 1 << 10;
-/** Edges are counted from 1 in 32 bits. */
+/** One-based edge numbers must fit in 32 bits. */
 const MOST_EDGES = 2 ** 32 - 1;
 
 /** A typed array that doubles when it is full. */
@@ -31,9 +31,9 @@ class Growing<T extends Uint32Array | Uint16Array> {
   }
 }
 
-/** Records what a search explores: every state once, and the edges of one state at a time. */
+/** Builds the state graph during a search. Each state is added once, and its outgoing edges are added together. */
 export class GraphBuilder {
-  /** Each but the last is full. */
+  /** All blocks except the last are full. */
   readonly #blocks: PackedStates[] = [];
   #stateCount = 0;
   readonly #initial: number[] = [];
@@ -41,22 +41,22 @@ export class GraphBuilder {
   readonly #edgeCount = new NumberList();
   readonly #targets: Growing<Uint32Array>;
   readonly #steps: Growing<Uint16Array>;
-  /** By target: the last edge to it, counted from 1. */
+  /** For each state, the one-based number of the last edge to it. */
   readonly #lastEdgeTo = new NumberList();
-  /** The last edge to OUTSIDE, counted from 1. */
+  /** The one-based number of the last edge to OUTSIDE. */
   #lastEdgeOutside = 0;
   #edgesStart = 0;
   readonly #queues = new NumberList();
   readonly #levels = new NumberList();
   #withFigures = 0;
 
-  /** `mostEdges`: beyond, an edge would have no number; adding one throws OutOfMemory. */
+  /** Adding more than `mostEdges` edges throws OutOfMemory. */
   constructor(mostEdges = MOST_EDGES) {
     this.#targets = new Growing((length) => new Uint32Array(length), mostEdges);
     this.#steps = new Growing((length) => new Uint16Array(length), mostEdges);
   }
 
-  /** Keeps a copy. States come with successive numbers from 0. */
+  /** Stores a copy of the state. States are numbered consecutively from 0. */
   addState(state: State, isInitial: boolean): void {
     if (isInitial) this.#initial.push(this.#stateCount);
     if (this.#stateCount % STATES_PER_BLOCK === 0) this.#blocks.push(new PackedStates(STATES_PER_BLOCK));
@@ -67,7 +67,7 @@ export class GraphBuilder {
     this.#lastEdgeTo.push(0);
   }
 
-  /** The edges that follow, until `endState`, are those of one state; steps come in groups, so that equal edges are found. */
+  /** Starts the outgoing edges of a state. They must arrive grouped by step, so that duplicates are detected. */
   beginState(): void {
     this.#edgesStart = this.#targets.length;
   }
@@ -87,7 +87,10 @@ export class GraphBuilder {
     this.#edgeCount.set(id, this.#targets.length - this.#edgesStart);
   }
 
-  /** Keeps the length of the queue and the level after the expansion of a state. States that it found get them too, until they are expanded. */
+  /**
+   * Records the queue length and the level after a state is expanded. Its new successors get provisional values until
+   * their own expansion.
+   */
   noteFigures(id: number, queue: number, level: number): void {
     for (; this.#withFigures < this.#stateCount; this.#withFigures++) {
       this.#queues.push(queue);

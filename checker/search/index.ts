@@ -1,4 +1,9 @@
-/** The exploration of a model's states by one thread. Pure: files, clocks and signals belong to the caller. */
+/**
+ * Single-threaded search of a model's states. The caller supplies files, clocks and signals.
+ *
+ * explorer.ts shows the loop, and is the place for a new check on states or steps. search.ts decides the order. Add a
+ * statistic to statistics.ts, and a kind of verdict to outcome.ts.
+ */
 export type {
   CollisionProbability,
   IncompleteReason,
@@ -26,7 +31,7 @@ export { Search, search } from './search.ts';
 export { NO_PARENT, OUTSIDE, pathOfIds } from './state-graph.ts';
 export { supervise } from './supervise.ts';
 
-/** The parts of a search, for those who put it together otherwise (checker/parallel). */
+/** Building blocks for checker/parallel. */
 export type { Exclusion, FingerprintMemory } from './fingerprint-set.ts';
 export type { CounterData } from './statistics.ts';
 export { Ancestry } from './ancestry.ts';

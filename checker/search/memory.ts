@@ -1,4 +1,4 @@
-/** The machine, or what it lets one process have, is not enough for a search. No defect. */
+/** The search needs more memory than the process can get. This is not a bug. */
 export class OutOfMemory extends Error {
   constructor(what: string, options?: ErrorOptions) {
     super(`out of memory: ${what}`, options);
@@ -6,12 +6,12 @@ export class OutOfMemory extends Error {
   }
 }
 
-/** Whether an array could not be had. What JavaScript throws then says so by its text only. */
+/** True if an array could not be allocated. Only the message distinguishes this from other RangeErrors. */
 export function isAllocationFailure(error: unknown): boolean {
   return error instanceof RangeError && error.message.includes('allocation failed');
 }
 
-/** Runs an action, and says by an OutOfMemory what it was about if an array could not be had. */
+/** Runs an action, and turns an allocation failure into an OutOfMemory error that names `what`. */
 export async function tellingMemory<T>(what: () => string, action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();
@@ -21,7 +21,7 @@ export async function tellingMemory<T>(what: () => string, action: () => T | Pro
   }
 }
 
-/** The length of an array that takes over from a full one: twice as long, but no longer than numbers of its elements may be. */
+/** The next capacity of a full array: double its length, up to `most`. Throws OutOfMemory at the limit. */
 export function lengthAfter(length: number, most: number, what: string): number {
   if (length >= most) throw new OutOfMemory(`there are more than ${most} ${what}`);
   return Math.min(length * 2, most);

@@ -1,32 +1,32 @@
 import type { State, ViolatedAssumption } from '../model/index.ts';
 import type { StateGraph } from './state-graph.ts';
 
-/** A behaviour's beginning: `steps[i]` (a place in `Model.steps`) leads from `states[i]` to `states[i + 1]`. */
+/** A prefix of a behaviour. `steps[i]`, an index into `Model.steps`, leads from `states[i]` to `states[i + 1]`. */
 export interface StatePath {
   readonly states: readonly State[];
   readonly steps: readonly number[];
 }
 
-/** Why a search established nothing although it found nothing. */
+/** The reason that a search without a violation is inconclusive. */
 export type IncompleteReason =
   /** The initial predicate has no solution. */
   | 'no-initial-state'
   /** A CONSTRAINT excludes every initial state. */
   | 'constrained-away'
-  /** States at the bound of the depth were not expanded. */
+  /** States at the depth limit were not expanded. */
   | 'depth-bound'
-  /** Somebody asked the search to stop. */
+  /** The search was asked to stop. */
   | 'stopped';
 
-/** What a search found. A path ends with the state that violates, or the state whose step failed. */
+/** The result of a search. A path ends in the violating state, or in the state whose step failed. */
 export type Verdict =
   | { readonly kind: 'ok' }
   | ({ readonly kind: 'assumption' } & ViolatedAssumption)
   | { readonly kind: 'invariant'; readonly name: string; readonly path: StatePath }
-  /** The safety part of a property: of initial states, of all states, or of steps (the last of the path). */
+  /** The safety part of a property is violated by the last state or the last step of the path. */
   | { readonly kind: 'property'; readonly name: string; readonly path: StatePath }
   | { readonly kind: 'deadlock'; readonly path: StatePath }
-  /** An assertion failed in `step`, or something could not be evaluated: the step, or else what `evaluating` names. */
+  /** An assertion or an evaluation failed, either in `step` or in the formula that `evaluating` names. */
   | {
       readonly kind: 'assert' | 'error';
       readonly cause: Error;
@@ -36,7 +36,7 @@ export type Verdict =
     }
   | { readonly kind: 'incomplete'; readonly reason: IncompleteReason };
 
-/** Of one step of the model: how often it was taken, and how many states were first found by it. */
+/** The number of times a step was taken, and the number of states that it discovered. */
 export interface StepCoverage {
   readonly taken: number;
   readonly newStates: number;
@@ -55,44 +55,49 @@ export interface SearchStatistics {
   readonly distinct: number;
   /** Initial states and successors visited, the stuttering of terminated states included. */
   readonly generated: number;
-  /** States on the longest of the shortest paths; in depth-first search on the longest path taken. */
+  /** The number of states on the longest shortest path. A depth-first search reports the longest path it took. */
   readonly depth: number;
   /** Distinct initial states inside the constraints. */
   readonly initial: number;
-  /** By place in `Model.steps`. */
+  /** Indexed like `Model.steps`. */
   readonly coverage: readonly StepCoverage[];
   /** Undefined if no state was expanded. */
   readonly outDegree: OutDegree | undefined;
-  /** Places in `Model.possible` that some state satisfies. */
+  /** Indices of the predicates in `Model.possible` that some state satisfies. */
   readonly reached: readonly number[];
-  /** That two different states had one fingerprint. */
+  /** The probability that two different states had the same fingerprint. */
   readonly collisionProbability: CollisionProbability;
-  /** Bytes of the set of visited states with what counterexamples need, the queue not included. */
+  /** The size of the visited set and the ancestry, excluding the frontier. */
   readonly visitedBytes: number;
 }
 
-/** Estimates as TLC makes them. */
+/** The same two estimates as TLC's. */
 export interface CollisionProbability {
-  /** From the numbers of states, if fingerprints were random. */
+  /** Based on the state counts, assuming random fingerprints. */
   readonly calculated: number;
-  /** From the smallest distance between two fingerprints; undefined with fewer than two states or if the search was stopped. */
+  /**
+   * Based on the smallest gap between two fingerprints. Undefined with fewer than two states, or if the search ended
+   * early.
+   */
   readonly actual: number | undefined;
 }
 
 export interface SearchOutcome {
   readonly verdict: Verdict;
   readonly statistics: SearchStatistics;
-  /** Only if asked for. */
+  /** Present only with `recordGraph`. */
   readonly graph: StateGraph | undefined;
 }
 
-/** How far a search is. */
 export interface SearchProgress {
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
   /** States found and not yet expanded. */
   readonly queued: number;
-  /** States that are still to be expanded, those not found yet included; undefined where that cannot be known or foreseen. */
+  /**
+   * The estimated number of states left to expand, including undiscovered ones. Undefined if there is no reliable
+   * estimate.
+   */
   readonly left?: number | undefined;
 }

@@ -2,16 +2,16 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { State } from '../model/index.ts';
 
 /**
- * States one after the other, up to a number that is given. What models keep as states are mostly small numbers: such states lie in one block of
- * memory, four bytes a part, where a garbage collector need not look. Others are kept as they are.
+ * A fixed-capacity list of states. Most states consist only of small integers. These are packed into one typed array,
+ * four bytes per part, which the garbage collector need not scan. Other states are stored as ordinary arrays.
  */
 export class PackedStates {
   readonly capacity: number;
   #words = new Int32Array(0);
-  /** How many parts the states in `#words` have. */
+  /** The number of parts in each packed state. */
   #width = 0;
   #length = 0;
-  /** States that are not only numbers, by place. */
+  /** States that cannot be packed, by index. */
   readonly #others = new Map<number, State>();
 
   constructor(capacity: number) {
@@ -26,7 +26,7 @@ export class PackedStates {
     return this.#length === this.capacity;
   }
 
-  /** Adds a copy of the state; not if it is full. */
+  /** Appends a copy of the state. The list must not be full. */
   push(state: State): void {
     if (this.#width !== state.length && this.#others.size === this.#length) this.#setWidth(state.length);
     const place = this.#length++;
@@ -34,7 +34,7 @@ export class PackedStates {
       this.#others.set(place, state.slice());
   }
 
-  /** The state at a place, in an array of its own or in `into`. */
+  /** Returns the state at an index. A packed state is unpacked into `into`. */
   at(place: number, into: Value[] = []): State {
     const other = this.#others.get(place);
     if (other !== undefined) return other;
@@ -45,12 +45,12 @@ export class PackedStates {
     return into;
   }
 
-  /** Takes the last state off. */
+  /** Removes the last state. */
   drop(): void {
     this.#others.delete(--this.#length);
   }
 
-  /** Takes all off; the memory is used again. */
+  /** Removes all states and keeps the memory for reuse. */
   clear(): void {
     this.#length = 0;
     this.#others.clear();
@@ -61,7 +61,7 @@ export class PackedStates {
     if (this.#words.length < width * this.capacity) this.#words = new Int32Array(width * this.capacity);
   }
 
-  /** False if the state is not only numbers of 32 bits. */
+  /** Returns false if some part is not a 32-bit integer. */
   #pack(state: State, start: number): boolean {
     const words = this.#words;
     for (let part = 0; part < state.length; part++) {

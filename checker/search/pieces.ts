@@ -1,4 +1,4 @@
-/** A saved search is a sequence of byte arrays. Its bytes are not what a search of this version writes, or end too early. */
+/** A checkpoint, which is a sequence of byte arrays ("pieces"), is malformed or truncated. */
 export class DamagedCheckpoint extends Error {
   constructor(what: string) {
     super(`the checkpoint cannot be read: ${what}`);
@@ -12,7 +12,7 @@ export function nextPiece(pieces: Iterator<Uint8Array>): Uint8Array {
   return next.value;
 }
 
-/** The 64-bit floating point numbers that a piece consists of. */
+/** Decodes a piece as 64-bit floats. */
 export function numbersOf(piece: Uint8Array): number[] {
   if (piece.byteLength % 8 !== 0) throw new DamagedCheckpoint('a piece has a wrong length');
   return [...new Float64Array(piece.slice().buffer)];

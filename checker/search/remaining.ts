@@ -1,30 +1,30 @@
-/** Below one state per level nothing is counted any more. */
+/** Extrapolation stops at the first level whose size rounds to zero. */
 const LEAST = 0.5;
-/** What is foreseen at the beginning of a level is believed if it is what was foreseen at the two before, up to this part of it. */
+/** A forecast is trusted once it has matched the previous one, within this fraction, on PROOFS levels in a row. */
 const TOLERANCE = 0.2;
 const PROOFS = 2;
 
 /**
- * How many states a breadth-first search has still to expand, by the numbers of states on its levels. They are known when the last levels before
- * a bound of the depth are reached. Before, they are foreseen, but only while the levels shrink, shrink no slower from one to the next, and have
- * shrunk as foreseen.
+ * Estimates from level sizes how many states a breadth-first search has left to expand. The number is exact on the last
+ * level before a depth limit. Earlier, there is an estimate only while the levels shrink, do so at a steady or rising
+ * rate, and match previous forecasts.
  */
 export class Remaining {
   readonly #maximumDepth: number;
-  /** Sizes of the last three levels begun, the newest last. */
+  /** Sizes of the last three levels, ending with the current one. */
   readonly #sizes: number[] = [];
-  /** Of the newest level; initial states are at 1. */
+  /** The depth of the current level. Initial states have depth 1. */
   #depth = 0;
-  /** Foreseen at the beginning of the newest level: the states after it. */
+  /** The forecast number of states on all later levels. */
   #beyond: number | undefined;
-  /** On how many levels in a row it was what had been foreseen. */
+  /** The number of consecutive levels that confirmed the forecast. */
   #proofs = 0;
 
   constructor(maximumDepth: number) {
     this.#maximumDepth = maximumDepth;
   }
 
-  /** A level is begun, all of whose states are known. */
+  /** Starts a level. All of its states must have been found. */
   begin(depth: number, size: number): void {
     const foreseen = this.#beyond;
     this.#depth = depth;
@@ -34,10 +34,13 @@ export class Remaining {
     this.#proofs = this.#isForeseen(size, foreseen) ? this.#proofs + 1 : 0;
   }
 
-  /** The states that are to be expanded, `waiting` of them on the newest level; undefined if nobody knows. */
+  /**
+   * The number of states left to expand, given `waiting` on the current level. Undefined if there is no reliable
+   * estimate.
+   */
   estimate(waiting: number): number | undefined {
     const levels = this.#maximumDepth - 1 - this.#depth;
-    // States at the bound are not expanded.
+    // States at the depth limit are not expanded.
     if (levels < 0) return 0;
     if (levels === 0) return waiting;
     return this.#beyond === undefined || this.#proofs < PROOFS ? undefined : waiting + this.#beyond;
@@ -49,7 +52,7 @@ export class Remaining {
     return Math.abs(all - foreseen) <= TOLERANCE * all;
   }
 
-  /** The states on later levels, if each is smaller than the one before by a factor that itself goes on to change as it did. */
+  /** Sums the sizes of later levels, assuming that the shrink factor keeps changing at its current rate. */
   #foresee(): number | undefined {
     const [before = 0, last = 0, present = 0] = this.#sizes;
     if (before <= last || last <= present) return undefined;

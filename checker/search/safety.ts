@@ -7,31 +7,31 @@ import type {
   TemporalProperty,
 } from '../model/index.ts';
 
-/** A predicate of single states and what its violation is called. */
+/** A state predicate, with the kind and name under which a violation is reported. */
 export interface StateCheck {
   readonly kind: 'invariant' | 'property';
   readonly name: string;
   holds(state: State): boolean;
-  /** See StatePredicate: what held of the state before holds of the successor. */
+  /** True if the successor has the same truth value as its parent. See StatePredicate. */
   readonly isUntouched?: (() => boolean) | undefined;
 }
 
-/** What the search itself decides of a model: everything that a finite behaviour can violate and that has a simple form. */
+/** A model's formulas, split into simple safety checks that run during the search, and the rest. */
 export interface SafetyChecks {
-  /** Of every state: the invariants, then `[]P`. */
+  /** Checked in every state: the invariants, then `[]P`. */
   readonly always: readonly StateCheck[];
-  /** Of initial states: properties without a temporal operator. */
+  /** Checked in initial states: properties without a temporal operator. */
   readonly initially: readonly StateCheck[];
-  /** Of every step: `[][A]_v`. */
+  /** Checked on every step: `[][A]_v`. */
   readonly actions: readonly ActionPredicate[];
-  /** The conjuncts that remain, one property for each that was given; what is left is decided on the state graph. */
+  /** The remaining conjuncts of each property. They are checked later, on the state graph. */
   readonly temporal: readonly TemporalProperty[];
 }
 
-/** A predicate of states without its name. */
+/** An unnamed state predicate. */
 type Judgement = Pick<StatePredicate, 'holds' | 'isUntouched'>;
 
-/** The formula as a predicate of one state, if it is one. */
+/** Converts a formula to a state predicate. Returns undefined if it has action or temporal parts. */
 function judgementOf(formula: Formula): Judgement | undefined {
   switch (formula.kind) {
     case 'constant':
@@ -66,7 +66,7 @@ function judgementOf(formula: Formula): Judgement | undefined {
   }
 }
 
-/** Nothing that any of them reads has changed. */
+/** A compound predicate is untouched if all its operands are. */
 function untouchedAll(operands: readonly Judgement[]): () => boolean {
   return () => operands.every(({ isUntouched }) => isUntouched?.() === true);
 }
@@ -80,7 +80,7 @@ function conjunctsOf(formula: Formula): Formula[] {
   );
 }
 
-/** Splits every property of the model into what the search decides and what remains. */
+/** Splits every property into safety checks and a temporal remainder. */
 export function safetyChecksOf(model: Model): SafetyChecks {
   const always: StateCheck[] = model.invariants.map((invariant) => ({
     kind: 'invariant',
@@ -119,8 +119,8 @@ export function safetyChecksOf(model: Model): SafetyChecks {
 }
 
 /**
- * Whether every predicate holds; the first error of an evaluation goes to the caller, who has been told by `evaluating` of what. What no step
- * since the state before has touched is not evaluated: it held there.
+ * True if every predicate holds. Calls `evaluating` before each one, so that the caller can attribute an error.
+ * Untouched predicates are skipped, because they held in the parent state.
  */
 export function allHold(
   predicates: readonly StatePredicate[],

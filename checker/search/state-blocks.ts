@@ -3,11 +3,12 @@ import { decodeValue, encodeValue, makeTupleFrom, TlaTuple } from '../../runtime
 import type { State } from '../model/index.ts';
 
 /**
- * States as bytes, for disks and other threads. Of every state only the slots that differ from the state before it are written, and decoding
- * shares the others: neighbours in a queue have most of their values in common.
+ * Encodes states for a disk or another thread. Neighbours in a queue share most of their values, so only the slots that
+ * differ from the previous state are written. Decoded states share the rest.
  *
- * The bytes are one encoded tuple: the number of slots, then for every state the number of slots that differ and each with its place.
- * @throws TlaCodecError if a value has no encoding (an infinite set that is not a named one)
+ * The result is one encoded tuple. It starts with the number of slots. Each state adds its number of changed slots,
+ * then the index and value of each.
+ * @throws TlaCodecError if a value has no encoding, such as an unnamed infinite set
  */
 export function encodeStates(states: readonly State[]): Uint8Array {
   const slotCount = states[0]?.length ?? 0;
@@ -28,7 +29,7 @@ export function encodeStates(states: readonly State[]): Uint8Array {
   return encodeValue(makeTupleFrom(flat));
 }
 
-/** What `encodeStates` was given. Trusts the bytes to be its own: `count` states. */
+/** The inverse of `encodeStates`. It trusts the bytes to hold `count` states. */
 export function decodeStates(bytes: Uint8Array, count: number): State[] {
   const tuple = decodeValue(bytes);
   if (!(tuple instanceof TlaTuple)) throw new Error('no encoded states');

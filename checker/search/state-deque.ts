@@ -5,47 +5,50 @@ import { decodeStates, encodeStates } from './state-blocks.ts';
 
 const BLOCK_LENGTH = 1 << 10;
 
-/** Where blocks of states go when memory is short. Synchronous; its errors (a full disk) end the search. */
+/** Synchronous storage for blocks of states when memory runs low. An error, such as a full disk, ends the search. */
 export interface BlockStore {
-  /** Keeps the bytes; what is returned stands for them. */
+  /** Stores the bytes and returns a handle to them. */
   write(bytes: Uint8Array): number;
-  /** Gives the bytes back and forgets them. */
+  /** Removes the bytes from the store and returns them. */
   take(handle: number): Uint8Array;
 }
 
-/** When to keep states elsewhere, and where. */
+/** The policy for moving the frontier out of memory. */
 export interface Spill {
   readonly store: BlockStore;
-  /** Asked whenever a block of states is full. */
+  /** Called whenever a block fills up. */
   memoryIsShort(): boolean;
-  /** How many states make a block; 1024 if not given. */
+  /** The number of states in a block. Default: 1024. */
   readonly blockLength?: number;
 }
 
 interface Block {
-  /** Undefined while the store has them. */
+  /** Undefined while the block is spilled. */
   states: PackedStates | undefined;
   readonly ids: Uint32Array;
-  /** The next one to be shifted. */
+  /** Index of the next state to shift. */
   first: number;
   handle: number;
-  /** How many states the store has. */
+  /** The number of spilled states. */
   stored: number;
 }
 
-/** States that wait to be expanded, with their numbers: a queue for breadth-first search, a stack for depth-first. */
+/**
+ * The frontier: unexpanded states and their ids. Breadth-first search uses it as a queue, depth-first search as a
+ * stack.
+ */
 export class StateDeque {
   readonly #spill: Spill | undefined;
   readonly #blockLength: number;
-  /** At least one; the first and the last are in memory unless states were just taken from the block beside. */
+  /** Never empty. A spilled block is loaded when `shift` or `pop` reaches it. */
   #blocks: Block[];
   /** Blocks before this one are empty and will be dropped. */
   #head = 0;
   #length = 0;
-  /** The memory of a block that has been used up. */
+  /** An exhausted block, kept for reuse. */
   #spare: PackedStates | undefined;
   readonly #scratch: Value[] = [];
-  /** The number of the state that `shift` or `pop` gave last. */
+  /** The id of the state that `shift` or `pop` last returned. */
   id = 0;
 
   constructor(spill?: Spill) {
@@ -72,7 +75,7 @@ export class StateDeque {
     this.#length++;
   }
 
-  /** The oldest state, valid until the next one is taken; undefined if there is none. */
+  /** Removes and returns the oldest state, if any. The result is valid until the next `shift` or `pop`. */
   shift(): State | undefined {
     if (this.#length === 0) return undefined;
     for (;;) {
@@ -95,7 +98,7 @@ export class StateDeque {
     }
   }
 
-  /** The newest state, valid until the next one is taken; undefined if there is none. */
+  /** Removes and returns the newest state, if any. The result is valid until the next `shift` or `pop`. */
   pop(): State | undefined {
     if (this.#length === 0) return undefined;
     for (;;) {
@@ -114,7 +117,7 @@ export class StateDeque {
     }
   }
 
-  /** All that waits, oldest first, in blocks; it stays in the queue. */
+  /** Yields all states in blocks, oldest first, without removing them. */
   *blocks(): Generator<{ readonly states: readonly State[]; readonly ids: readonly number[] }> {
     for (let place = this.#head; place < this.#blocks.length; place++) {
       const block = this.#blocks[place] as Block;
@@ -154,7 +157,7 @@ export class StateDeque {
     block.states = undefined;
   }
 
-  /** Stores what will not be needed soon: all but the two oldest and the two newest blocks. */
+  /** Spills the blocks that will not be needed soon: all except the two oldest and the two newest. */
   #relieve(store: BlockStore): void {
     for (let place = this.#head + 2; place < this.#blocks.length - 2; place++)
       this.#store(this.#blocks[place] as Block, store);
@@ -165,5 +168,5 @@ function allFrom(states: PackedStates, first: number): State[] {
   return Array.from({ length: states.length - first }, (_, place) => states.at(first + place));
 }
 
-/** In the place of a block that has been used up. */
+/** A placeholder for an exhausted block. */
 const usedUp: Block = { states: undefined, ids: new Uint32Array(0), first: 0, handle: 0, stored: 0 };

@@ -2,36 +2,45 @@ import type { State } from '../model/index.ts';
 
 /** The parent of an initial state, in `StateGraph.parents`. */
 export const NO_PARENT = 0xffffffff;
-/** The target of an edge to a state that a CONSTRAINT or ACTION_CONSTRAINT cuts off: the step is enabled, but no behaviour goes on there. */
+/**
+ * The target of an edge that a CONSTRAINT or ACTION_CONSTRAINT cuts off. The step counts as enabled, but no behaviour
+ * takes it.
+ */
 export const OUTSIDE = 0xffffffff;
 
 /**
- * What a search explored, kept for properties of whole behaviours. States are numbered from 0 in the order they were found; under SYMMETRY and
- * VIEW a number stands for all states with one fingerprint, and `stateAt` gives the one that was found first.
+ * The explored states and steps, kept for liveness checking. States are numbered from 0 in order of discovery. Under
+ * SYMMETRY and VIEW, an id covers all states with the same fingerprint, and `stateAt` returns the first one found.
  *
- * The edges of state s are the places `firstEdge[s]` to `firstEdge[s] + edgeCount[s] - 1` of `edgeTargets` and `edgeSteps`: every successor by
- * every step, once each. A step that changes nothing is an edge to s itself. That a terminated algorithm stutters is not an edge.
- * The typed arrays may be longer than `stateCount`.
+ * The edges of state s have the indices `firstEdge[s]` to `firstEdge[s] + edgeCount[s] - 1` in `edgeTargets` and
+ * `edgeSteps`. Each pair of step and successor appears once. A step that changes nothing is a self-loop, but the
+ * stuttering of a terminated algorithm is not an edge. The typed arrays may be longer than needed.
  */
 export interface StateGraph {
   readonly stateCount: number;
-  /** Numbers of the initial states (those inside the constraints). */
+  /** Ids of the initial states inside the constraints. */
   readonly initialStates: readonly number[];
-  /** The state from which a state was first reached, or NO_PARENT; after breadth-first search along a shortest path. */
+  /**
+   * The state from which each state was first reached, or NO_PARENT. After a breadth-first search, parents form
+   * shortest paths.
+   */
   readonly parents: Uint32Array;
   readonly firstEdge: Uint32Array;
   readonly edgeCount: Uint32Array;
   /** The state an edge leads to, or OUTSIDE. */
   readonly edgeTargets: Uint32Array;
-  /** Place in `Model.steps` of the step an edge takes. */
+  /** The step of each edge, as an index into `Model.steps`. */
   readonly edgeSteps: Uint16Array;
-  /** The values of TLCGet right after a state was expanded, which is when TLC evaluates temporal properties on it. Only if the model asks TLCGet. */
+  /**
+   * The values of TLCGet right after each state was expanded, which is when TLC evaluates temporal properties on it.
+   * Present only if the model uses TLCGet.
+   */
   readonly figures?: ReadonlyMap<string, Uint32Array> | undefined;
-  /** Must not be changed. */
+  /** The caller must not modify the result. */
   stateAt(id: number): State;
 }
 
-/** The numbers of the states from an initial state to `id` along the parents, both included. */
+/** The ids on the path of parents from an initial state to `id`, inclusive. */
 export function pathOfIds(graph: StateGraph, id: number): number[] {
   const path: number[] = [];
   for (let at = id; at !== NO_PARENT; at = graph.parents[at] ?? NO_PARENT) path.push(at);

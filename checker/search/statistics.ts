@@ -1,15 +1,15 @@
 import type { FingerprintSet } from './fingerprint-set.ts';
 import type { CollisionProbability, OutDegree, SearchStatistics } from './outcome.ts';
 
-/** What one searcher counts; several are summed. */
+/** The counters of one worker. A parallel search sums them. */
 export class Counters {
   generated = 0;
   initial = 0;
   readonly taken: Float64Array;
   readonly newStates: Float64Array;
-  /** How many states had this number of new successors. */
+  /** A histogram: `outDegrees[n]` states had n new successors. */
   readonly outDegrees: number[] = [];
-  /** Places in `Model.possible` that some state has satisfied. */
+  /** Indices of the predicates in `Model.possible` that some state has satisfied. */
   readonly reached = new Set<number>();
 
   constructor(stepCount: number) {
@@ -46,14 +46,14 @@ export class Counters {
   }
 }
 
-/** Counters as data that can go to other threads and into JSON. */
+/** Counters as plain data, for other threads and for JSON. */
 export interface CounterData {
   readonly generated: number;
   readonly initial: number;
   readonly taken: readonly number[];
   readonly newStates: readonly number[];
   readonly outDegrees: readonly number[];
-  /** Missing in searches that were saved before there was such a thing. */
+  /** Absent from older checkpoints. */
   readonly reached?: Iterable<number>;
 }
 
@@ -96,7 +96,7 @@ function collisionProbabilityOf(
   return { calculated, actual: 1 / smallestGap };
 }
 
-/** `measured`: whether to look at all the fingerprints for the probability of a collision. */
+/** With `measured`, scans all fingerprints to estimate the actual collision probability. */
 export function statisticsOf(
   counters: Counters,
   visited: FingerprintSet,

@@ -1,41 +1,41 @@
 import type { SearchOutcome, SearchProgress } from './outcome.ts';
 import type { Search } from './search.ts';
 
-/** How far a search is, and how fast. */
+/** The progress and speed of a search. */
 export interface TimedProgress extends SearchProgress {
-  /** Since the last report. */
+  /** Measured since the last report. */
   readonly generatedPerSecond: number;
   readonly elapsedMilliseconds: number;
-  /** About how long the search goes on if it finds nothing; undefined where that cannot be known or foreseen. */
+  /** The estimated time remaining if no violation is found. Undefined if there is no reliable estimate. */
   readonly secondsLeft?: number | undefined;
 }
 
-/** What a running search needs from outside. */
+/** The clock and callbacks that the host gives to a running search. */
 export interface Supervision {
-  /** Milliseconds from any beginning; must not go backwards. */
+  /** A monotonic clock in milliseconds, with any origin. */
   now(): number;
-  /** Lets signals and timers be served. */
+  /** Yields to the event loop, so that signals and timers are handled. */
   pause(): Promise<void>;
-  /** Asked between two pauses: whether to end the search where it is. */
+  /** Called after each pause. Return true to stop the search. */
   stopIsRequested?(): boolean;
   onProgress?(progress: TimedProgress): void;
-  /** Between two reports; 1000 if not given. */
+  /** The interval between progress reports. Default: 1000. */
   readonly progressIntervalMilliseconds?: number;
 }
 
-/** Between two looks at the clock; states differ much in how many successors they have. */
+/** The work between two clock reads. Both limits are needed, because the number of successors varies widely. */
 const SLICE_STATES = 64;
 const SLICE_GENERATED = 256;
 const SLICE_MILLISECONDS = 20;
 
-/** Reports whose states per second are those to be expected. */
+/** The number of reports over which the speed is averaged. */
 const PACE_REPORTS = 10;
 
-/** How fast states are expanded: over the last reports, since early states differ from late ones. */
+/** Tracks the expansion rate over recent reports only, since early states differ from late ones. */
 class Pace {
   readonly #reports: { readonly expanded: number; readonly milliseconds: number }[] = [];
 
-  /** Takes a report, and answers how long it takes to expand what is left by it. */
+  /** Records a report and returns the estimated time remaining. */
   secondsFor({ distinct, queued, left }: SearchProgress, milliseconds: number): number | undefined {
     const expanded = distinct - queued;
     this.#reports.push({ expanded, milliseconds });
