@@ -1,9 +1,9 @@
+import type { Impurity } from '../../catalogue/index.ts';
 import type { CoreArgument, CoreDefinition, LoweredOperator } from '../lower/index.ts';
 import { anyCore, definitionChildren } from '../lower/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Definitions } from './definitions.ts';
 import { reachableOperators } from './reachable-operators.ts';
-import type { Impurity } from './standard-operators.ts';
 import { standardOperator } from './standard-operators.ts';
 
 /** A use of an operator whose value is not a function of its arguments, or that has effects. */

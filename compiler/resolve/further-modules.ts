@@ -22,9 +22,8 @@ function operators(...texts: readonly string[]): Operators {
 /** Operators of modules that are implemented otherwise. */
 export const furtherOperators: Readonly<Record<string, Operators>> = {
   Reals: operators('Infinity'),
-  TLCExt: operators(
-    'AssertError/2 Trace TLCCache/2 PickSuccessor/1 TLCEvalDefinition/1 CounterExample ToTrace/1',
-  ),
+  TLCExt: operators('AssertError/2 Trace PickSuccessor/1 TLCEvalDefinition/1 CounterExample ToTrace/1'),
+  Randomization: operators('RandomSubsetSet/2 TestRandomSetOfSubsets/3 TestRandomSubset/3'),
   Functions: operators('RestrictionOf/2'),
   SequencesExt: operators('IsSubSeq/2 IsStrictSubSeq/2'),
   CSV: operators('CSVWriteRecord/4'),
@@ -79,12 +78,6 @@ export const furtherModules: Readonly<Record<string, StandardModule>> = {
   SequenceTheorems: { extends: ['Sequences', 'Functions', 'WellFoundedInduction'], operators: {} },
   SequencesExtTheorems: { extends: ['SequencesExt'], operators: {} },
   BagsTheorems: { extends: ['Bags'], operators: {} },
-  Randomization: {
-    extends: [],
-    operators: operators(
-      'RandomSubset/2 RandomSetOfSubsets/3 RandomSubsetSet/2 TestRandomSetOfSubsets/3 TestRandomSubset/3',
-    ),
-  },
   Toolbox: { extends: [], operators: operators('_TETrace _TEPosition') },
   Apalache: {
     extends: [],
