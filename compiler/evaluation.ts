@@ -24,6 +24,8 @@ export interface ExpressionScope<V = unknown> {
   readonly findModule: FindModule;
   /** The constants and definitions that a configuration sets. */
   readonly constants?: GivenConstants<V>;
+  /** The runtime's `defaultInitValue`. If it is given, `constants` may not set that name to anything else. */
+  readonly defaultInitValue?: V;
   /** The same without places in a text: definitions that stand for others, by name, and names that are given values. */
   readonly replacements?: ReadonlyMap<string, string>;
   readonly given?: readonly string[];
@@ -53,6 +55,7 @@ export function compileExpression<V = unknown>(
   if (hasErrors(resolved.diagnostics)) return failed(resolved.diagnostics);
   const lowered = lower({ ...resolved.value, algorithm: undefined });
   const bound = bindConstants(lowered, [], givenIn(scope, whole), {
+    defaultInitValue: scope.defaultInitValue,
     isStrict: (span) => span.source === source,
   });
   if (bound.value === undefined) return failed(bound.diagnostics);

@@ -48,6 +48,21 @@ describe('a name that is given a value', () => {
     ]);
   });
 
+  it('a configuration cannot change defaultInitValue', () => {
+    const span = { source: spec, start: 0, end: 0 };
+    const codesFor = (value: string): readonly string[] =>
+      compileExpression(new Source('expression', '1'), {
+        findModule: () => undefined,
+        defaultInitValue: 'default',
+        constants: {
+          values: [{ name: { text: 'defaultInitValue', span }, value, module: undefined, span }],
+          replacements: [],
+        },
+      }).diagnostics.map(({ code }) => code);
+    expect(codesFor('default')).toEqual([]);
+    expect(codesFor('other')).toEqual(['MP110']);
+  });
+
   it('cannot take arguments', () => {
     expect(problems(['Op', 'Two'])).toEqual([
       'MP110 Op takes 1 argument, so it cannot have a value.',
