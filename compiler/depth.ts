@@ -8,7 +8,7 @@ import type { Module, WithStatement } from './syntax/index.ts';
  * How many nodes of the syntax tree may stand in each other. Reading takes no stack, but resolving, lowering and emitting walk the tree
  * by recursion; at this depth they use less than half of what there is.
  */
-export const treeDepthLimit = 400;
+const treeDepthLimit = 400;
 
 /** Parentheses are gone once a tree is lowered, and take little before; only who writes the tree as such meets them like any other node. */
 const weightOfParentheses = { whenLowered: 0.1, whenWritten: 1 };

@@ -36,7 +36,9 @@ export {
   anyCore,
   coreChildren,
   definitionChildren,
+  definitionUsedBy,
   isPatternTuple,
+  Levels,
   mapArgument,
   mapChildren,
   mapCore,
@@ -57,9 +59,11 @@ export type {
   LoweredOperator,
   Replace,
 } from './lower/index.ts';
+export { levelOf, translatedName } from './resolve/index.ts';
 export type {
   BoundNameSymbol,
   ConstantSymbol,
+  FormulaLevel,
   OperatorDefinitionSymbol,
   Symbol as SpecSymbol,
 } from './resolve/index.ts';

@@ -20,9 +20,13 @@ export interface Body {
   readonly statements: readonly Statement[];
 }
 
-/** What every rule gets. */
-export interface Analysis {
+/** The input of a rule that applies to every module, with or without an algorithm. */
+export interface ModuleAnalysis {
   readonly spec: ResolvedSpec;
+}
+
+/** The input of a rule about the algorithm. */
+export interface Analysis extends ModuleAnalysis {
   readonly algorithm: Algorithm;
   readonly options: AnalyzeOptions;
   readonly bodies: readonly Body[];
@@ -31,7 +35,7 @@ export interface Analysis {
 }
 
 /** One thing that must hold. Answers the places where it does not, in any order. */
-export type Rule = (analysis: Analysis) => readonly Diagnostic[];
+export type Rule<Input = Analysis> = (analysis: Input) => readonly Diagnostic[];
 
 export function analysisOf(spec: ResolvedSpec, algorithm: Algorithm, options: AnalyzeOptions): Analysis {
   return {

@@ -2,10 +2,12 @@ import type { RelatedSpan } from '../diagnostics/index.ts';
 import type {
   Bindings,
   DefinitionSymbol,
+  FormulaLevel,
   OperatorDefinitionSymbol,
   OperatorParameterSymbol,
   Symbol,
 } from '../resolve/index.ts';
+import { levelOf, levelOfConstruct, levelOfTranslated } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Application, Argument, Bound, Definition, Expression, Infix, Name } from '../syntax/index.ts';
@@ -15,7 +17,7 @@ import {
   enabled,
   isStep,
   joined,
-  levelOf,
+  fixedLevel,
   levelOfParameter,
   levelWords,
   limitOf,
@@ -23,7 +25,7 @@ import {
   sameLevel,
   through,
 } from './levels.ts';
-import type { Level, LevelNumber } from './levels.ts';
+import type { Level } from './levels.ts';
 import { bare } from './walk.ts';
 
 export interface LevelProblem {
@@ -35,7 +37,7 @@ export interface LevelProblem {
 
 /** The highest level a parameter may be given, and the place in the definition that asks for it. */
 interface Limit {
-  readonly max: LevelNumber;
+  readonly max: FormulaLevel;
   readonly span: Span;
 }
 
@@ -44,19 +46,6 @@ interface Given {
   readonly span: Span;
   readonly level: Level;
 }
-
-/** What the names that pcal.trans defines stand for; those of labels are actions. */
-const translationLevels: Readonly<Record<string, LevelNumber>> = {
-  pc: 1,
-  stack: 1,
-  vars: 1,
-  ProcSet: 0,
-  defaultInitValue: 0,
-  Init: 1,
-  Next: 2,
-  Spec: 3,
-  Termination: 3,
-};
 
 const logical: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 const writeBox = 'Write [][A]_v or <><<A>>_v, where v is what the action is about.';
@@ -78,13 +67,13 @@ export class LevelChecker {
   private readonly flexible = new Set<Symbol>();
 
   /** Operators made for what an instance substitutes, and what they should be at most: where they are used, they are taken to be so. */
-  private readonly substituted = new Map<Symbol, LevelNumber>();
+  private readonly substituted = new Map<Symbol, FormulaLevel>();
 
   constructor(bindings: Bindings) {
     this.bindings = bindings;
     for (const { declared, symbol, at } of bindings.substitutions) {
       const made = symbol.kind === 'operator' && symbol.definition.span === at;
-      if (made && declared === 'variable') this.substituted.set(symbol, 1);
+      if (made && declared === 'variable') this.substituted.set(symbol, levelOf.state);
     }
   }
 
@@ -117,7 +106,7 @@ export class LevelChecker {
           ? 'Give a constant expression: the module has variables, so its constants must not change.'
           : 'Give an expression without primes and temporal operators.';
       const related = [{ span: name.span, message: `the ${declared} is declared here` }];
-      this.limit(level, declared === 'constant' ? 0 : 1, at, what, hint, related);
+      this.limit(level, declared === 'constant' ? levelOf.constant : levelOf.state, at, what, hint, related);
     }
   }
 
@@ -130,7 +119,7 @@ export class LevelChecker {
   }
 
   /** Says so if an expression is of a higher level than `max`; answers its level. */
-  require(expression: Argument, max: LevelNumber, what: string, hint: string): Level {
+  require(expression: Argument, max: FormulaLevel, what: string, hint: string): Level {
     const level = this.argument(expression);
     this.limit(level, max, expression.span, what, hint, []);
     return level;
@@ -138,7 +127,7 @@ export class LevelChecker {
 
   private limit(
     level: Level,
-    max: LevelNumber,
+    max: FormulaLevel,
     span: Span,
     what: string,
     hint: string,
@@ -147,7 +136,7 @@ export class LevelChecker {
     for (const [param, effect] of level.params) {
       const limit = limitOf(effect, max);
       const known = this.limits.get(param);
-      if (limit === 3 || (known !== undefined && known.max <= limit)) continue;
+      if (limit === levelOf.temporal || (known !== undefined && known.max <= limit)) continue;
       this.limits.set(param, { max: limit, span });
       this.hasLearnt = true;
     }
@@ -215,14 +204,14 @@ export class LevelChecker {
       case 'parameter':
         return joined([levelOfParameter(symbol), ...args.map(({ level }) => level)]);
       case 'bound':
-        return this.flexible.has(symbol) ? levelOf(1, at ?? symbol.span) : constantLevel;
+        return this.flexible.has(symbol) ? fixedLevel(levelOf.state, at ?? symbol.span) : constantLevel;
       case 'self':
         return constantLevel;
       case 'variable':
       case 'archetypeParameter':
-        return levelOf(1, at ?? symbol.span);
+        return fixedLevel(levelOf.state, at ?? symbol.span);
       case 'translation':
-        return levelOf(translationLevels[symbol.name] ?? 2, at);
+        return fixedLevel(levelOfTranslated(symbol.name), at);
     }
   }
 
@@ -266,7 +255,7 @@ export class LevelChecker {
       case 'error':
         return constantLevel;
       case 'mappingSpecial':
-        return levelOf(1, expression.span);
+        return fixedLevel(levelOf.state, expression.span);
       case 'application':
         return this.ofName(expression);
       case 'infix':
@@ -327,9 +316,14 @@ export class LevelChecker {
       case 'fairness': {
         const { action, subscript, kind, span } = expression;
         const form = kind === 'fairness' ? 'WF_v(A) and SF_v(A)' : '[A]_v and <<A>>_v';
-        this.require(action, 2, `The action of ${form}`, 'Leave temporal operators out of the action.');
-        this.require(subscript, 1, `The v of ${form}`, 'Name variables, without primes.');
-        return levelOf(kind === 'fairness' ? 3 : 2, span);
+        this.require(
+          action,
+          levelOf.action,
+          `The action of ${form}`,
+          'Leave temporal operators out of the action.',
+        );
+        this.require(subscript, levelOf.state, `The v of ${form}`, 'Name variables, without primes.');
+        return fixedLevel(kind === 'fairness' ? levelOf.temporal : levelOf.action, span);
       }
     }
   }
@@ -373,18 +367,25 @@ export class LevelChecker {
       return this.ofSymbol(symbol, args, infix.operatorSpan);
     }
     if (logical.has(operator)) this.unmixed([left, right], levels);
-    if (operator === '~>' || operator === '-+->') {
+    if (levelOfConstruct(operator) === levelOf.temporal) {
       [left, right].forEach((operand, index) => {
         this.noStep(operand, levels[index], `${operator} is about behaviours, which have no single step`);
       });
-      return levelOf(3, span);
+      return fixedLevel(levelOf.temporal, span);
     }
     if (operator === '\\cdot') {
       [left, right].forEach((operand, index) => {
         const level = levels[index] ?? constantLevel;
-        this.limit(level, 2, operand.span, 'An operand of \\cdot', 'Leave temporal operators out.', []);
+        this.limit(
+          level,
+          levelOf.action,
+          operand.span,
+          'An operand of \\cdot',
+          'Leave temporal operators out.',
+          [],
+        );
       });
-      return levelOf(2, span);
+      return fixedLevel(levelOf.action, span);
     }
     return joined(levels);
   }
@@ -395,19 +396,23 @@ export class LevelChecker {
     if (symbol !== undefined) return this.ofSymbol(symbol, [this.given(operand)], unary.operatorSpan);
     switch (operator) {
       case "'":
-        return through(primed, this.require(operand, 1, 'What is primed', primeHint(operand)), span);
+        return through(
+          primed,
+          this.require(operand, levelOf.state, 'What is primed', primeHint(operand)),
+          span,
+        );
       case 'UNCHANGED': {
         const hint = "UNCHANGED v says v' = v: leave the primes out.";
-        return through(primed, this.require(operand, 1, 'What stays UNCHANGED', hint), span);
+        return through(primed, this.require(operand, levelOf.state, 'What stays UNCHANGED', hint), span);
       }
       case 'ENABLED': {
         const hint = 'ENABLED asks whether a step is possible: give it an action.';
-        return through(enabled, this.require(operand, 2, 'What is ENABLED', hint), span);
+        return through(enabled, this.require(operand, levelOf.action, 'What is ENABLED', hint), span);
       }
       case '[]':
       case '<>':
         this.temporal(operator, operand);
-        return levelOf(3, span);
+        return fixedLevel(levelOf.temporal, span);
       default:
         return this.of(operand);
     }
@@ -434,15 +439,15 @@ export class LevelChecker {
 
   private ofQuantifier(quantifier: Extract<Expression, { kind: 'quantifier' }>): Level {
     const { bounds, names, body, span } = quantifier;
-    const temporal = quantifier.quantifier.length > 2;
+    const temporal = levelOfConstruct(quantifier.quantifier) === levelOf.temporal;
     if (temporal) for (const name of names) this.bindFlexible(name);
     const sets = this.ofBounds(bounds);
     const level = this.of(body);
     if (temporal) {
       this.noStep(body, level, `${quantifier.quantifier} is about behaviours, which have no single step`);
-      return levelOf(3, span);
+      return fixedLevel(levelOf.temporal, span);
     }
-    if (level.base === 3) {
+    if (level.base === levelOf.temporal) {
       bounds.forEach(({ set }, index) => {
         this.noStep(set, sets[index], 'what is quantified is a temporal formula');
       });
@@ -457,7 +462,7 @@ export class LevelChecker {
 
   /** Actions and temporal formulas have no common meaning. */
   private unmixed(operands: readonly Expression[], levels: readonly Level[]): void {
-    if (!levels.some(({ base }) => base === 3)) return;
+    if (!levels.some(({ base }) => base === levelOf.temporal)) return;
     const index = levels.findIndex(isStep);
     const operand = operands[index];
     if (operand !== undefined)

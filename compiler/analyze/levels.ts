@@ -1,15 +1,12 @@
-import type { OperatorParameterSymbol } from '../resolve/index.ts';
+import type { FormulaLevel, OperatorParameterSymbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 
-/** What an expression speaks of: 0 nothing that changes, 1 a state, 2 a step, 3 a behaviour (Specifying Systems, section 17.2). */
-export type LevelNumber = 0 | 1 | 2 | 3;
-
 /** `f[n]` is the level that comes of an operand, or of what a parameter is given, of level n. */
-export type Effect = readonly [LevelNumber, LevelNumber, LevelNumber, LevelNumber];
+export type Effect = readonly [FormulaLevel, FormulaLevel, FormulaLevel, FormulaLevel];
 
 /** The level of an expression, at least: `base`, and for each parameter in it what the parameter's level makes of it. */
 export interface Level {
-  readonly base: LevelNumber;
+  readonly base: FormulaLevel;
   /** What brings `base` about; undefined for constants. */
   readonly cause: Span | undefined;
   readonly params: ReadonlyMap<OperatorParameterSymbol, Effect>;
@@ -18,7 +15,7 @@ export interface Level {
 export const levelWords = ['constant', 'about one state', 'about a step', 'a temporal formula'] as const;
 
 /** Of an expression that has the level of its operands. */
-export const same: Effect = [0, 1, 2, 3];
+const same: Effect = [0, 1, 2, 3];
 /** Of `'` and UNCHANGED: constants stay what they are. */
 export const primed: Effect = [0, 2, 2, 2];
 /** Of ENABLED. */
@@ -28,7 +25,7 @@ const noParams: Level['params'] = new Map();
 
 export const constantLevel: Level = { base: 0, cause: undefined, params: noParams };
 
-export function levelOf(base: LevelNumber, cause: Span | undefined): Level {
+export function fixedLevel(base: FormulaLevel, cause: Span | undefined): Level {
   return { base, cause, params: noParams };
 }
 
@@ -52,7 +49,7 @@ export function joined(levels: readonly Level[]): Level {
   return result;
 }
 
-function greater(a: LevelNumber, b: LevelNumber | undefined): LevelNumber {
+function greater(a: FormulaLevel, b: FormulaLevel | undefined): FormulaLevel {
   return b !== undefined && b > a ? b : a;
 }
 
@@ -85,7 +82,7 @@ function composed(outer: Effect, inner: Effect): Effect {
 }
 
 /** The highest level that may be given to a parameter if `max` is not to be exceeded. */
-export function limitOf(effect: Effect, max: LevelNumber): LevelNumber {
+export function limitOf(effect: Effect, max: FormulaLevel): FormulaLevel {
   const allowed = ([3, 2, 1] as const).find((level) => effect[level] <= max);
   return allowed ?? 0;
 }

@@ -1,9 +1,10 @@
-import type { Rule } from './analysis.ts';
+import type { ModuleAnalysis, Rule } from './analysis.ts';
 import { assignmentsAreSingle } from './rules/assignments-are-single.ts';
 import { assignmentsChangeVariables } from './rules/assignments-change-variables.ts';
 import { boundNamesAreFree } from './rules/bound-names-are-free.ts';
 import { callsFitProcedures } from './rules/calls-fit-procedures.ts';
 import { choicesHaveAlternatives } from './rules/choices-have-alternatives.ts';
+import { formulasKeepTheirLevel } from './rules/formulas-keep-their-level.ts';
 import { formulasNameOneLocal } from './rules/formulas-name-one-local.ts';
 import { gotosHaveTargets } from './rules/gotos-have-targets.ts';
 import { initialSetsSuitAll } from './rules/initial-sets-suit-all.ts';
@@ -26,6 +27,9 @@ import { operatorsReadWhatStays } from './rules/operators-read-what-stays.ts';
 import { parallelAssignmentsDiffer } from './rules/parallel-assignments-differ.ts';
 import { referencesHaveIndices } from './rules/references-have-indices.ts';
 import { statementsInTheirPlace } from './rules/statements-in-their-place.ts';
+
+/** The rules for every module, with or without an algorithm. */
+export const moduleRules: readonly Rule<ModuleAnalysis>[] = [formulasKeepTheirLevel];
 
 /**
  * All rules. No rule relies on another, so the order shows only where two say something about the same place: there the reader finds the

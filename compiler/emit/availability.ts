@@ -8,7 +8,13 @@ import type {
   LoweredOperator,
   NameSymbol,
 } from '../lower/index.ts';
-import { coreChildren, definitionChildren, ownDependency, stateDependency } from '../lower/index.ts';
+import {
+  coreChildren,
+  definitionChildren,
+  definitionUsedBy,
+  ownDependency,
+  stateDependency,
+} from '../lower/index.ts';
 import { bodyExpressions } from './definitions.ts';
 import { shortText } from './site-table.ts';
 import { standardOperator } from './standard-operators.ts';
@@ -53,26 +59,24 @@ function firstObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle |
 }
 
 function ownObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
+  const used = definitionUsedBy(core);
+  if (used === undefined) return missingFromRuntime(core);
+  const because = unavailable.get(used);
+  if (because === undefined) return undefined;
+  const hint = 'use operators that depend on their arguments and on constants only';
+  return { what: `${used.name}, which depends on ${because}`, core, hint };
+}
+
+/** Describes a number or standard operator that the runtime lacks. Neither a program nor a model can use it. */
+export function missingFromRuntime(core: CoreArgument): Obstacle | undefined {
   switch (core.kind) {
     case 'apply':
     case 'operatorReference': {
       const { operator } = core;
-      if (typeof operator === 'string') return undefined;
-      if (operator.kind === 'standard' && standardOperator(operator) === undefined)
-        return {
-          what: `${operator.name} of module ${operator.module}`,
-          core,
-          hint: `define an operator that does what ${operator.name} does`,
-        };
-      if (operator.kind !== 'operator' && operator.kind !== 'function') return undefined;
-      const because = unavailable.get(operator);
-      return because === undefined
-        ? undefined
-        : {
-            what: `${operator.name}, which depends on ${because}`,
-            core,
-            hint: 'use operators that depend on their arguments and on constants only',
-          };
+      if (typeof operator === 'string' || operator.kind !== 'standard') return undefined;
+      if (standardOperator(operator) !== undefined) return undefined;
+      const hint = `define an operator that does what ${operator.name} does`;
+      return { what: `${operator.name} of module ${operator.module}`, core, hint };
     }
     case 'decimal':
       return { what: 'decimal numbers', core, hint: 'use integers' };

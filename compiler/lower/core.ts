@@ -259,3 +259,11 @@ export function definitionChildren(definition: CoreDefinition): readonly Core[] 
     ? [definition.body]
     : [...definition.bounds.map((bound) => bound.set), definition.body];
 }
+
+/** The definition that a node applies or passes as an argument, if any. */
+export function definitionUsedBy(node: CoreArgument): DefinitionSymbol | undefined {
+  if (node.kind !== 'apply' && node.kind !== 'operatorReference') return undefined;
+  const { operator } = node;
+  if (typeof operator === 'string') return undefined;
+  return operator.kind === 'operator' || operator.kind === 'function' ? operator : undefined;
+}

@@ -1,18 +1,96 @@
+/**
+ * Level inference, shared by the emitters and the checker. `ownLevel` classifies one node. `Levels` returns the highest
+ * level in an expression, and `stateDependency` describes its first non-constant node for use in a message.
+ */
+import { levelOf, levelOfConstruct, levelOfTranslated, translatedName } from '../resolve/index.ts';
+import type { FormulaLevel } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
-import type { CoreArgument, CoreDefinition, DefinitionSymbol } from './core.ts';
-import { definitionChildren } from './core.ts';
+import type { CoreArgument, CoreDefinition, DefinitionSymbol, NameSymbol, OperatorSymbol } from './core.ts';
+import { definitionChildren, definitionUsedBy } from './core.ts';
+import type { LoweredOperator } from './lowered-spec.ts';
 import { coreChildren } from './map-core.ts';
 
-const aboutBehaviours: ReadonlySet<string> = new Set([
-  "'",
-  '[]',
-  '<>',
-  '~>',
-  '-+->',
-  '\\cdot',
-  'ENABLED',
-  'UNCHANGED',
-]);
+/** The level of a node, ignoring its operands and the body of any definition that it applies. */
+export function ownLevel(core: CoreArgument): FormulaLevel {
+  switch (core.kind) {
+    case 'name':
+      return levelOfSymbol(core.symbol);
+    case 'apply':
+    case 'operatorReference':
+    case 'primitive':
+      return typeof core.operator === 'string'
+        ? levelOfConstruct(core.operator)
+        : levelOfSymbol(core.operator);
+    case 'unbounded':
+      return levelOfConstruct(core.construct);
+    case 'action':
+      return levelOf.action;
+    case 'fairness':
+      return levelOf.temporal;
+    default:
+      return levelOf.constant;
+  }
+}
+
+function levelOfSymbol({ kind, name }: NameSymbol | OperatorSymbol): FormulaLevel {
+  if (kind === 'translation') return levelOfTranslated(name);
+  return kind === 'variable' || kind === 'archetypeParameter' || kind === 'self'
+    ? levelOf.state
+    : levelOf.constant;
+}
+
+/** Infers levels, looking through definitions. */
+export class Levels {
+  /** Those of the modules, and those of every LET that was looked at. */
+  private readonly definitions: Map<DefinitionSymbol, CoreDefinition>;
+  private readonly known = new Map<DefinitionSymbol, FormulaLevel>();
+  private readonly underWay = new Set<DefinitionSymbol>();
+  /** Definitions under way that a recursive call took for constant. */
+  private readonly assumed = new Set<DefinitionSymbol>();
+  private readonly provisional: DefinitionSymbol[] = [];
+
+  constructor(operators: readonly LoweredOperator[]) {
+    this.definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
+  }
+
+  of(core: CoreArgument): FormulaLevel {
+    // ENABLED A says of a state what could come after it.
+    if (core.kind === 'primitive' && core.operator === 'ENABLED') return levelOf.state;
+    if (core.kind === 'let') for (const inner of core.definitions) this.definitions.set(inner.symbol, inner);
+    const used = definitionUsedBy(core);
+    const own = used === undefined ? ownLevel(core) : this.ofDefinition(used);
+    return own === levelOf.temporal ? own : this.highest(coreChildren(core), own);
+  }
+
+  ofDefinition(symbol: DefinitionSymbol): FormulaLevel {
+    const known = this.known.get(symbol);
+    if (known !== undefined) return known;
+    const definition = this.definitions.get(symbol);
+    if (definition === undefined) return levelOf.constant;
+    if (this.underWay.has(symbol)) {
+      this.assumed.add(symbol);
+      return levelOf.constant;
+    }
+    this.underWay.add(symbol);
+    const level = this.highest(definitionChildren(definition), levelOf.constant);
+    this.underWay.delete(symbol);
+    this.assumed.delete(symbol);
+    this.known.set(symbol, level);
+    // Within a mutual recursion the level may be too low, so it is inferred again later.
+    if (this.assumed.size > 0) this.provisional.push(symbol);
+    else for (const other of this.provisional.splice(0)) this.known.delete(other);
+    return level;
+  }
+
+  private highest(cores: readonly CoreArgument[], least: FormulaLevel): FormulaLevel {
+    let highest = least;
+    for (const core of cores) {
+      const level = this.of(core);
+      if (level > highest) highest = level;
+    }
+    return highest;
+  }
+}
 
 /**
  * What makes an expression depend on a state or a behaviour rather than on constants alone, in words; undefined for constant-level
@@ -36,33 +114,37 @@ export function ownDependency(
   core: CoreArgument,
   known: ReadonlyMap<DefinitionSymbol, string>,
 ): string | undefined {
+  const used = definitionUsedBy(core);
+  if (used !== undefined) {
+    const because = known.get(used);
+    return because === undefined ? undefined : `${used.name}, which depends on ${because}`;
+  }
+  return ownLevel(core) > levelOf.constant || needsModel(core) ? describe(core) : undefined;
+}
+
+/** `ProcSet` has constant level, but only a model knows its value. */
+function needsModel(core: CoreArgument): boolean {
+  return (
+    core.kind === 'name' &&
+    core.symbol.kind === 'translation' &&
+    translatedName(core.symbol.name)?.kind !== 'constant'
+  );
+}
+
+/** Names a non-constant node in a message. */
+function describe(core: CoreArgument): string {
   switch (core.kind) {
-    case 'name': {
-      const { symbol } = core;
-      if (symbol.kind === 'variable') return `the variable ${symbol.name}`;
-      if (symbol.kind === 'self' || symbol.kind === 'archetypeParameter') return symbol.name;
-      return symbol.kind === 'translation' && symbol.name !== 'defaultInitValue' ? symbol.name : undefined;
-    }
+    case 'name':
+      return core.symbol.kind === 'variable' ? `the variable ${core.symbol.name}` : core.symbol.name;
     case 'apply':
-    case 'operatorReference': {
-      const { operator } = core;
-      if (typeof operator === 'string') return aboutBehaviours.has(operator) ? operator : undefined;
-      if (operator.kind === 'translation') return operator.name;
-      if (operator.kind !== 'operator' && operator.kind !== 'function') return undefined;
-      const because = known.get(operator);
-      return because === undefined ? undefined : `${operator.name}, which depends on ${because}`;
-    }
+    case 'operatorReference':
+      return typeof core.operator === 'string' ? core.operator : core.operator.name;
     case 'primitive':
-      return aboutBehaviours.has(core.operator) ? `the operator ${core.operator}` : undefined;
-    case 'action':
-    case 'fairness':
-      return `the temporal formula ${spanText(core.span)}`;
+      return `the operator ${core.operator}`;
     case 'unbounded':
-      return core.construct.length > 2 && core.construct !== 'CHOOSE'
-        ? `the quantifier ${core.construct}`
-        : undefined;
+      return `the quantifier ${core.construct}`;
     default:
-      return undefined;
+      return `the temporal formula ${spanText(core.span)}`;
   }
 }
 

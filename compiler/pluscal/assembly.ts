@@ -1,6 +1,7 @@
 import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol, ResolvedSpec, Symbol } from '../resolve/index.ts';
+import { translatedNames } from '../resolve/index.ts';
 import { shownName } from '../resolve/modular-names.ts';
 import type { Span } from '../source/index.ts';
 import { byName } from '../syntax/index.ts';
@@ -118,19 +119,8 @@ class Assembly {
     this.mappingMacros = byName(source.mappingMacros);
     for (const one of [
       ...this.names.module,
-      ...[
-        'pc',
-        'stack',
-        'self',
-        'ProcSet',
-        'vars',
-        'Init',
-        'Next',
-        'Spec',
-        'Termination',
-        'defaultInitValue',
-      ],
-      ...['Done', 'Error'],
+      ...translatedNames.map((row) => row.name),
+      ...['self', 'Done', 'Error'],
       ...source.variables.map((declared) => declared.name.text),
       ...source.define.flatMap((definition) =>
         definition.kind === 'recursive' ? [] : [definition.name.text],

@@ -10,7 +10,7 @@ const mark = '§';
 const declaredMark = '¶';
 
 /** The part of a name that its user wrote. */
-export function writtenName(text: string): string {
+function writtenName(text: string): string {
   return text.split(/[§¶]/)[0] ?? text;
 }
 
@@ -31,7 +31,7 @@ export class FreshNames {
 }
 
 /** Whether a name is one that `FreshNames` has made: it is bound once, so it always means the same. */
-export function isUndecided(text: string): boolean {
+function isUndecided(text: string): boolean {
   return text.includes(mark);
 }
 

@@ -54,7 +54,7 @@ export function join(separator: Doc, items: readonly Doc[]): Doc {
 }
 
 /** Whether a document has a line end however wide the page is. */
-export function hasHardLine(doc: Doc): boolean {
+function hasHardLine(doc: Doc): boolean {
   if (typeof doc === 'string') return false;
   switch (doc.kind) {
     case 'hardLine':

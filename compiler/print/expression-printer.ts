@@ -409,7 +409,7 @@ function argumentsDoc(args: readonly Argument[]): Doc {
   return group(open, align(fill(',', args.map(argumentDoc))), close);
 }
 
-export function argumentDoc(argument: Argument): Doc {
+function argumentDoc(argument: Argument): Doc {
   switch (argument.kind) {
     case 'operatorSymbol':
       return argument.operator === '-.' ? '-.' : operatorText(argument.operator, argument.span);

@@ -314,7 +314,7 @@ function simpleDoc(statement: Simple): Doc {
 }
 
 /** `P(a, b)` */
-export function callDoc(name: string, args: readonly Doc[]): Doc {
+function callDoc(name: string, args: readonly Doc[]): Doc {
   return group(`${name}(`, align(fill(',', args)), ')');
 }
 

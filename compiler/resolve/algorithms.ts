@@ -14,13 +14,13 @@ import type {
 } from '../syntax/index.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { checkMacroDefinitions } from './macros.ts';
-import { hasActions } from './never-ends.ts';
 import { givenFor, isPlusCalProcedure, modularNames, shownName } from './modular-names.ts';
 import type { ResolveDefine } from './modules.ts';
 import { declare } from './naming.ts';
 import type { Findings } from './naming.ts';
 import { Scope } from './scope.ts';
-import { defineForBodies, defineForModule, defineTranslation, isFree } from './translated-names.ts';
+import { defineForBodies, defineForModule, defineControlVariables, isFree } from './translated-names.ts';
+import { reservedNames } from './translation-table.ts';
 import { withAddedLabels } from './added-labels.ts';
 import { renameLabels, visibleNames } from './visible-names.ts';
 import type { VisibleNames } from './visible-names.ts';
@@ -133,7 +133,7 @@ class AlgorithmResolver {
             hint: 'Put a definition that speaks of it behind the algorithm, or make it a global variable.',
           });
         }
-    for (const name of this.algorithm.body === undefined ? ['ProcSet', 'vars'] : ['vars'])
+    for (const name of reservedNames('abbreviation', this.algorithm))
       if (scope.find(name) === undefined)
         scope.define(name, {
           kind: 'hidden',
@@ -175,8 +175,7 @@ class AlgorithmResolver {
     for (const variable of this.algorithm.variables) {
       declare(variable.name, variableSymbol(variable, 'global'), this.globals, this.findings);
     }
-    defineTranslation('pc', 0, this.globals, { shadowable: !hasActions(this.algorithm) });
-    defineTranslation('stack', 0, this.globals, { shadowable: this.algorithm.procedures.length === 0 });
+    defineControlVariables(this.algorithm, this.globals);
   }
 
   /** The operators of `define` may mention all globals, and initial values those operators; but a variable only those before it. */

@@ -16,6 +16,15 @@ export type { FindModule } from './module-loader.ts';
 export { patternNames, boundNames } from './binders.ts';
 export { standardModules } from './standard-modules.ts';
 export type { StandardModule } from './standard-modules.ts';
+export { assignedByJump } from './assigned-by-jumps.ts';
+export { modulesNeededBy } from './missing-modules.ts';
+export type { NeededModule } from './missing-modules.ts';
+export { hasActions, neverEnds } from './never-ends.ts';
+export { toldApart } from './told-apart.ts';
+export type { Declared } from './told-apart.ts';
+export { levelOf, levelOfConstruct } from './levels.ts';
+export type { FormulaLevel } from './levels.ts';
+export { levelOfTranslated, reservedNames, translatedName, translatedNames } from './translation-table.ts';
 
 /**
  * Binds every name of a specification, with all the modules it extends and instantiates, and expands the macros of its algorithm.
@@ -89,9 +98,3 @@ export function resolveExpression(
     diagnostics: inSourceOrder(findings.diagnostics),
   };
 }
-export { assignedByJump } from './assigned-by-jumps.ts';
-export { modulesNeededBy } from './missing-modules.ts';
-export type { NeededModule } from './missing-modules.ts';
-export { hasActions, neverEnds } from './never-ends.ts';
-export { toldApart } from './told-apart.ts';
-export type { Declared } from './told-apart.ts';

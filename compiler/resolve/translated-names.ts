@@ -3,8 +3,9 @@ import type { Span } from '../source/index.ts';
 import type { Algorithm, Name } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
 import type { Findings } from './naming.ts';
-import { hasActions, neverEnds } from './never-ends.ts';
+import { hasActions } from './never-ends.ts';
 import type { Scope } from './scope.ts';
+import { reservedNames, translatedNames } from './translation-table.ts';
 
 /** True if a name has no meaning in a scope, but perhaps the reason why. */
 export function isFree(name: string, scope: Scope): boolean {
@@ -13,7 +14,7 @@ export function isFree(name: string, scope: Scope): boolean {
 }
 
 /** Gives a name the meaning that the translation of an algorithm gives it, unless it has one. */
-export function defineTranslation(
+function defineTranslation(
   name: string,
   arity: number,
   scope: Scope,
@@ -23,10 +24,15 @@ export function defineTranslation(
   scope.define(name, { kind: 'translation', name, span: undefined, arity }, options);
 }
 
+/** Defines `pc` and `stack`. A variable may take the name of one that pcal.trans omits. */
+export function defineControlVariables(algorithm: Algorithm, scope: Scope): void {
+  for (const { name, kind, exists } of translatedNames)
+    if (kind === 'variable') defineTranslation(name, 0, scope, { shadowable: !exists(algorithm) });
+}
+
 /** Names of the translation for the initial states and the steps of an algorithm: not for its define section, which comes before. */
-export function defineForBodies({ body }: Algorithm, scope: Scope): void {
-  if (body === undefined) defineTranslation('ProcSet', 0, scope);
-  defineTranslation('vars', 0, scope);
+export function defineForBodies(algorithm: Algorithm, scope: Scope): void {
+  for (const name of reservedNames('abbreviation', algorithm)) defineTranslation(name, 0, scope);
 }
 
 /**
@@ -35,21 +41,15 @@ export function defineForBodies({ body }: Algorithm, scope: Scope): void {
  */
 export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Findings): void {
   const isPlain = algorithm.dialect === 'pluscal';
-  const isEndless = neverEnds(algorithm);
   const multiple = algorithm.body === undefined;
-  for (const name of ['vars', 'Init', 'Next', 'Spec']) defineTranslation(name, 0, scope);
-  // Where each process is one endless loop, TLA+ has no pc, and a variable may be called so.
-  defineTranslation('pc', 0, scope, { shadowable: true });
-  // Without procedures it is empty, and a local may be called so.
-  defineTranslation('stack', 0, scope, { shadowable: true });
-  // An algorithm that never ends has no Termination in TLA+, so the name is free. What it would say is as clear as ever.
-  defineTranslation('Termination', 0, scope, { shadowable: isEndless });
-  if (!isEndless && !algorithm.options.includes('noDoneDisjunct'))
-    defineTranslation('Terminating', 0, scope, {
-      shadowable: true,
-      translates: isPlain ? algorithm.name.span : undefined,
+  for (const { name, kind, exists, alwaysResolves, isReusable } of translatedNames) {
+    const isOmitted = !exists(algorithm);
+    if (kind === 'constant' || (isOmitted && !alwaysResolves)) continue;
+    defineTranslation(name, 0, scope, {
+      shadowable: isReusable || isOmitted || kind === 'variable',
+      translates: isReusable && isPlain ? algorithm.name.span : undefined,
     });
-  if (multiple) defineTranslation('ProcSet', 0, scope);
+  }
   const action = (name: Name, arity: number, isThere = true): void => {
     const known = scope.find(name.text)?.entry;
     const translates = isPlain && isThere ? name.span : undefined;

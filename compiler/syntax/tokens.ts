@@ -135,10 +135,10 @@ export const In = keyword('In', ['IN']);
 export const Choose = keyword('Choose', ['CHOOSE'], true);
 export const LambdaWord = keyword('LambdaWord', ['LAMBDA']);
 export const ExceptWord = keyword('ExceptWord', ['EXCEPT']);
-/** Prefix operators that are words. */
-export const PrefixWord = keyword('PrefixWord', ['ENABLED', 'UNCHANGED', 'SUBSET', 'UNION', 'DOMAIN'], true);
-/** Reserved words that stand in proofs only. */
-export const ProofWord = keyword('ProofWord', [
+// Prefix operators spelt as words.
+keyword('PrefixWord', ['ENABLED', 'UNCHANGED', 'SUBSET', 'UNION', 'DOMAIN'], true);
+// Words reserved for proofs.
+keyword('ProofWord', [
   ...['ACTION', 'BY', 'DEF', 'DEFINE', 'DEFS', 'HAVE', 'NEW', 'OBVIOUS', 'OMITTED', 'ONLY', 'PICK', 'PROOF'],
   ...['PROVE', 'QED', 'STATE', 'SUFFICES', 'TAKE', 'TEMPORAL', 'WITNESS'],
 ]);

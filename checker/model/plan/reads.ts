@@ -6,13 +6,16 @@ import type {
   LoweredOperator,
   ModelLayout,
 } from '../../../compiler/internals.ts';
-import { coreChildren, definitionChildren } from '../../../compiler/internals.ts';
-import { constantNames } from './levels.ts';
+import {
+  coreChildren,
+  definitionChildren,
+  definitionUsedBy,
+  levelOf,
+  translatedName,
+} from '../../../compiler/internals.ts';
 
 /** The TLA+ variables that an expression may read, primed or not; undefined where only evaluating it would tell. */
 export type ReadVariables = ReadonlySet<string> | undefined;
-
-const stateNames: ReadonlySet<string> = new Set(['pc', 'stack']);
 
 /** Finds what expressions read, looking through definitions. */
 export class Reads {
@@ -84,13 +87,7 @@ export class Reads {
 
 /** `Next`, `vars` and the actions of labels read everything. */
 function addTranslation(name: string, read: Set<string>): boolean {
-  if (stateNames.has(name)) read.add(name);
-  return stateNames.has(name) || constantNames.has(name);
-}
-
-function definitionUsedBy(node: CoreArgument): DefinitionSymbol | undefined {
-  if (node.kind !== 'apply' && node.kind !== 'operatorReference') return undefined;
-  const { operator } = node;
-  if (typeof operator === 'string') return undefined;
-  return operator.kind === 'operator' || operator.kind === 'function' ? operator : undefined;
+  const row = translatedName(name);
+  if (row?.kind === 'variable') read.add(name);
+  return row?.kind === 'variable' || row?.level === levelOf.constant;
 }

@@ -1,6 +1,7 @@
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
-import type { ResolvedSpec } from '../../resolve/index.ts';
+import { levelOf } from '../../resolve/index.ts';
+import type { ModuleAnalysis, Rule } from '../analysis.ts';
 import { LevelChecker } from '../level-checker.ts';
 import type { LevelProblem } from '../level-checker.ts';
 
@@ -8,7 +9,7 @@ import type { LevelProblem } from '../level-checker.ts';
  * What is primed, assumed, enabled or substituted is of no higher level than has a meaning there, and `[]` and `<>` stand before actions only
  * as `[][A]_v` and `<><<A>>_v` (Specifying Systems, sections 17.2 and 16.2.4). Holds of modules without an algorithm too.
  */
-export function formulasKeepTheirLevel(spec: ResolvedSpec): readonly Diagnostic[] {
+export const formulasKeepTheirLevel: Rule<ModuleAnalysis> = ({ spec }) => {
   const checker = new LevelChecker(spec.bindings);
   do {
     checker.begin();
@@ -16,14 +17,14 @@ export function formulasKeepTheirLevel(spec: ResolvedSpec): readonly Diagnostic[
     for (const assumption of spec.assumptions)
       checker.require(
         assumption,
-        0,
+        levelOf.constant,
         'What is assumed',
         'Say in an invariant or a property what is about states.',
       );
     checker.substitutions();
   } while (checker.hasLearnt);
   return checker.problems.map(diagnosticOf);
-}
+};
 
 function diagnosticOf({ span, message, hint, related }: LevelProblem): Diagnostic {
   return errorAt('MP213', span, message, { hint, related });

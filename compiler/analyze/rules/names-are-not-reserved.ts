@@ -1,5 +1,5 @@
 import { errorAt } from '../../diagnostics/index.ts';
-import { hasActions, neverEnds } from '../../resolve/index.ts';
+import { reservedNames } from '../../resolve/index.ts';
 import type { Algorithm, Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
@@ -10,7 +10,10 @@ export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
   const becomeVariables: readonly Name[] =
     algorithm.dialect === 'pluscal' ? [...globals, ...locals] : globals;
   const everywhere = new Set(reservedEverywhere(algorithm));
-  const forTranslation = new Set(reservedForTranslation(algorithm));
+  const forTranslation = new Set([
+    ...reservedNames('abbreviation', algorithm),
+    ...reservedNames('formula', algorithm),
+  ]);
   const culprits = [
     ...[...globals, ...locals].filter(({ text }) => everywhere.has(text)),
     ...becomeVariables.filter(({ text }) => forTranslation.has(text)),
@@ -24,19 +27,9 @@ export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
 
 /** Names that mean something in the bodies of the algorithm. */
 function reservedEverywhere(algorithm: Algorithm): readonly string[] {
-  const { dialect, procedures, body } = algorithm;
   return [
-    ...(dialect === 'mpcal' || hasActions(algorithm) ? ['pc'] : []),
-    ...(procedures.length > 0 ? ['stack'] : []),
-    ...(body === undefined ? ['self'] : []),
-  ];
-}
-
-/** Names the translation gives to what it defines beside the variables. */
-function reservedForTranslation(algorithm: Algorithm): readonly string[] {
-  return [
-    ...['vars', 'Init', 'Next', 'Spec'],
-    ...(algorithm.body === undefined ? ['ProcSet'] : []),
-    ...(neverEnds(algorithm) ? [] : ['Termination']),
+    ...reservedNames('variable', algorithm),
+    ...(algorithm.dialect === 'mpcal' ? ['pc'] : []),
+    ...(algorithm.body === undefined ? ['self'] : []),
   ];
 }

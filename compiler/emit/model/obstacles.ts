@@ -1,15 +1,14 @@
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { CoreArgument, LoweredOperator } from '../../lower/index.ts';
-import { coreChildren, definitionChildren } from '../../lower/index.ts';
+import { coreChildren, definitionChildren, ownLevel } from '../../lower/index.ts';
+import { levelOf } from '../../resolve/index.ts';
+import { missingFromRuntime } from '../availability.ts';
 import { stepsWithin } from '../definitions.ts';
 import type { ModelLayout } from './layout.ts';
 import { modelSections, ownVariable } from './layout.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { shortText } from '../site-table.ts';
-import { standardOperator } from '../standard-operators.ts';
-
-const temporalOperators: ReadonlySet<string> = new Set(['[]', '<>', '~>', '-+->']);
 
 /** What makes it impossible to evaluate the expressions in a state or a step, each with its place. */
 export function modelObstacles(
@@ -32,33 +31,10 @@ function obstaclesIn(core: CoreArgument): readonly Diagnostic[] {
 }
 
 function obstacle(core: CoreArgument): { readonly what: string; readonly hint: string } | undefined {
-  switch (core.kind) {
-    case 'decimal':
-      return { what: 'decimal numbers', hint: 'use integers' };
-    case 'integer':
-      return core.value > BigInt(Number.MAX_SAFE_INTEGER)
-        ? { what: 'integers beyond 2^53 - 1', hint: 'use a smaller number' }
-        : undefined;
-    case 'apply':
-    case 'operatorReference': {
-      const { operator } = core;
-      if (typeof operator === 'string' || operator.kind !== 'standard') return undefined;
-      return standardOperator(operator) === undefined
-        ? {
-            what: `${operator.name} of module ${operator.module}`,
-            hint: `define an operator that does what ${operator.name} does`,
-          }
-        : undefined;
-    }
-    case 'primitive':
-      return temporalOperators.has(core.operator)
-        ? { what: `the temporal operator ${core.operator}`, hint: temporalHint }
-        : undefined;
-    case 'fairness':
-      return { what: 'a fairness condition', hint: temporalHint };
-    default:
-      return undefined;
-  }
+  if (core.kind === 'fairness') return { what: 'a fairness condition', hint: temporalHint };
+  if (core.kind === 'primitive' && ownLevel(core) === levelOf.temporal)
+    return { what: `the temporal operator ${core.operator}`, hint: temporalHint };
+  return missingFromRuntime(core);
 }
 
 const temporalHint =
