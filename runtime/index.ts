@@ -1,6 +1,7 @@
 /**
- * `mpcal-ts/runtime`: what generated code imports and host programs use.
- * Values and operators of TLA+, the kernel that runs archetypes, and the resources their parameters are bound to.
+ * `mpcal-ts/runtime`, imported by generated code and host programs. It exports TLA+ values and operators (tla/), the
+ * kernel that runs archetypes (kernel/), the network (net/), and resources (resources/). Add an export to the index.ts
+ * of its folder.
  */
 export * from './tla/index.ts';
 export * from './kernel/index.ts';

@@ -1,6 +1,6 @@
 /**
- * Checks a number that a host program gave, such as a capacity or a time-out. Answers what is wrong with it, or undefined. `Infinity` is a
- * right value: no limit.
+ * Validates a numeric option, such as a capacity or timeout. Returns an error message, or undefined if the value is
+ * valid. `Infinity` is valid and means no limit.
  *
  *     numberFault('sendChanSize', '10', 1, true)   // 'sendChanSize is "10", but must be a whole number of at least 1'
  */

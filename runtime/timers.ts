@@ -1,12 +1,12 @@
-/** Anything that sets timers: a clock of the kernel, or of the network. */
+/** The kernel's clock or the network's. */
 interface TimerSource {
   setTimer(delayMilliseconds: number, action: () => void): { cancel(): void };
 }
 
-/** Node takes longer delays for one of a millisecond, and so do clocks that are made of its timers. */
+/** Node's timers treat a longer delay as one millisecond. */
 const longestDelayMilliseconds = 2 ** 31 - 1;
 
-/** Sets a timer for a delay of any length. One of `Infinity` never fires. */
+/** Sets a timer with a delay of any length. A delay of `Infinity` never fires. */
 export function setLongTimer(
   clock: TimerSource,
   delayMilliseconds: number,

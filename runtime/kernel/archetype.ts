@@ -1,7 +1,7 @@
 import type { Value } from '../tla/index.ts';
 import type { Resource } from './resource.ts';
 
-/** Results of a section body other than the next label's place in the jump table. */
+/** A section body returns one of these, or the jump table index of the next label. */
 export const BLOCKED = -1;
 export const DONE = -2;
 
@@ -10,15 +10,15 @@ export const DONE = -2;
  * a field per parameter and variable, so that all frames of a kind have one shape.
  */
 export abstract class Frame {
-  /** The frame `return` goes back to; undefined in an archetype's frame. */
+  /** The frame that `return` resumes. Undefined in an archetype's frame. */
   caller: Frame | undefined = undefined;
-  /** The place in the jump table `return` goes on at. */
+  /** The jump table index at which `return` resumes. */
   returnLabel = DONE;
 }
 
 /**
- * What generated code sees of its context. Bodies are synchronous. A read answers undefined and a write false when the attempt is blocked:
- * the body then returns BLOCKED at once.
+ * The context, as generated code sees it. Section bodies are synchronous. A blocked read returns undefined and a
+ * blocked write returns false. The body then returns BLOCKED immediately.
  */
 export interface ArchetypeInterface {
   readonly self: Value;
@@ -26,7 +26,7 @@ export interface ArchetypeInterface {
   readonly constants: readonly Value[];
   /** The spec's constant operators, in the order of the module's `constantOperatorNames`. */
   readonly constantOperators: readonly ((...args: Value[]) => Value)[];
-  /** Values of constant-level definitions without parameters, evaluated at most once per context; one place per such definition. */
+  /** One cache slot per constant-level definition without parameters, so that a context evaluates each at most once. */
   readonly memo: (Value | undefined)[];
 
   read(resource: Resource): Value | undefined;
@@ -35,17 +35,23 @@ export interface ArchetypeInterface {
   write(resource: Resource, value: Value): boolean;
   writeAt(resource: Resource, index: Value, value: Value): boolean;
   writePath(resource: Resource, indices: readonly Value[], value: Value): boolean;
-  /** Like `readAt` and `readPath`, for reads inside a closure: a blocked one abandons the attempt by throwing the kernel's private signal. */
+  /**
+   * Like `readAt` and `readPath`, for reads inside a closure. A blocked read aborts the attempt by throwing a private
+   * signal.
+   */
   readNested(resource: Resource, indices: readonly Value[]): Value;
-  /** Picks one of `ceiling` (at least 1) alternatives, from 0. `site` is the number of the choice in its section, for traces. */
+  /**
+   * Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. `site` numbers the choice within its section,
+   * for traces.
+   */
   choose(site: number, ceiling: number): number;
-  /** A reference to variable `name` of `frame`, to be passed to a procedure; the same variable gives the same reference. */
+  /** A reference to a variable of `frame`, for passing to a procedure. Each variable has exactly one reference. */
   localRef(frame: Frame, name: string): Resource;
-  /** Enters a procedure: answers the label to jump to. `callee` has its parameters set and its preamble run. */
+  /** Enters a procedure and returns the label to jump to. The caller has set `callee`'s parameters and run its preamble. */
   call(callee: Frame, entry: number, returnLabel: number): number;
-  /** `call` directly followed by `return`: the callee returns to the present frame's caller. */
+  /** A `call` directly followed by `return`. The callee returns to the current frame's caller. */
   tailCall(callee: Frame, entry: number): number;
-  /** Leaves a procedure: answers the label to jump to. */
+  /** Leaves a procedure and returns the label to jump to. */
   return(): number;
   print(value: Value): void;
 }
@@ -57,13 +63,16 @@ export interface MPCalCriticalSection {
   /** `AServer.serverLoop` */
   readonly name: string;
   readonly fairness: LabelFairness;
-  /** Answers the next label's place in the jump table, BLOCKED or DONE. `frame` is of the section's own archetype or procedure. */
+  /**
+   * Returns the jump table index of the next label, BLOCKED or DONE. `frame` belongs to the section's archetype or
+   * procedure.
+   */
   readonly body: (iface: ArchetypeInterface, frame: never) => number;
 }
 
 export interface MPCalProc {
   readonly name: string;
-  /** Its first label's place in the jump table. */
+  /** The jump table index of its first label. */
   readonly entry: number;
   readonly refParams: readonly string[];
   readonly valParams: readonly string[];
@@ -73,14 +82,14 @@ export interface MPCalProc {
   readonly preAmble: (iface: ArchetypeInterface, frame: never) => void;
 }
 
-/** A compiled module: what all its archetypes share. */
+/** The parts of a compiled module that all its archetypes share. */
 export interface MPCalModule {
   readonly name: string;
   readonly constantNames: readonly string[];
   readonly constantOperatorNames: readonly string[];
-  /** Those of both that no archetype reads, so that a program need not give them a value. */
+  /** Constants and constant operators that no archetype uses. A program need not define them. */
   readonly optionalConstantNames?: readonly string[];
-  /** Number of places `memo` needs. */
+  /** The number of slots in `memo`. */
   readonly memoSize: number;
 }
 
@@ -100,9 +109,9 @@ export interface MPCalArchetype {
   readonly procTable: MPCalProcTable;
   /** Names of the archetype's own variables, in order. */
   readonly locals: readonly string[];
-  /** Frame fields whose name differs from the spec's: spec name to field name. Those not listed are called as in the spec. */
+  /** Maps spec names to frame fields, where the two differ. */
   readonly fieldNames?: Readonly<Record<string, string>>;
   readonly newFrame: () => Frame;
-  /** Initialises the archetype's variables, in order; parameters are bound by then. */
+  /** Initialises the archetype's variables in order, after the parameters are bound. */
   readonly preAmble: (iface: ArchetypeInterface, frame: never) => void;
 }

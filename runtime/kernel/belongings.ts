@@ -2,16 +2,16 @@ import { DurableStore } from './durable-store.ts';
 import { reasonOf } from './errors.ts';
 import type { Carrier, Resource } from './resource.ts';
 
-/** Which contexts use a resource or a carrier, for as long as they live. */
+/** The live contexts that use each resource or carrier. */
 const users = new WeakMap<object, Set<object>>();
 
 /**
- * What a context was bound to, to be closed with it: resources first, then the stores, then the hubs that carry them. What another living context
- * uses stays open, and is closed with the last one.
+ * Everything that closes with a context: first its resources, then the stores, then the hubs. Anything that another
+ * live context uses stays open, and closes with its last user.
  */
 export class Belongings {
   private readonly resources: readonly Resource[];
-  /** Resources, what they are made of, and what carries them. */
+  /** The resources, their inner resources and their carriers. */
   private readonly used = new Set<object>();
 
   constructor(resources: readonly Resource[]) {
@@ -24,18 +24,18 @@ export class Belongings {
     for (const resource of resources) register(resource);
   }
 
-  /** The context has ended: it is no reason any more to keep anything open. */
+  /** Drops the claims of a context that has ended. */
   giveUp(): void {
     for (const thing of this.used) users.get(thing)?.delete(this);
   }
 
-  /** Closes everything that no other context uses, also when some of it fails to close; rejects with what failed. */
+  /** Closes everything that no other context uses. Continues after a failure, and rejects with all failures at the end. */
   async close(): Promise<void> {
     this.giveUp();
     const resources = new Set<Resource>();
     const carriers = new Set<Carrier>();
     for (const resource of this.resources) collectUnused(resource, resources, carriers);
-    // Messages may wait for a store's disk, and leave by a hub then.
+    // Stores close first, because messages that wait for a sync still need their hub.
     const stores = [...carriers].filter((carrier) => carrier instanceof DurableStore);
     const others = [...carriers].filter((carrier) => !(carrier instanceof DurableStore));
     const failures: unknown[] = [];
@@ -59,7 +59,7 @@ function isUsed(thing: object): boolean {
   return (users.get(thing)?.size ?? 0) > 0;
 }
 
-/** False if something of the resource is in use: it is not closed as a whole then, but what else it is made of is. */
+/** Returns false if any part of the resource is in use. In that case only its unused parts are collected. */
 function collectUnused(resource: Resource, resources: Set<Resource>, carriers: Set<Carrier>): boolean {
   if (isUsed(resource)) return false;
   let isUnused = true;
@@ -77,6 +77,6 @@ async function closeAll(things: Iterable<Carrier>): Promise<unknown[]> {
     if (thing.loss !== undefined) throw thing.loss;
   };
   const outcomes = await Promise.allSettled([...things].map(close));
-  // A carrier that several resources share fails for each of them with the same error.
+  // A shared carrier reports the same error once for each of its resources.
   return [...new Set(outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason] : [])))];
 }

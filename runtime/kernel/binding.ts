@@ -35,7 +35,7 @@ function bindAll<T>(
   }
 }
 
-/** A frame of the archetype with its parameters bound; all that is missing or too much is reported in one error. */
+/** Creates the archetype's frame and binds its parameters. Reports all missing and unknown parameters in one error. */
 export function bindParameters(archetype: MPCalArchetype, settings: ContextSettings): Frame {
   const frame = archetype.newFrame();
   // Generated frame classes have a field per parameter, named as in the spec or as `fieldNames` says.
@@ -51,7 +51,7 @@ export function bindParameters(archetype: MPCalArchetype, settings: ContextSetti
 }
 
 /**
- * Values of the module's constants in the order generated code expects. Definitions of constants the module lacks are allowed: bundles
+ * Orders the module's constants as generated code expects. Unknown constants are allowed, because one configuration may
  * serve several archetypes.
  */
 export function bindConstants(
@@ -77,8 +77,8 @@ export function bindConstants(
 }
 
 /**
- * The store that keeps what a context makes durable: the one it was given, or else the one its first durable resource was opened in. Throws if
- * some resource is in another database: a crash could then keep one half of a section and lose the other.
+ * Picks a context's store: the given one, or else that of its first durable resource. Throws if a resource uses a
+ * different database, because a crash could then keep only half of a section.
  */
 export function bindStore(
   archetype: MPCalArchetype,

@@ -1,32 +1,37 @@
-/** Answers the choices (`either`, `with x \in S`) of a section's attempts. */
+/** Resolves the choices (`either`, `with x \in S`) in a section's attempts. */
 export interface Chooser {
-  /** A section is about to be evaluated: its first attempt follows. */
+  /** Called before a section's first attempt. */
   beginEvaluation(label: number): void;
-  /** An attempt begins: its choices are asked for from the first again. */
+  /** Called before each attempt. Choices start again from the first. */
   beginAttempt(): void;
-  /** Picks one of `ceiling` (at least 1) alternatives, from 0. */
+  /** Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. */
   choose(site: number, ceiling: number): number;
-  /** The attempt was blocked: moves on to a combination not tried yet in this evaluation; false if there is none. */
+  /**
+   * Called after a blocked attempt. Moves to an untried combination, or returns false if this evaluation has tried them
+   * all.
+   */
   advance(): boolean;
   /** The attempt has committed. */
   committed(): void;
 }
 
 /**
- * The fair chooser of production: per label a counter with one digit per choice on the path, the deepest least significant, that starts
- * at random and moves on with every commit. So any combination of alternatives that stays possible is taken again and again, and two
- * choices of one section never run in lock step. Within one evaluation every combination is tried before the section counts as blocked.
+ * The default chooser. Each label has a counter with one digit per choice on the path, the deepest being least
+ * significant. The counter starts at random and advances with every commit.
+ *
+ * So a combination that stays enabled is taken infinitely often, and two choices in a section never move in lockstep. A
+ * section counts as blocked only after every combination has been tried.
  */
 export class FairChooser implements Chooser {
   private readonly random: () => number;
-  /** By label: the digit each depth begins its next evaluation with; absent where no choice was ever made. */
+  /** For each label and depth, the digit that the next evaluation starts with. Unset until a choice is made there. */
   private readonly startsByLabel: number[][] = [];
   private starts: number[] = [];
-  /** The path of the present attempt: what was chosen, among how many, and how many alternatives of that place have been tried. */
+  /** For each choice in the current attempt: the alternative taken, the number of alternatives, and the number tried. */
   private readonly chosen: number[] = [];
   private readonly ceilings: number[] = [];
   private readonly tried: number[] = [];
-  /** Digits that are set for the present attempt; the rest of the path is free. */
+  /** The number of leading digits that are fixed for the current attempt. */
   private fixedDepth = 0;
   private depth = 0;
 
@@ -56,7 +61,7 @@ export class FairChooser implements Chooser {
   }
 
   advance(): boolean {
-    // A blocked attempt may have ended before it came to the choices fixed for it only if the world changed, which it cannot in between.
+    // The state cannot change between attempts, so a blocked attempt has reached all its fixed choices.
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
       const ceiling = this.ceilings[depth] as number;
       if ((this.tried[depth] as number) < ceiling) {

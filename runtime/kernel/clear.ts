@@ -1,6 +1,6 @@
 /**
- * Empties an array that is filled again soon. Setting its length to 0 would leave optimised code, and give back the memory that the next
- * elements need: with a few such arrays that was a good part of what a critical section costs.
+ * Empties an array that will be refilled soon. Setting `length = 0` calls out of optimised code and frees the backing
+ * store, which was a large part of the cost of a critical section.
  */
 export function clear(array: unknown[]): void {
   while (array.length > 0) array.pop();

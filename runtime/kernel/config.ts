@@ -6,10 +6,10 @@ import { ContextConfigError } from './errors.ts';
 import type { Resource } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
 
-/** An operator given for a constant with parameters. */
+/** The implementation of a constant with parameters. */
 export type ConstantOperator = (...args: Value[]) => Value;
 
-/** What the configurations of a context add up to. */
+/** The combined configuration of a context. */
 export interface ContextSettings {
   readonly constants: Map<string, Value>;
   readonly constantOperators: Map<string, ConstantOperator>;
@@ -29,12 +29,12 @@ function setOnce<T>(map: Map<string, T>, what: string, name: string, value: T): 
   map.set(name, value);
 }
 
-/** Gives a constant of the spec its value. */
+/** Defines a constant of the spec. */
 export function defineConstantValue(name: string, value: Value): MPCalContextConfig {
   return (settings) => setOnce(settings.constants, 'constant', name, value);
 }
 
-/** Gives a constant of the spec that has parameters its meaning; it must be a function of its arguments. */
+/** Defines a constant with parameters. The result must depend only on the arguments. */
 export function defineConstantOperator(name: string, operator: ConstantOperator): MPCalContextConfig {
   return (settings) => setOnce(settings.constantOperators, 'constant operator', name, operator);
 }
@@ -49,44 +49,44 @@ export function ensureArchetypeValueParam(name: string, value: Value): MPCalCont
   return (settings) => setOnce(settings.valueParams, 'value parameter', name, value);
 }
 
-/** Several configurations as one. */
+/** Combines several configurations into one. */
 export function ensureMPCalContextConfigs(...configs: readonly MPCalContextConfig[]): MPCalContextConfig {
   return (settings) => {
     for (const config of configs) config(settings);
   };
 }
 
-/** Runs the context on this scheduler and its environment; without it, on one scheduler per process over Node's environment. */
+/** Runs the context on this scheduler and its environment. Default: a process-wide scheduler on Node's environment. */
 export function withScheduler(scheduler: Scheduler): MPCalContextConfig {
   return (settings) => {
     settings.scheduler = scheduler;
   };
 }
 
-/** The durability domain the context belongs to: its effects wait for the domain's changes. Needed if it touches durable resources. */
+/**
+ * Puts the context in a durability domain, so that its effects wait for the domain's changes. Default: the store of its
+ * durable resources.
+ */
 export function withDurability(store: DurableStore): MPCalContextConfig {
   return (settings) => {
     settings.durableStore = store;
   };
 }
 
-/** Answers the context's choices otherwise than fairly: for simulation and replay. */
+/** Replaces the fair chooser, for simulation and replay. */
 export function withChooser(chooser: Chooser): MPCalContextConfig {
   return (settings) => {
     settings.chooser = chooser;
   };
 }
 
-/**
- * Records what the context does, for `mpcal-ts trace`. Without it that is done if the environment has MPCAL_TRACE_DIR, the name of a folder.
- */
+/** Records the context for `mpcal-ts trace`. By default, a context records only if MPCAL_TRACE_DIR names a folder. */
 export function withTracing(options: TracingOptions): MPCalContextConfig {
   return (settings) => {
     settings.tracing = options;
   };
 }
 
-/** Puts configurations together. */
 export function settingsOf(configs: readonly MPCalContextConfig[]): ContextSettings {
   const settings: ContextSettings = {
     constants: new Map(),

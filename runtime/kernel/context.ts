@@ -4,7 +4,6 @@ import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import { Belongings } from './belongings.ts';
 import { bindConstants, bindParameters, bindStore } from './binding.ts';
-import { blockedSignal } from './blocked-signal.ts';
 import { FairChooser } from './chooser.ts';
 import type { Chooser } from './chooser.ts';
 import { clear } from './clear.ts';
@@ -22,12 +21,14 @@ import { Scheduler } from './scheduler.ts';
 import type { Runnable } from './scheduler.ts';
 import type { Waiter } from './waiter.ts';
 
-/** Touch marks are unique over all contexts of the process. */
+/** Thrown when a read inside a closure blocks. A symbol has no stack trace to capture. It never leaves the kernel. */
+const blockedSignal = Symbol('blocked');
+
+/** Touch marks are unique across all contexts in the process. */
 let lastTouchMark = 0;
 
 let processScheduler: Scheduler | undefined;
 
-/** The scheduler of contexts that name none. */
 function defaultScheduler(): Scheduler {
   return (processScheduler ??= new Scheduler(nodeEnvironment()));
 }
@@ -36,7 +37,7 @@ function defaultScheduler(): Scheduler {
 const vetoesBeforeBackoff = 2;
 const longestBackoffMilliseconds = 64;
 
-/** Something that leaves the process once its section is committed and durable; see `CommitScope.release`. */
+/** An action that runs once its section is committed and durable. See `CommitScope.release`. */
 interface Effect {
   readonly run: () => void;
   readonly lost: ((cause: Error) => void) | undefined;
@@ -45,9 +46,11 @@ interface Effect {
 type Phase = 'new' | 'ready' | 'running' | 'parked' | 'committing' | 'backoff' | 'ended';
 
 /**
- * Runs one instance of an archetype. Each turn the scheduler gives it evaluates one critical section: attempts under one assignment of
- * choices after the other until one gets through and commits, or all are blocked and the context parks on what they touched.
- * Bodies store variables only at their end and resources keep a section's changes aside, so that an abandoned attempt leaves nothing.
+ * Runs one instance of an archetype. Each scheduler turn evaluates one critical section. The context tries one
+ * combination of choices after another until an attempt commits. If all of them block, it parks on the resources they
+ * touched.
+ *
+ * An aborted attempt leaves no trace, because bodies store their variables only at the end and resources buffer writes.
  */
 export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnable, CommitScope {
   readonly self: Value;
@@ -66,12 +69,12 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private phase: Phase = 'new';
   private label: number;
   protected frame: Frame;
-  /** The frame a call or return of the present attempt leads to. */
+  /** The frame to switch to if the current attempt calls or returns. */
   private nextFrame: Frame | undefined = undefined;
 
   private touchMark = 0;
   protected readonly touched: Resource[] = [];
-  /** What the blocked attempts of the present evaluation touched; while parked, what the context is parked on. */
+  /** The resources touched by this evaluation's blocked attempts. The context parks on them. */
   private readonly parkedOn: Resource[] = [];
 
   private readonly effects: Effect[] = [];
@@ -104,10 +107,12 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   /**
-   * Starts the archetype. Resolves when it is done or stopped, all it has made durable is on disk, all it has sent is on its way, and the
-   * consumers of its output channels are done. Rejects with an ArchetypeError when an assertion, an evaluation, a resource or a consumer
-   * fails, with a DurabilityError when the storage is lost, with a ContextConfigError when its durable resources are in several databases, and
-   * with a DeadlockError when the process has nothing left to do while somebody waits for the end. May be called once.
+   * Starts the archetype. Call it only once. The promise resolves after the archetype finishes or is stopped, its
+   * durable changes are on disk, its messages are on their way, and its output has been consumed. It rejects with:
+   * - an ArchetypeError if an assertion, expression, resource or consumer fails;
+   * - a DurabilityError if the storage fails;
+   * - a ContextConfigError if the durable resources span several databases;
+   * - a DeadlockError if the promise is awaited but the process has nothing left to do.
    */
   run(): Promise<void> {
     if (this.phase !== 'new')
@@ -124,8 +129,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   /**
-   * Stops between two sections: a commit under way is finished first. Resolves when the context has ended, all it has made durable is on disk
-   * and all it has sent is on its way, or when it has failed.
+   * Stops between sections, after any commit in progress. Resolves once the context's durable changes are on disk and
+   * its messages are on their way, or once it has failed.
    */
   async stop(): Promise<void> {
     this.stopRequested = true;
@@ -134,8 +139,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   /**
-   * Stops the context and closes what it is bound to, as far as no other living context uses it: the resources, then the stores, then the
-   * hubs. Goes on when something fails to close, and rejects with it in the end. May be called at any time, and more than once.
+   * Stops the context, then closes its resources, stores and hubs unless another live context uses them. If one fails
+   * to close, the rest are still closed and the promise rejects. Safe to call at any time, and more than once.
    */
   close(): Promise<void> {
     this.closing ??= this.stop().then(() => this.belongings.close());
@@ -158,7 +163,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       this.end(error);
       return;
     }
-    // A store that was lost before has ended the context already.
+    // Joining a failed store ends the context.
     if (this.isEnded()) return;
     try {
       this.archetype.preAmble(this, this.frame as never);
@@ -183,7 +188,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     else this.underWay?.fail(error);
   }
 
-  /** Something that the context depends on has failed, but not in one of its sections. */
+  /** Handles the failure of a store or outlet outside any section. */
   private failOutside(error: Error): void {
     const label = this.currentLabel ?? this.archetype.name;
     const failure = error instanceof DurabilityError ? error : new ArchetypeError(label, this.self, error);
@@ -191,7 +196,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     else this.end(failure);
   }
 
-  /** Makes sure that the resources are in the context's own database, which may be theirs. */
+  /** Checks that the resources use the context's database. A context without a store adopts theirs. */
   private joinStore(resources: Iterable<readonly [name: string, resource: Resource]>): void {
     this.store = bindStore(this.archetype, this.store, resources);
     if (this.store !== undefined) this.obligations.dependOn(this.store.alone);
@@ -238,7 +243,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     }
   }
 
-  /** Runs the body once: the next label, BLOCKED, or undefined if it failed and the context has ended. */
+  /** Runs the body once. Returns the next label, BLOCKED, or undefined if it threw and ended the context. */
   protected attempt(section: MPCalCriticalSection): number | undefined {
     lastTouchMark += 1;
     this.touchMark = lastTouchMark;
@@ -261,7 +266,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     }
     this.phase = 'parked';
     for (const resource of this.parkedOn) {
-      // Parking may itself find that the wait is over.
+      // A resource may wake the context during `park`.
       if (this.phase !== 'parked') return;
       resource.park(this);
     }
@@ -355,13 +360,13 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     if (!this.isEnded()) this.advanceTo(next);
   }
 
-  /** Effects follow all durable changes of their section, whatever the order in which resources committed. */
+  /** Runs after all resources have committed, so that effects wait for every durable change of their section. */
   private releaseEffects(): void {
     for (const { run, lost } of this.effects) this.obligations.release(run, lost);
     clear(this.effects);
   }
 
-  /** The section has touched what a context of another database, or one that belongs to none, has written. */
+  /** Takes on the store dependencies of a touched resource, which another context may have written. */
   private meet(resource: Resource, stores: readonly DurableStore[]): void {
     this.joinStore([['a resource', resource]]);
     this.obligations.dependOn(stores);
@@ -410,7 +415,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.end(failure);
   }
 
-  /** A resource has thrown where its contract does not allow it, such as in `abort`: whoever waits for the context must hear of it. */
+  /** Fails `run()` when a resource throws where its contract forbids it, such as in `abort`. */
   private breakOff(error: unknown): void {
     clear(this.touched);
     clear(this.effects);
@@ -451,7 +456,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     return this.obligations.stores;
   }
 
-  // --- what bodies call ---
+  // --- called by section bodies ---
 
   touch(resource: Resource): void {
     if (resource.touchMark === this.touchMark) return;
@@ -528,7 +533,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 }
 
-/** A copy of a frame's fields, to put back after a veto. */
+/** Copies a frame's fields, so that a veto can restore them. */
 function copyOf(frame: Frame): Frame {
   return Object.assign(Object.create(Object.getPrototypeOf(frame) as object) as Frame, frame);
 }

@@ -4,7 +4,7 @@ import type { DurableParticipant, WriteBatch } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Storage, StorageOperation } from './seams.ts';
 
-/** The storage failed under a running system. Nothing is known about what is on disk, so nothing may go on as if it were. */
+/** The storage failed while the system was running. The state of the disk is unknown, so it is unsafe to continue. */
 export class DurabilityError extends Error {
   readonly code = 'DURABILITY_LOST';
 
@@ -14,7 +14,7 @@ export class DurabilityError extends Error {
   }
 }
 
-/** How long large values may be put into a batch before the event loop is served again. */
+/** The longest time spent adding large values to a batch before yielding to the event loop. */
 const collectingMilliseconds = 4;
 
 let lastSerial = 0;
@@ -39,18 +39,19 @@ class CollectedBatch implements WriteBatch {
 }
 
 /**
- * A durability domain: the durable state of one process (or of one simulated node) and the order between it and what the outside sees.
+ * A durability domain. It holds the durable state of one process or simulated node, and delays output until the state
+ * behind it is on disk.
  *
- * Sections commit in memory at once. Their durable changes wait for the next atomic batch, which takes up everything committed since the
- * last one (group commit), always at a boundary between sections; one batch is under way at a time. Effects are released in the order of
- * registration, each after the sync of every batch that was open when it was registered. So what anybody outside has seen is on disk, and
- * a crash loses only what nobody has seen ("external synchrony", Nightingale et al., OSDI 2006).
+ * Sections commit in memory immediately. Their durable changes join the next atomic batch (group commit). Batches are
+ * cut between sections and written one at a time. Effects are released in registration order, each after the batches
+ * that were open at its registration are synced. So a crash loses only changes that nobody outside has seen ("external
+ * synchrony", Nightingale et al., OSDI 2006).
  */
 export class DurableStore {
   readonly storage: Storage;
-  /** Grows with every store of the process: effects that wait for several do so in this order. */
+  /** The store's creation order in the process. An effect that depends on several stores waits for them in this order. */
   readonly serial: number;
-  /** This store, as the only one that something depends on: always the same array. */
+  /** A shared dependency list that holds only this store, so that lists can be compared by identity. */
   readonly alone: readonly DurableStore[] = [this];
   private readonly scheduler: Scheduler;
   private readonly dirty = new Set<DurableParticipant>();
@@ -75,18 +76,18 @@ export class DurableStore {
     storage.onFailure?.((error) => this.lose(error));
   }
 
-  /** The error that ended durability, if it has ended. */
+  /** The error that made the store fail, if any. */
   get failure(): DurabilityError | undefined {
     return this.signal.failure;
   }
 
-  /** The time that the batch under way has taken so far; 0 if there is none. */
+  /** The time spent on the current batch so far, or 0 if none is being written. */
   get writingMilliseconds(): number {
     const { clock } = this.scheduler.environment;
     return this.writing ? clock.nowMilliseconds() - this.writingSinceMilliseconds : 0;
   }
 
-  /** Calls `listener` once when durability is lost; answers how to stop listening. */
+  /** Calls `listener` once if the store fails. Returns a function that unsubscribes. */
   onFailure(listener: (error: DurabilityError) => void): () => void {
     return this.signal.onFailure(listener);
   }
@@ -102,7 +103,10 @@ export class DurableStore {
     });
   }
 
-  /** Runs `effect` once all changes registered so far are durable: now, if they are. After durability was lost it calls `lost` instead. */
+  /**
+   * Runs `effect` once all changes registered so far are durable, which may be immediately. If the store fails, calls
+   * `lost` instead.
+   */
   release(effect: () => void, lost?: (cause: Error) => void): void {
     if (this.failure !== undefined) {
       lost?.(this.failure);
@@ -126,7 +130,10 @@ export class DurableStore {
     });
   }
 
-  /** Waits for what is under way and closes the storage. Rejects if something is not on disk. May be called more than once. */
+  /**
+   * Waits for pending writes and closes the storage. Rejects if a change did not reach the disk. Safe to call more than
+   * once.
+   */
   close(): Promise<void> {
     this.closing ??= this.shutDown();
     return this.closing;
@@ -160,14 +167,14 @@ export class DurableStore {
         if (rest !== undefined) unfinished.push(rest);
       }
     } catch (cause) {
-      // A value that cannot be written is as bad as a disk that cannot.
+      // A value that cannot be encoded is as fatal as a failed disk.
       this.lose(cause);
       return;
     }
     this.completeBatch(batch, unfinished);
   }
 
-  /** Writes the batch when all is in it that belongs there. Serves the event loop on the way if that takes long. */
+  /** Finishes collecting the batch and writes it. Yields to the event loop if collecting is slow. */
   private completeBatch(batch: CollectedBatch, unfinished: Iterator<void, void>[]): void {
     if (this.failure !== undefined) return;
     const { clock } = this.scheduler.environment;
@@ -196,7 +203,7 @@ export class DurableStore {
     if (this.failure !== undefined) return;
     this.writing = false;
     this.syncedBatch = this.openBatch - 1;
-    // The next batch goes to the disk first: while it is written, the effects of this one run.
+    // Start the next batch first, so that its write overlaps with this batch's effects.
     this.startBatch();
     this.releaseEffects();
     if (this.dirty.size === 0 && !this.writing) {
@@ -235,13 +242,13 @@ export class DurableStore {
     for (const effect of effects) this.tell(() => effect.lost?.(failure));
   }
 
-  /** Runs what may be a callback of the host program. One that throws must not keep the others from hearing. */
+  /** Runs a callback that may belong to the host. If it throws, the other callbacks must still run. */
   private tell(callback: () => void): void {
     try {
       callback();
     } catch (error) {
       const { environment } = this.scheduler;
-      // Nobody would hear of it.
+      // Without `warn`, the error would be lost.
       if (environment.warn === undefined) throw error;
       environment.warn(errorOf(error));
     }

@@ -1,7 +1,7 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
-/** A context was put together wrongly: the host program's mistake, found before anything runs. */
+/** The host program configured a context incorrectly. Detected before anything runs. */
 export class ContextConfigError extends Error {
   readonly code = 'CONTEXT_CONFIG';
 
@@ -16,15 +16,15 @@ export function reasonOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
-/** An error for whatever was thrown: the error itself, if it is one. */
+/** Wraps a thrown value in an Error, unless it already is one. */
 export function errorOf(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown));
 }
 
-/** The process has nothing left to do, but the host program still waits for the end of a context. */
+/** The process has nothing left to do, but the host program is still waiting for a context to finish. */
 export class DeadlockError extends Error {
   readonly code = 'DEADLOCK';
-  /** The label the context waits at; undefined if it has ended, but not what it set going. */
+  /** The label at which the context is blocked. Undefined if it has ended and is waiting for a consumer. */
   readonly label: string | undefined;
   readonly self: Value;
 
@@ -41,7 +41,10 @@ export class DeadlockError extends Error {
   }
 }
 
-/** A running archetype failed: an assertion, an evaluation error, a resource. The cause says what, this says where. */
+/**
+ * An assertion, expression or resource failed in a running archetype. This error gives the location, and `cause` the
+ * reason.
+ */
 export class ArchetypeError extends Error {
   readonly code = 'ARCHETYPE_FAILED';
   /** The label whose section failed, such as `AServer.serverLoop`. */

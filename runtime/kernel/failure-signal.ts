@@ -1,27 +1,26 @@
-/** The failure that ended something for good, and those who want to hear of it. */
+/** Records a permanent failure and notifies listeners. */
 export class FailureSignal<Failure extends Error = Error> {
   private readonly listeners = new Set<(failure: Failure) => void>();
   private readonly tell: (callback: () => void) => void;
   private reason: Failure | undefined = undefined;
 
-  /** `tell` calls a listener that has waited, and may bear that it throws. */
+  /** @param tell Invokes each waiting listener, and may catch its exceptions. */
   constructor(tell: (callback: () => void) => void = (callback) => callback()) {
     this.tell = tell;
   }
 
-  /** Undefined as long as nothing has failed. */
   get failure(): Failure | undefined {
     return this.reason;
   }
 
-  /** Calls `listener` once when there is a failure, now if there is one; answers how to stop listening. */
+  /** Calls `listener` once on failure, or immediately if it has already happened. Returns a function that unsubscribes. */
   onFailure(listener: (failure: Failure) => void): () => void {
     if (this.reason !== undefined) listener(this.reason);
     else this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
   }
 
-  /** Tells the listeners; only the first failure counts, and is answered. */
+  /** Notifies the listeners of the first failure and ignores later ones. Always returns the first. */
   fail(failure: Failure): Failure {
     if (this.reason !== undefined) return this.reason;
     this.reason = failure;

@@ -1,4 +1,9 @@
-/** The kernel: runs archetypes against resources. See ARCHITECTURE.md, "The kernel". */
+/**
+ * The kernel runs archetypes against resources. See ARCHITECTURE.md, "The kernel".
+ *
+ * Start with context.ts, which evaluates and commits sections. archetype.ts is the contract with generated code, and
+ * resource.ts the contract with resources. A new context option goes in config.ts, and a new resource in ../resources.
+ */
 export { BLOCKED, DONE, Frame } from './archetype.ts';
 export type {
   ArchetypeInterface,

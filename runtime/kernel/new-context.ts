@@ -6,7 +6,10 @@ import type { MPCalContextConfig } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { RecordedContext } from './recorded-context.ts';
 
-/** A context that will run `archetype` as process `self`. All that is wrong with the configuration is reported at once. */
+/**
+ * Creates a context that runs `archetype` as process `self`. Throws a ContextConfigError if the configuration is
+ * invalid.
+ */
 export function newMPCalContext(
   self: Value,
   archetype: MPCalArchetype,

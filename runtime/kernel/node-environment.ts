@@ -4,7 +4,7 @@ import { Turns } from './turns.ts';
 
 const nodeTimers = {
   setTimer(delayMilliseconds: number, action: () => void): Timer {
-    // Node cuts fractions off, which would fire too early.
+    // Node truncates fractional delays, so the timer would fire early.
     const handle = setTimeout(action, Math.ceil(delayMilliseconds));
     return { cancel: () => clearTimeout(handle) };
   },
@@ -16,7 +16,7 @@ function announceStandstill(): void {
   for (const listener of [...standstillListeners]) listener();
 }
 
-/** Node says so when neither a timer nor a connection nor anything else is left that could call the program. */
+/** Node emits `beforeExit` when no timer, connection or other event source is left. */
 function onStandstill(listener: () => void): () => void {
   if (standstillListeners.size === 0) process.on('beforeExit', announceStandstill);
   standstillListeners.add(listener);
@@ -26,10 +26,10 @@ function onStandstill(listener: () => void): () => void {
   };
 }
 
-/** One for the process: schedulers and hubs that have environments of their own share its turns. */
+/** Shared by all environments, because the process has only one event loop. */
 const turns = new Turns();
 
-/** Node's clock, randomness and event loop: the seams of production. */
+/** The production environment: Node's clock, random numbers and event loop. */
 export function nodeEnvironment(): Environment {
   return {
     clock: {

@@ -3,11 +3,11 @@ import { errorOf } from './errors.ts';
 import type { Outlet } from './outlet.ts';
 
 /**
- * What a context owes the outside before its `run()` may resolve: the databases that its effects wait for, and the outlets that still work on
- * what it has written.
+ * The work that must finish before a context's `run()` resolves: syncs that its effects wait for, and outlets that are
+ * still processing its output.
  *
- * A context depends on a database if it belongs to it, or if it has touched a variable that holds what a section of such a context has
- * committed: whatever it sends could tell of changes that are not on disk yet.
+ * A context depends on its own database. It also inherits the dependencies of the last writer of any variable it
+ * touches, because its messages could reveal that writer's unsynced changes.
  */
 export class Obligations {
   private dependencies: readonly DurableStore[] | undefined = undefined;
@@ -20,12 +20,12 @@ export class Obligations {
     this.onFailure = onFailure;
   }
 
-  /** The databases that effects wait for; undefined if there are none. Equal sets of one database are the same array. */
+  /** The databases that effects wait for, or undefined if there are none. A single database always uses the same array. */
   get stores(): readonly DurableStore[] | undefined {
     return this.dependencies;
   }
 
-  /** True if nothing that was sent can still be under way. */
+  /** True if no output can still be pending. */
   get isEmpty(): boolean {
     return this.dependencies === undefined && this.outlets.size === 0;
   }
@@ -34,7 +34,7 @@ export class Obligations {
     const known = this.dependencies ?? [];
     const added = stores.filter((store) => !known.includes(store));
     if (added.length === 0) return;
-    // In one order for all contexts: effects that pass through the same databases then keep theirs.
+    // All contexts use the same order, so effects that wait for the same databases are not reordered.
     this.dependencies =
       known.length === 0 ? stores : [...known, ...added].sort((a, b) => a.serial - b.serial);
     for (const store of added) this.listening.push(store.onFailure(this.onFailure));
@@ -46,7 +46,7 @@ export class Obligations {
     this.listening.push(outlet.onFailure(this.onFailure));
   }
 
-  /** Runs `effect` once every durable change registered so far is on disk, `lost` if that can never be. */
+  /** Runs `effect` once every durable change registered so far is on disk, or `lost` if a store fails. */
   release(effect: () => void, lost?: (cause: Error) => void): void {
     const stores = this.dependencies;
     if (stores === undefined) this.perform(effect);
@@ -58,17 +58,17 @@ export class Obligations {
     return new Promise((resolve, reject) => this.release(resolve, reject));
   }
 
-  /** Resolves when the outlets have dealt with all that was written. */
+  /** Resolves when the outlets have processed everything written to them. */
   async settled(): Promise<void> {
     await Promise.all([...this.outlets].map((outlet) => outlet.whenIdle()));
   }
 
-  /** Hears of no failure any more. */
+  /** Stops listening for failures. */
   end(): void {
     for (const stop of this.listening.splice(0)) stop();
   }
 
-  /** Effects run code of the host program: what it throws must reach whoever waits for the context, not the event loop. */
+  /** Effects run host code. Its exceptions must reject `run()` instead of reaching the event loop. */
   private perform(effect: () => void): void {
     try {
       effect();

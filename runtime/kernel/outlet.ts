@@ -1,10 +1,13 @@
 /**
- * Work that a section has set going and that ends after the section, such as the host program's consumer of an output. A context follows what
- * it has written to: its `run()` resolves when the work is done, and rejects when it fails.
+ * Work that outlives the section that started it, such as the host's consumer of an output channel. The context's
+ * `run()` waits for this work, and rejects if it fails.
  */
 export interface Outlet {
-  /** Calls `listener` once when the work has failed for good, now if it has; answers how to stop listening. */
+  /**
+   * Calls `listener` once on permanent failure, or immediately if it has already happened. Returns a function that
+   * unsubscribes.
+   */
   onFailure(listener: (error: Error) => void): () => void;
-  /** Resolves when everything committed so far has been dealt with; rejects if it cannot be. */
+  /** Resolves when everything committed so far has been processed. Rejects on failure. */
   whenIdle(): Promise<void>;
 }

@@ -22,18 +22,15 @@ class NamedResource extends Resource {
   }
 
   override commit(): void {
-    // The resource behind it takes part in sections.
+    // The wrapped resource commits itself.
   }
 
   override abort(): void {
-    // The resource behind it takes part in sections.
+    // The wrapped resource aborts itself.
   }
 }
 
-/**
- * A context that records its attempts. All of recording is here and not in `MPCalContext`, so that contexts which record nothing pay
- * nothing for it.
- */
+/** A context that records its attempts. Recording lives in a subclass so that ordinary contexts do not pay for it. */
 export class RecordedContext extends MPCalContext implements Listener, Witness {
   private readonly recorder: Recorder;
   private readonly names = new WeakMap<Resource, NamedResource>();

@@ -5,8 +5,8 @@ import type { Storage } from './seams.ts';
 import type { Waiter } from './waiter.ts';
 
 /**
- * One run of a critical section's body, as its resources see it. A resource never keeps it beyond the attempt, except as the owner
- * of a commit under way.
+ * One run of a critical section's body, as resources see it. A resource must not keep it afterwards, except as `owner`
+ * during an asynchronous commit.
  */
 export interface Attempt {
   /** The context's `self`. */
@@ -15,19 +15,19 @@ export interface Attempt {
   touch(resource: Resource): void;
 }
 
-/** What a committing section hands to its resources. */
+/** The services available to a resource while its section commits. */
 export interface CommitScope {
-  /** Registers durable changes: `participant.collect` is called when the next atomic batch is put together. */
+  /** Registers durable changes. `participant.collect` is called when the next atomic batch is built. */
   durable(participant: DurableParticipant): void;
   /**
-   * Registers an effect that leaves the process (a message, an answer, an output): it runs, in order of registration, once every durable
-   * change registered before it, by any section of the same durability domain, is synced; at once if there is none. If it never can,
-   * since the storage failed or another resource could not commit, `lost` is called instead.
+   * Registers an effect that is visible outside the process, such as a message. Effects run in registration order. Each
+   * waits until all earlier durable changes in its durability domain are synced. If the storage fails or another
+   * resource cannot commit, `lost` is called instead.
    */
   release(effect: () => void, lost?: (cause: Error) => void): void;
-  /** Makes the context's `run()` wait for what goes on behind a resource after the section, and fail with it. */
+  /** Makes the context's `run()` wait for the outlet, and fail if it fails. */
   follow?(outlet: Outlet): void;
-  /** The databases that the section's changes wait for. A resource that other sections read keeps them, see `Resource.dependsOnStores`. */
+  /** The databases that the section's changes wait for. See `Resource.dependsOnStores`. */
   readonly dependsOnStores?: readonly DurableStore[] | undefined;
 }
 
@@ -41,9 +41,11 @@ export interface Carrier {
 /** Something with durable state. */
 export interface DurableParticipant {
   /**
-   * Adds to `batch` the operations that bring the disk to the participant's present committed state. Called once per batch it is dirty in.
-   * One that has much to add answers an iterator, which adds a part at each step; other work of the process is done between them, so it must
-   * not look at what has changed since the call.
+   * Adds the operations that bring the disk up to the committed state. Called once for each batch in which the
+   * participant is dirty.
+   *
+   * A participant with a lot to write can return an iterator that adds a part on each step. Sections run between the
+   * steps, so the iterator must ignore changes made after the call.
    */
   collect(batch: WriteBatch): void | Iterator<void, void>;
 }
@@ -53,42 +55,48 @@ export interface WriteBatch {
   delete(key: string): void;
 }
 
-/** The answer to `preCommit`: true to go on, false to veto (the section is abandoned and tried again). */
+/** The result of `preCommit`. False vetoes the commit, so the section is aborted and retried. */
 export type Verdict = boolean | Promise<boolean>;
 
 /**
- * What an archetype's reference parameters are bound to. The kernel and generated code call the public methods; an implementation
- * supplies the methods documented as "implementor's". All of `readValue`, `writeValue` and `index` are synchronous: a resource that
- * must wait answers BLOCKED (`undefined` from reads and `index`, `false` from writes), starts what it needs, and calls `wake()` when
- * trying again makes sense. A blocked section is then run again from its start.
+ * The base class of everything that an archetype's reference parameters can be bound to. docs/writing-resources.md has
+ * a worked example.
  *
- * Life of a section: any number of reads and writes (which must see the section's own earlier writes); then either `abort`, which
- * leaves the resource as if it had never been touched, or `preCommit` and, unless some resource vetoes, `commit`.
- * At most one attempt has a resource touched at any time, except while an asynchronous commit is under way: then the resource is
- * locked by its owner and everybody else is answered BLOCKED.
+ * `readValue`, `writeValue` and `index` are synchronous. To block, reads and `index` return undefined and writes return
+ * false. The resource calls `wake()` when a retry could succeed, and the section runs again from its start.
+ *
+ * A section makes any number of reads and writes, and must see its own earlier writes. It ends with `abort`, which
+ * undoes them all, or with `preCommit` followed by `commit` unless a resource vetoes. Only one attempt uses a resource
+ * at a time. During an asynchronous commit the resource is locked, and other attempts block.
  */
 export abstract class Resource {
-  /** Kernel's: the serial number of the attempt that touched this resource last. */
+  /** Kernel only: the serial number of the last attempt that touched this resource. */
   touchMark = 0;
-  /** Kernel's: the attempt whose asynchronous commit holds this resource. */
+  /** Kernel only: the attempt whose asynchronous commit has locked this resource. */
   owner: Attempt | undefined = undefined;
   /**
-   * The databases that must be synced before anybody outside may learn what this resource holds: those of the section that wrote it last. To
-   * be set in `commit`, from the scope, by resources whose writes other sections read.
+   * The databases that must be synced before this resource's contents may become visible outside the process. If other
+   * sections can read a write, `commit` must copy this field from its scope.
    */
   dependsOnStores: readonly DurableStore[] | undefined = undefined;
-  /** Kernel's: the evaluation that last noted this resource as one to park on. */
+  /** Kernel only: the last evaluation that listed this resource to park on. */
   parkMark = 0;
-  /** Most resources have at most one waiter, which then needs no set. */
+  /** Most resources have at most one waiter, so this avoids allocating a set. */
   private firstWaiter: Waiter | undefined = undefined;
   private waiters: Set<Waiter> | undefined = undefined;
 
-  /** True if `preCommit` may veto or answers asynchronously; the kernel then keeps what it needs to undo. Constant over a resource's life. */
+  /**
+   * True if `preCommit` may veto or return a promise. The kernel then saves the frame before each attempt. Must never
+   * change.
+   */
   get mayVeto(): boolean {
     return false;
   }
 
-  /** The storage of a durable resource; undefined for all others. A context uses durable resources of one storage only. */
+  /**
+   * The storage of a durable resource, otherwise undefined. All durable resources of a context must use the same
+   * storage.
+   */
   get durableStorage(): Storage | undefined {
     return undefined;
   }
@@ -117,7 +125,10 @@ export abstract class Resource {
     return this.writeValue(value, attempt);
   }
 
-  /** Reads the resource at one index. Overridden where the elements are no resources of their own (a variable that holds a function). */
+  /**
+   * Reads at one index. Override it if the elements are not resources themselves, as in a variable that holds a
+   * function.
+   */
   readAt(attempt: Attempt, index: Value): Value | undefined {
     const child = this.index(index, attempt);
     if (child === undefined) {
@@ -150,55 +161,55 @@ export abstract class Resource {
       : parent.writeAt(attempt, indices[indices.length - 1] as Value, value);
   }
 
-  /** Implementor's: the value, as this section sees it; undefined when it is not there yet. */
+  /** Override to support reads. Returns the value as this section sees it, or undefined to block. */
   protected readValue(_attempt: Attempt): Value | undefined {
     throw new UnsupportedOperation(this, 'read');
   }
 
-  /** Implementor's: takes a value; false when there is no room for it now. */
+  /** Override to support writes. Returns false to block. */
   protected writeValue(_value: Value, _attempt: Attempt): boolean {
     throw new UnsupportedOperation(this, 'write');
   }
 
-  /** Implementor's: the resource at an index; undefined when it is not there yet. The same index gives the same resource. */
+  /** Override to support indexing. Returns the same resource for the same index, or undefined to block. */
   index(_index: Value, _attempt: Attempt): Resource | undefined {
     throw new UnsupportedOperation(this, 'index');
   }
 
-  /** Implementor's: may this section commit as far as this resource is concerned? A resource that said yes must be able to commit. */
+  /** Override to vote on a commit. A resource that returns true must be able to commit. */
   preCommit(_attempt: Attempt): Verdict {
     return true;
   }
 
-  /** Implementor's: makes the section's changes final. Called for every touched resource, also those only read. */
+  /** Makes the section's changes final. Called on every touched resource, even if it was only read. */
   abstract commit(scope: CommitScope): void | Promise<void>;
 
-  /** Implementor's: forgets the section's changes. Called for every touched resource of an abandoned attempt. */
+  /** Discards the section's changes. Called on every resource that an aborted attempt touched. */
   abstract abort(): void;
 
-  /** Releases what the resource holds in the outside world. May be called more than once. */
+  /** Releases timers, files and connections. May be called more than once. */
   close(): Promise<void> {
     return Promise.resolve();
   }
 
-  /** Implementor's hook: a blocked section has parked on this resource (a timer arms itself here). */
+  /** Called when a blocked section parks on this resource. A timer arms itself here. */
   protected onParked(): void {}
 
-  /** Wakes every section parked on this resource; to be called after any change that could make a blocked section go on. */
+  /** Wakes every section parked on this resource. Call it after any change that could unblock one. */
   wake(): void {
     const others = this.waiters === undefined || this.waiters.size === 0 ? undefined : [...this.waiters];
     this.firstWaiter?.wake();
     if (others !== undefined) for (const waiter of others) waiter.wake();
   }
 
-  /** Kernel's. */
+  /** Kernel only. */
   park(waiter: Waiter): void {
     if (!this.hasParked) this.firstWaiter = waiter;
     else if (this.firstWaiter !== waiter) (this.waiters ??= new Set()).add(waiter);
     this.onParked();
   }
 
-  /** Kernel's. */
+  /** Kernel only. */
   unpark(waiter: Waiter): void {
     if (this.firstWaiter === waiter) this.firstWaiter = undefined;
     else this.waiters?.delete(waiter);
@@ -220,7 +231,7 @@ export abstract class Resource {
   }
 }
 
-/** The spec does to a resource what the resource is not for, such as writing an input channel. */
+/** The spec used a resource in a way it does not support, such as writing to an input channel. */
 export class UnsupportedOperation extends Error {
   readonly code = 'RESOURCE_UNSUPPORTED_OPERATION';
 

@@ -1,6 +1,6 @@
 /**
- * The promise of `run()`. It knows whether somebody waits for the end of the context, as `await` and `then` do, and not only for its errors,
- * as `catch` does: a program that lets its servers run until it ends itself need not hear that they wait for requests then.
+ * The promise returned by `run()`. It tracks whether the host waits for completion (`await`, `then`) or only for errors
+ * (`catch`). A program that exits with idle servers should not get a DeadlockError unless it awaits them.
  */
 export class RunPromise<Result> extends Promise<Result> {
   /** Derived promises are ordinary ones. */
@@ -11,17 +11,17 @@ export class RunPromise<Result> extends Promise<Result> {
   private endIsAwaited = false;
   private errorsAreHeard = false;
 
-  /** True if somebody waits for the end. */
+  /** True if a completion handler is attached. */
   get isAwaited(): boolean {
     return this.endIsAwaited;
   }
 
-  /** True if somebody would hear of an error. */
+  /** True if any handler is attached. */
   get isHeard(): boolean {
     return this.errorsAreHeard;
   }
 
-  /** An error that nobody hears does not end the process. */
+  /** Prevents an unhandled rejection from ending the process. */
   tolerate(): void {
     void super.then(undefined, () => undefined);
   }

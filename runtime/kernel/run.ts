@@ -6,16 +6,16 @@ import type { Environment } from './seams.ts';
 export interface RunOptions {
   readonly environment: Environment;
   readonly obligations: Obligations;
-  /** True if an error that nobody hears is a warning and does not end the process. */
+  /** True if an unhandled error should be a warning instead of ending the process. */
   readonly isTolerant: () => boolean;
-  /** Makes the error for a host program that waits although nothing can happen any more. */
+  /** Creates the error to report when the host is waiting but nothing more can happen. */
   readonly deadlock: () => Error;
 }
 
-/** One run of a context, and what has to happen before its promise is settled. */
+/** One run of a context. Decides when its promise settles. */
 export class Run {
   readonly promise: RunPromise<void>;
-  /** Resolves when the archetype is over and all it has sent has left, or when it has failed. */
+  /** Resolves when the archetype has ended and its output has been released, or when it has failed. */
   readonly left: Promise<void>;
   private readonly options: RunOptions;
   private readonly stopListening: (() => void) | undefined;
@@ -36,7 +36,7 @@ export class Run {
     });
   }
 
-  /** The archetype is over: the promise resolves when what it has sent has left, and the host's consumers are done with its output. */
+  /** Called when the archetype ends. The promise resolves once its output has been released and consumed. */
   finish(): void {
     const { obligations } = this.options;
     if (obligations.isEmpty) this.settle(this.resolve);
@@ -64,7 +64,7 @@ export class Run {
   private tolerate(error: unknown): void {
     const { environment } = this.options;
     this.promise.tolerate();
-    // Whoever has just called `run` may listen in a moment.
+    // Give the caller of `run` time to attach a handler.
     environment.defer(() => {
       if (!this.promise.isHeard) environment.warn?.(errorOf(error));
     });

@@ -9,16 +9,15 @@ export interface Runnable {
 }
 
 export interface SchedulerOptions {
-  /** How long sections may run before the event loop is served again. */
+  /** The longest time that sections run before yielding to the event loop. */
   readonly sliceMilliseconds?: number;
 }
 
-/** How many sections run between two looks at the clock. */
 const sectionsPerClockRead = 8;
 
 /**
- * Runs ready contexts round robin, one critical section each, in slices of a few milliseconds between which I/O is served.
- * Nothing is scheduled while nothing is ready: an idle system uses no CPU.
+ * Runs ready contexts round robin, one critical section each. It yields to I/O after each slice of a few milliseconds.
+ * Nothing is scheduled while no context is ready, so an idle system uses no CPU.
  */
 export class Scheduler {
   readonly environment: Environment;
@@ -37,13 +36,13 @@ export class Scheduler {
     if (fault !== undefined) throw new ContextConfigError(fault);
   }
 
-  /** Puts a runnable at the end of the queue. The caller sees to it that it is queued only once. */
+  /** Appends a runnable to the queue. The caller must not queue it twice. */
   makeReady(runnable: Runnable): void {
     this.ready.push(runnable);
     this.requestSlice();
   }
 
-  /** Runs `action` at the end of the present slice, or soon if none is running: where work of many sections is put together. */
+  /** Runs `action` at the end of the current slice, or soon if none is running. Used to batch the work of many sections. */
   onceAtSliceEnd(action: () => void): void {
     this.atSliceEnd.push(action);
     this.requestSlice();
@@ -66,7 +65,7 @@ export class Scheduler {
       this.runReady();
       this.runSliceEnd();
     } finally {
-      // Whatever a section has thrown, the others go on.
+      // Keep scheduling even if a section threw.
       this.sliceIsDue = false;
       if (this.head < this.ready.length || this.atSliceEnd.length > 0) this.requestSlice();
     }

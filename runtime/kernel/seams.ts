@@ -1,6 +1,6 @@
 /**
- * The seams: everything outside the program that the kernel and the resources use. Production supplies Node's; simulation supplies
- * virtual time, seeded randomness, and storage that fails when told to. Nothing else in runtime/ touches the outside.
+ * Interfaces to the outside world, used by the kernel and the resources. Production uses Node's implementations.
+ * Simulation supplies virtual time, seeded randomness, and storage with injected faults.
  */
 
 /** A timer that has been set. Cancelling one that has fired or was cancelled does nothing. */
@@ -9,9 +9,9 @@ export interface Timer {
 }
 
 export interface Clock {
-  /** Milliseconds from an arbitrary origin; never goes back. */
+  /** Monotonic milliseconds from an arbitrary origin. */
   nowMilliseconds(): number;
-  /** Calls `action` once, at the earliest after `delayMilliseconds`. */
+  /** Calls `action` once, after at least `delayMilliseconds`. */
   setTimer(delayMilliseconds: number, action: () => void): Timer;
 }
 
@@ -21,13 +21,19 @@ export interface Environment {
   random(): number;
   /** Runs `action` soon, after pending I/O has been served. */
   defer(action: () => void): void;
-  /** Runs `take`, which handles input from `source`. If the process hears nobody else, what `take` defers follows at once. */
+  /**
+   * Runs `take`, which handles input from `source`. If that is the only active source, actions that `take` defers run
+   * right after it.
+   */
   respond?(source: object, take: () => void): void;
-  /** Where `print` statements write. */
+  /** Receives the output of `print` statements. */
   print(line: string): void;
   /** Receives failures that no promise or section can report, such as a listener that throws. Without it they are dropped. */
   warn?(problem: Error): void;
-  /** Calls `listener` when the process is about to end because nothing is left that could happen; answers how to stop listening. */
+  /**
+   * Calls `listener` when the process is about to exit because it has nothing left to do. Returns a function that
+   * unsubscribes.
+   */
   onStandstill?(listener: () => void): () => void;
 }
 
@@ -36,13 +42,13 @@ export type StorageOperation =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
   | { readonly kind: 'delete'; readonly key: string };
 
-/** An ordered key-value store with atomic, synced batches: what LevelDB gives, or a simulated disk. */
+/** An ordered key-value store with atomic, synced batches, such as LevelDB or a simulated disk. */
 export interface Storage {
   /** All entries whose key begins with `prefix`, in key order. */
   entries(prefix: string): Promise<readonly (readonly [key: string, value: Uint8Array])[]>;
-  /** Resolves once the whole batch is durable. A rejected write means that nothing is known of the disk any more. */
+  /** Resolves once the whole batch is durable. After a rejection, the state of the disk is unknown. */
   write(batch: readonly StorageOperation[]): Promise<void>;
   close(): Promise<void>;
-  /** Calls `listener` when the storage notices that it is lost while nobody writes. */
+  /** Calls `listener` if the storage detects a failure between writes. */
   onFailure?(listener: (error: Error) => void): () => void;
 }

@@ -1,12 +1,12 @@
-/** A turn of the event loop that has taken longer than this serves I/O before it goes on. */
+/** An event loop turn that has run longer than this yields to I/O. */
 const longTurnMilliseconds = 0.5;
 
-/** After so many inputs in a row from one source, the process does not wait for input from others. */
+/** After this many consecutive inputs from one source, stop waiting for input from others. */
 const inputsOfConversation = 4;
 
 /**
- * Defers actions to the end of the present turn of the event loop, so that all input of the turn is handled together. The actions that they defer,
- * such as writing the answers of the sections that have just run, follow at once unless the turn has been long.
+ * Defers actions to the end of the current event loop turn, so that all its input is handled together. Actions that
+ * those defer in turn, such as sending replies, run right afterwards unless the turn is already long.
  */
 export class Turns {
   private queue: (() => void)[] = [];
@@ -59,7 +59,7 @@ export class Turns {
     try {
       for (; position < actions.length; position += 1) actions[position]?.();
     } finally {
-      // Whatever an action has thrown, the others follow.
+      // If an action threw, requeue the remaining ones.
       if (position < actions.length) this.queue = [...actions.slice(position + 1), ...this.queue];
     }
   }

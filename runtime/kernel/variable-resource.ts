@@ -5,15 +5,15 @@ import type { Attempt, CommitScope } from './resource.ts';
 import { Resource } from './resource.ts';
 
 /**
- * A variable as a resource, with the section's own writes kept aside until it commits. Indices apply to the value: the elements of a
- * function held by a variable are no resources of their own.
+ * A base class for variables. It buffers a section's writes until the commit. Indices apply to the value, so elements
+ * are not separate resources.
  */
 export abstract class VariableResource extends Resource {
   private pending: Value | undefined = undefined;
 
   /** The committed value. */
   protected abstract load(): Value;
-  /** Makes a section's value the committed one. */
+  /** Commits a new value. */
   protected abstract store(value: Value, scope: CommitScope): void;
 
   protected override readValue(): Value {
@@ -90,7 +90,7 @@ class FrameVariable extends VariableResource {
 
 const references = new WeakMap<Frame, Map<string, Resource>>();
 
-/** The reference to a variable of a frame: always the same one, so that two parameters bound to one variable see each other's writes. */
+/** Returns the unique reference to a frame's variable, so that two parameters bound to it see each other's writes. */
 export function frameVariable(frame: Frame, field: string): Resource {
   let ofFrame = references.get(frame);
   if (ofFrame === undefined) references.set(frame, (ofFrame = new Map<string, Resource>()));

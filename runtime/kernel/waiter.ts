@@ -1,5 +1,5 @@
-/** Somebody parked on resources. */
+/** A blocked section, parked on resources. */
 export interface Waiter {
-  /** Makes the waiter ready to run and takes it off everything it is parked on. */
+  /** Makes the waiter ready to run and unparks it from every resource. */
   wake(): void;
 }

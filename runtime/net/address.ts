@@ -1,8 +1,8 @@
 import { NetworkError } from './errors.ts';
 
-/** Where a process listens. */
+/** A listening address. */
 export interface Address {
-  /** Name or number; empty means every interface (to listen) or this machine (to dial). */
+  /** A host name or IP address. Empty means every interface when listening, and this machine when dialling. */
   readonly host: string;
   readonly port: number;
 }
@@ -25,8 +25,8 @@ export function formatAddress(address: Address): string {
 }
 
 /**
- * Is `host`, the remote end of a connection as the operating system tells it, the machine of `address`? False when that cannot be told, as for
- * names: they are not looked up.
+ * True if `host`, the remote end of a connection, is the machine in `address`. Host names other than localhost are not
+ * resolved, so they do not match.
  */
 export function hasHost(address: string, host: string | undefined): boolean {
   if (address === '' || host === undefined) return false;
@@ -35,7 +35,7 @@ export function hasHost(address: string, host: string | undefined): boolean {
   return named === seen || (isLoopback(named) && isLoopback(seen));
 }
 
-/** IPv4 addresses of sockets that take both versions look like `::ffff:10.0.0.7`. */
+/** A dual-stack socket reports IPv4 addresses as `::ffff:10.0.0.7`. */
 function plainHost(host: string): string {
   return host.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '');
 }

@@ -7,31 +7,32 @@ import { frameKinds, idLimitBytes, introductionChannel } from './protocol.ts';
 import { routeLimit } from './routes.ts';
 import type { Routes } from './routes.ts';
 
-/** Mailboxes named by one channel; those with long ids have one each. */
+/** The number of mailboxes per announcement. A mailbox with a long id is announced alone. */
 const groupSize = 64;
 const shortIdBytes = idLimitBytes / groupSize - 1;
 
 /**
- * Announces the mailboxes of a hub to its peers, so that these can write to them without an address. Announcements open channels, as introductions do, for
- * the id `<<isOpen, mailbox, ...>>`: released versions take them for mailboxes that they do not have.
+ * Announces a hub's mailboxes, so that peers can write to them without an address. Like an introduction, an
+ * announcement opens a channel, here for the id `<<isOpen, mailbox, ...>>`. Older versions treat that as an unknown
+ * mailbox.
  */
 export class Announcements {
   private readonly mailboxes: () => Iterable<Value>;
-  /** The peers that listen, with the channel each was told of last. */
+  /** The subscribed peers, each with the last channel number used. */
   private readonly audience = new Map<Duplex, number>();
 
   constructor(mailboxes: () => Iterable<Value>) {
     this.mailboxes = mailboxes;
   }
 
-  /** Names all mailboxes on a connection, and from now on what changes. */
+  /** Announces all mailboxes on a connection, and subscribes it to changes. */
   begin(duplex: Duplex): void {
     this.audience.set(duplex, introductionChannel);
     const all = [...this.mailboxes()].slice(-routeLimit);
     if (all.length > 0) this.tell(duplex, all, true);
   }
 
-  /** The connection has ended, or the peer does not understand. */
+  /** Call when the connection ends or the peer does not support announcements. */
   end(duplex: Duplex): void {
     this.audience.delete(duplex);
   }
@@ -61,7 +62,7 @@ export class Announcements {
   }
 }
 
-/** Ids of announcements. A mailbox whose own id leaves no room for that cannot be announced. */
+/** Yields the announcement ids. Skips any mailbox whose id is too long to fit in one. */
 function* groups(mailboxes: readonly Value[], isOpen: boolean): Generator<Uint8Array> {
   let group: Value[] = [];
   for (const mailbox of mailboxes) {
@@ -78,7 +79,7 @@ function* groups(mailboxes: readonly Value[], isOpen: boolean): Generator<Uint8A
   if (group.length > 0) yield encodeValue(makeTupleFrom([isOpen, ...group]));
 }
 
-/** Takes an announcement of a peer. */
+/** Applies a peer's announcement to the routes. */
 export function noteAnnouncement(routes: Routes, duplex: Duplex, id: Value): DropCause | undefined {
   if (!isTuple(id)) return 'malformed';
   const [isOpen, ...mailboxes] = id;

@@ -1,9 +1,9 @@
 import { ByteView } from '../tla/byte-view.ts';
 
-/** Thrown by ByteReader, caught where frames arrive: the bytes do not follow the protocol. */
+/** The bytes violate the protocol. ByteReader throws it, and Wire catches it. */
 export class MalformedBytes extends Error {}
 
-/** Reads a frame's body; anything it cannot read is a MalformedBytes. */
+/** Reads a frame's body. Throws MalformedBytes on invalid input. */
 export class ByteReader {
   private readonly bytes: Uint8Array;
   private memory: ArrayBufferLike | undefined = undefined;
@@ -17,7 +17,7 @@ export class ByteReader {
     return this.position >= this.bytes.length;
   }
 
-  /** An unsigned integer of up to 53 bits, seven bits a byte, the low ones first. */
+  /** An unsigned varint of up to 53 bits: seven bits per byte, low bits first. */
   integer(): number {
     let result = 0;
     let scale = 1;
@@ -35,7 +35,7 @@ export class ByteReader {
     throw new MalformedBytes('integer too large');
   }
 
-  /** Bytes with their length before them; a view, not a copy. */
+  /** Length-prefixed bytes, as a view rather than a copy. */
   block(limitBytes: number): Buffer {
     const length = this.integer();
     if (length > limitBytes || length > this.bytes.length - this.position) {
@@ -47,25 +47,25 @@ export class ByteReader {
     return new ByteView(this.memory, this.bytes.byteOffset + start, length);
   }
 
-  /** Text in UTF-8 with its length in bytes before it. */
+  /** Length-prefixed UTF-8. */
   text(limitBytes: number): string {
     return this.block(limitBytes).toString('utf8');
   }
 
-  /** Must be called where the frame should be over. */
+  /** Throws if any bytes are left in the frame. */
   expectEnd(): void {
     if (!this.atEnd) throw new MalformedBytes('bytes left over');
   }
 }
 
-/** Number of bytes `ByteReader.integer` takes for `value`. */
+/** The encoded size of a varint. */
 export function integerSize(value: number): number {
   let size = 1;
   for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) size += 1;
   return size;
 }
 
-/** Writes `value` at `position`; answers the position after it. */
+/** Writes a varint and returns the position after it. */
 export function writeInteger(target: Uint8Array, position: number, value: number): number {
   let rest = value;
   let at = position;

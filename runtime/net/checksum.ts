@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib';
 
-/** From this length on, a call of the library is faster. */
+/** At this length and above, zlib is faster. */
 const libraryBytes = 256;
 
-/** Four tables of 256 entries: the CRC-32 of each byte, followed by none to three zeros. */
+/** Four tables of 256 entries: the CRC-32 of each byte followed by 0 to 3 zero bytes. */
 const tables = buildTables();
 
 function buildTables(): Int32Array {
@@ -21,8 +21,8 @@ function buildTables(): Int32Array {
 }
 
 /**
- * The CRC-32 of `bytes` from `start` to `end`, as an unsigned number. Most frames are small, and for those a call of the library takes longer than the
- * sum itself.
+ * The unsigned CRC-32 of the range [start, end). Most frames are so small that calling zlib would cost more than
+ * computing the sum.
  */
 export function checksum(bytes: Buffer, start: number, end: number): number {
   if (end - start >= libraryBytes) return crc32(bytes.subarray(start, end));

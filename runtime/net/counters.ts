@@ -1,13 +1,16 @@
 /**
- * Why a connection was dropped.
- * - `garbage`: the peer does not speak our protocol at all; `version`: it speaks another version of it.
- * - `oversized`, `checksum`, `truncated`: a frame over the limit, with the wrong checksum, or cut off by the end of the connection.
- * - `malformed`: a frame that breaks the protocol; `badMessage`: the peer has brought nothing but messages that were refused.
- * - `creditExceeded`: the peer sent more than it was allowed to.
- * - `handshakeTimeout`: the peer said nothing, or not enough; `stalled`: it stopped taking or acknowledging what we send.
+ * The reasons for dropping a connection.
+ * - `garbage`, `version`: the peer speaks a different protocol, or a different version of ours.
+ * - `oversized`, `checksum`, `truncated`: a frame was too large, corrupt, or cut off by a disconnect.
+ * - `malformed`: a frame violated the protocol.
+ * - `badMessage`: every message from the peer was refused.
+ * - `creditExceeded`: the peer sent more than it was granted.
+ * - `handshakeTimeout`: the peer did not finish the handshake in time.
+ * - `stalled`: the peer stopped accepting or acknowledging data.
  * - `superseded`: the same sender opened a newer connection.
- * - `tooMany`: we have all the connections or sessions we are willing to have.
- * - `reset`: the network or the operating system ended it; `ended`: the peer did, between two frames; `local`: we did, in peace.
+ * - `tooMany`: the limit on connections or sessions was reached.
+ * - `reset`: the network or the operating system closed it.
+ * - `ended`, `local`: the peer closed it cleanly, or we did.
  */
 export const dropCauses = [
   'garbage',
@@ -29,13 +32,13 @@ export const dropCauses = [
 
 export type DropCause = (typeof dropCauses)[number];
 
-/** What went over the network and what went wrong there, since the start of the process; nothing ever decreases. */
+/** Cumulative counts of network traffic and errors. */
 export interface NetworkCounters {
   readonly bytesIn: number;
   readonly bytesOut: number;
   readonly framesIn: number;
   readonly framesOut: number;
-  /** Messages handed to a mailbox here, and messages written to a connection for the first time. */
+  /** Messages delivered to a local mailbox, and messages sent for the first time. */
   readonly messagesIn: number;
   readonly messagesOut: number;
   readonly connectionsAccepted: number;
@@ -44,27 +47,29 @@ export interface NetworkCounters {
   readonly reconnects: number;
   readonly dialFailures: number;
   readonly droppedConnections: Readonly<Record<DropCause, number>>;
-  /** Reliable links: messages sent once more after a reconnect, and arrivals discarded because they had been delivered already. */
+  /** Reliable links: messages resent after a reconnect, and duplicates discarded on arrival. */
   readonly messagesResent: number;
   readonly messagesDuplicate: number;
-  /** Reliable links: messages that were under way to a process that has died and started anew. */
+  /** Reliable links: messages that were in flight to a process when it restarted. */
   readonly messagesLostToRestart: number;
-  /** Arrivals left out, since their mailbox cannot work with them. */
+  /** Incoming messages that their mailbox rejected as invalid. */
   readonly messagesRefused: number;
-  /** Reliable links: messages that had not arrived when their hub was closed, or their receiver given up. */
+  /** Reliable links: messages still undelivered when the hub closed or gave up on the receiver. */
   readonly messagesUndelivered: number;
-  /** Relaxed links: messages dropped since the peer was down, the send queue was full, or the connection broke before they were written. */
+  /**
+   * Relaxed links: messages dropped because the peer was down, the send queue was full, or the connection broke before
+   * they were written.
+   */
   readonly messagesDroppedPeerDown: number;
   readonly messagesDroppedQueueFull: number;
   readonly messagesDroppedConnectionLost: number;
   /** Relaxed links: messages to a mailbox without an address, whose process is not connected to us. */
   readonly messagesDroppedNoRoute: number;
-  /** Arrivals dropped because a relaxed mailbox was full, or because no mailbox here has that id any more. */
+  /** Incoming messages dropped because a relaxed mailbox was full, or because the mailbox no longer exists. */
   readonly messagesDroppedMailboxFull: number;
   readonly messagesDroppedNoMailbox: number;
 }
 
-/** The counters as their owner sees them. */
 export type MutableCounters = {
   -readonly [K in Exclude<keyof NetworkCounters, 'droppedConnections'>]: NetworkCounters[K];
 } & { readonly droppedConnections: Record<DropCause, number> };

@@ -1,4 +1,4 @@
-/** A queue in one growing ring: push, shift and access by position in constant time; gives memory back when it has emptied. */
+/** A growable ring buffer with constant-time push, shift and indexing. It shrinks when it becomes empty. */
 export class Deque<T> {
   private ring: (T | undefined)[] = new Array<T | undefined>(smallestRing);
   private first = 0;
@@ -14,7 +14,6 @@ export class Deque<T> {
     this.count += 1;
   }
 
-  /** Puts an item before all others. */
   unshift(item: T): void {
     if (this.count === this.ring.length) this.resize(this.count * 2);
     this.first = (this.first - 1) & (this.ring.length - 1);
@@ -32,7 +31,7 @@ export class Deque<T> {
     return item;
   }
 
-  /** The item at `position` from the front; undefined outside. */
+  /** The item at an offset from the front, or undefined if it is out of range. */
   get(position: number): T | undefined {
     if (position < 0 || position >= this.count) return undefined;
     return this.ring[(this.first + position) & (this.ring.length - 1)];

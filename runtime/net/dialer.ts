@@ -9,7 +9,7 @@ import { protocols } from './wire.ts';
 import type { Protocol, Wire } from './wire.ts';
 
 export interface DialerHandler {
-  /** Preambles are exchanged; the owner calls `established` when its own handshake is over too. */
+  /** The preambles have been exchanged. The owner calls `established` after its own handshake. */
   onReady(wire: Wire): void;
   onFrame(body: Uint8Array, wire: Wire): DropCause | undefined;
   onFlush(wire: Wire): void;
@@ -17,36 +17,37 @@ export interface DialerHandler {
   onClosed(cause: DropCause): void;
 }
 
-/** Time-outs of a link, in milliseconds. */
 export interface LinkTimeouts {
-  /** From dialling to the end of the handshake; at least a second. */
+  /** The time allowed to connect and finish the handshake. At least one second. */
   readonly dialTimeoutMilliseconds: number;
-  /** For how long data may wait with the peer neither taking nor acknowledging any; at least a second. */
+  /** The time a peer may go without accepting or acknowledging pending data. At least one second. */
   readonly writeTimeoutMilliseconds: number;
-  /** Reliable links: for how long a process may be out of reach before it is forgotten, with what waits for it. For ever unless given. */
+  /** Reliable links: the time a peer may be unreachable before its queued messages are discarded. Default: no limit. */
   readonly forgetAfterMilliseconds?: number;
 }
 
 export interface LinkLimits extends LinkTimeouts {
-  /** What may wait on this side before writers are blocked (reliable) or messages are dropped (relaxed). */
+  /** The size of the send buffer. When it is full, reliable links block writers and relaxed links drop messages. */
   readonly bufferMessages: number;
   readonly bufferBytes: number;
-  /** Relaxed links: the messages are urgent. They travel on a connection of their own and never wait for others. */
+  /** Relaxed links: use a separate connection, so that these messages never queue behind others. */
   readonly isUrgent?: boolean;
 }
 
-/** A busy or distant peer is not a dead one, and acknowledgements are delayed on purpose: silence shorter than this proves nothing. */
+/** A shorter silence proves nothing. Peers can be busy or distant, and they delay acknowledgements on purpose. */
 export const shortestSilenceMilliseconds = 1_000;
 const firstBackoffMilliseconds = 20;
 const longestBackoffMilliseconds = 1_000;
 const lastingMilliseconds = 100;
-/** A peer that has been out of reach for an hour is not tried every second: attempts then are a sixtieth of the outage apart, up to this. */
+/** During a long outage, the delay between attempts is a sixtieth of the outage so far, up to this limit. */
 const longestPauseMilliseconds = 30_000;
 
 /**
- * Keeps at most one connection to one process: one that the process has opened itself, or else one that is dialled. After a failure the next attempt waits: 20 ms doubled up to 1 s, each multiplied by a
- * random factor from 0.5 to 1.5. The wait starts anew after a connection that lasted a tenth of a second, so that a peer that accepts
- * connections and breaks them is not dialled in a tight loop. Reliable links, which never cease to dial, do so less often when the outage is long.
+ * Maintains at most one connection to a peer. It reuses one that the peer opened if it can, and dials otherwise.
+ *
+ * Failed attempts back off exponentially from 20 ms to 1 s, with a random factor of 0.5 to 1.5. The backoff resets only
+ * after a connection has lasted 100 ms, so a peer that accepts and then disconnects does not cause a tight loop.
+ * Reliable links keep dialling, but less often during a long outage.
  */
 export class Dialer {
   private readonly context: HubContext;
@@ -56,9 +57,9 @@ export class Dialer {
   private readonly isUrgent: boolean;
   private readonly handler: DialerHandler;
   private current: Duplex | undefined = undefined;
-  /** The process's latest own connection, while it lasts and nobody sends on it. */
+  /** The peer's latest incoming connection, while it is open and we are not sending on it. */
   private offered: Duplex | undefined = undefined;
-  /** Our handshake has begun, and is over. */
+  /** `isGreeting` is set when our handshake starts, and `ready` when it finishes. */
   private isGreeting = false;
   private ready = false;
   private failures = 0;
@@ -67,12 +68,12 @@ export class Dialer {
   private retry: NetTimer | undefined = undefined;
   private connectedBefore = false;
   private closed = false;
-  /** When we first dialled since there was a connection. */
+  /** The time of the first attempt since the last established connection. */
   private wantedMilliseconds: number | undefined = undefined;
-  /** Nobody will send any more, only what waits is left: there is no hurry. */
+  /** No senders are left, only queued messages, so reconnecting is not urgent. */
   isUnattended = false;
 
-  /** Without an address, only connections that are offered are used. */
+  /** Without an address, the dialer uses only offered connections. */
   constructor(
     context: HubContext,
     address: Address | undefined,
@@ -94,16 +95,16 @@ export class Dialer {
     return this.ready ? this.current?.wire : undefined;
   }
 
-  /** For how long no connection has been established, though one was wanted. */
+  /** The time spent trying to connect without success. */
   get outageMilliseconds(): number {
     if (this.wantedMilliseconds === undefined) return 0;
     return this.context.environment.clock.nowMilliseconds() - this.wantedMilliseconds;
   }
 
-  /** The process has connected to us: while there is no connection of our own, messages go that way. */
+  /** Offers a connection that the peer opened. It is used unless we already have our own. */
   offer(duplex: Duplex): void {
     this.offered = duplex;
-    // Two processes that dial each other at the same time must not both give way.
+    // If two processes dial each other simultaneously, they must not both drop their own connection.
     if (this.isGreeting || this.closed) return;
     const isWanted = this.current !== undefined || this.retry !== undefined;
     this.retry?.cancel();
@@ -115,7 +116,7 @@ export class Dialer {
     if (isWanted) this.adopt(duplex);
   }
 
-  /** The peer gives signs of life: what waits for the next attempt need not wait longer. */
+  /** Skips the backoff, because the peer has shown that it is alive. */
   hurry(): void {
     this.earliestMilliseconds = -Infinity;
     this.failures = 0;
@@ -130,7 +131,7 @@ export class Dialer {
     if (this.offered === duplex) this.offered = undefined;
   }
 
-  /** Sees to it that there will be a connection, as soon as the backoff allows. */
+  /** Connects as soon as the backoff allows. */
   request(): void {
     if (this.current !== undefined || this.retry !== undefined || this.closed) return;
     if (this.adoptOffered() || this.address === undefined) return;
@@ -145,7 +146,7 @@ export class Dialer {
     });
   }
 
-  /** Dials if the backoff allows it now; false if it does not. */
+  /** Connects now, or returns false if the backoff forbids it. */
   requestNow(): boolean {
     if (this.current !== undefined) return true;
     if (!this.closed && this.adoptOffered()) return true;
@@ -155,7 +156,7 @@ export class Dialer {
     return true;
   }
 
-  /** Owner's: the handshake is over. */
+  /** The owner calls this when its handshake is complete. */
   established(): void {
     if (this.current === undefined) return;
     this.ready = true;
@@ -167,12 +168,12 @@ export class Dialer {
     this.connectedBefore = true;
   }
 
-  /** Owner's: drops the present connection; `onClosed` follows. */
+  /** Drops the current connection, which triggers `onClosed`. */
   fail(cause: DropCause): void {
     this.current?.wire.fail(cause);
   }
 
-  /** No more connections; with `gently`, the present one still carries what was written to it. */
+  /** Closes permanently. With `gently`, bytes already written are flushed first. */
   close(gently: boolean): void {
     this.closed = true;
     this.retry?.cancel();

@@ -7,16 +7,16 @@ import { Place } from './place.ts';
 import type { Deliverer, PlaceContext } from './place.ts';
 import type { NetEnvironment } from './transport.ts';
 
-/** The mailboxes of one hub by id. Remembers an id only while somebody has to do with it. */
+/** A hub's mailboxes by id. An id is kept only while it is in use. */
 export class Directory {
   private readonly places = new ValueMap<Place>();
   private readonly context: PlaceContext;
   private readonly keptLimitBytes: number;
-  /** Places that keep letters, and how many bytes, those that began first first. */
+  /** The bytes held for each closed mailbox, oldest first. */
   private readonly keeping = new Map<Place, number>();
   private keptBytes = 0;
 
-  /** `keptLimitBytes` is for all letters kept for mailboxes that are closed; beyond that, those closed first lose theirs. */
+  /** @param keptLimitBytes The total held for closed mailboxes. Beyond it, the oldest ones lose their messages. */
   constructor(
     counters: MutableCounters,
     environment: NetEnvironment,
@@ -44,7 +44,7 @@ export class Directory {
     return place;
   }
 
-  /** The place of mailbox `id`, for somebody who delivers there until he detaches. */
+  /** Attaches a sender to the place of mailbox `id`, until `detach`. */
   attach(id: Value, deliverer: Deliverer): Place {
     const place = this.placeOf(id);
     place.deliverers.add(deliverer);
@@ -56,7 +56,7 @@ export class Directory {
     this.forgetIdle(place);
   }
 
-  /** How many ids are remembered. */
+  /** The number of ids in use. */
   get size(): number {
     return [...this.places.values()].length;
   }

@@ -4,31 +4,31 @@ import type { Connection } from './transport.ts';
 import { Wire } from './wire.ts';
 import type { NetContext, Protocol, WireHandler } from './wire.ts';
 
-/** One direction of a connection: either the messages we send on it, or those of the peer. */
+/** One direction of a connection: our messages or the peer's. */
 export type Half = Omit<WireHandler, 'onReady'>;
 
 /**
- * A connection between two hubs. Both may send messages on it, whoever dialled, so that answers return the way their questions came. Released
- * versions never send on connections they accepted, nor understand messages on those they dialled.
+ * A connection between two hubs. Either side may send messages, so a reply can use the same connection as its request.
+ * Older versions send only on connections they dialled, and receive only on those they accepted.
  */
 export class Duplex implements WireHandler {
   readonly wire: Wire;
   readonly isDialled: boolean;
   /** Known once the preambles are exchanged. */
   protocol: Protocol | undefined;
-  /** Where the process at the other end listens: what we dialled, or what it has said of itself. */
+  /** The peer's listening address, as dialled or as given in its introduction. */
   address: string | undefined;
   /** Carries urgent messages only. */
   isUrgent = false;
-  /** What the peer is able to do, once it has said so. */
+  /** The peer's features, once it has announced them. */
   features: readonly string[] | undefined;
-  /** Carries our messages. Missing while nobody here sends on this connection. */
+  /** Sends our messages. Undefined while no link uses this connection. */
   sender: Half | undefined = undefined;
-  /** Takes the peer's messages. */
+  /** Receives the peer's messages. */
   receiver: Half | undefined = undefined;
   private readonly ready: () => void;
 
-  /** `expected` and `released` are those of Wire; `address` is given for a dialled connection. */
+  /** `expected` and `released` are passed to Wire. `address` is set only for a dialled connection. */
   constructor(
     context: NetContext,
     connection: Connection,

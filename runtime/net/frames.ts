@@ -4,18 +4,20 @@ import { integerSize, writeInteger } from './bytes.ts';
 import { checksum } from './checksum.ts';
 
 /**
- * A frame is a header of three numbers of four bytes, little endian (the length of the body, the CRC-32 of the body, the CRC-32 of the first two),
- * then the body. The header has a checksum of its own since a wrong length would have us wait for bytes that nobody will send. Many small
- * messages share one frame, so that neither the checksums nor the header is paid per message.
+ * A frame is a header followed by a body. The header has three little-endian 32-bit numbers: the body's length, the
+ * body's CRC-32, and the CRC-32 of those two. Without the last one, a corrupt length would make us wait for bytes that
+ * never come. Small messages share a frame to amortise the header and checksums.
  */
 export const frameHeaderBytes = 12;
 
-/** What can be wrong with a stream of frames. */
 export type FrameFault = 'oversized' | 'checksum';
 
 const nothing = Buffer.alloc(0);
 
-/** Cuts a stream of bytes into frames. Memory: at most one frame within the limit, and never more than twice what has arrived. */
+/**
+ * Splits a byte stream into frames. It buffers at most one frame, and never allocates more than twice the bytes
+ * received.
+ */
 export class FrameDecoder {
   /** Largest body accepted; may be changed between frames. */
   limitBytes: number;
@@ -32,8 +34,8 @@ export class FrameDecoder {
   }
 
   /**
-   * Takes the next bytes and hands over every body now complete, as a view that stays valid. Stops when `onBody` answers false. After a
-   * fault the decoder must not be used any more.
+   * Consumes bytes and passes each complete body to `onBody`, as a view that stays valid. Stops if `onBody` returns
+   * false. Do not use the decoder after a fault.
    */
   push(bytes: Uint8Array, onBody: (body: Uint8Array) => boolean): FrameFault | undefined {
     let chunk = Buffer.isBuffer(bytes)
@@ -67,13 +69,13 @@ export class FrameDecoder {
     return undefined;
   }
 
-  /** Moves bytes from `chunk` until `wanted` are pending; answers the rest of the chunk. */
+  /** Buffers bytes from `chunk` until `wanted` are pending. Returns the rest of the chunk. */
   private fill(chunk: Buffer, wanted: number): Buffer {
     const count = Math.min(chunk.length, wanted - this.pendingLength);
     if (count <= 0) return chunk;
     const needed = this.pendingLength + count;
     if (needed > this.pending.length) {
-      // Doubling keeps the copying linear; not trusting the announced length keeps a liar from reserving memory.
+      // Doubling keeps copying linear. Allocating the declared length up front would let a peer exhaust our memory.
       const grown = Buffer.allocUnsafe(Math.max(needed, Math.min(wanted, this.pending.length * 2), 64));
       this.pending.copy(grown, 0, 0, this.pendingLength);
       this.pending = grown;
@@ -84,15 +86,15 @@ export class FrameDecoder {
   }
 }
 
-/** Bodies that would grow beyond this are closed and a new one begun. */
+/** Senders start a new frame rather than let a body exceed this. */
 export const comfortableBodyBytes = 32 * 1024;
-/** Blocks from this size on are written without copying them. */
+/** Blocks of at least this size are written without copying. */
 const separateBlockBytes = 16 * 1024;
 const chunkBytes = 64 * 1024;
 
 /**
- * Builds frames one after the other in chunks of memory that are used once: what was given to the network is never written again.
- * `begin`, then any number of `integer`, `block` and `text`, then `finish`.
+ * Builds consecutive frames in chunks of memory. Bytes handed to the network are never overwritten. Call `begin`, then
+ * any number of `integer`, `block` and `text`, then `finish`.
  */
 export class FrameBuilder {
   private chunk = Buffer.alloc(0);
@@ -120,7 +122,7 @@ export class FrameBuilder {
     this.position = writeInteger(this.chunk, this.position, value);
   }
 
-  /** Bytes with their length before them. The bytes must not change any more. */
+  /** Adds length-prefixed bytes. The caller must not modify them afterwards. */
   block(bytes: Uint8Array): void {
     this.integer(bytes.length);
     if (bytes.length >= separateBlockBytes) {
@@ -162,7 +164,7 @@ export class FrameBuilder {
 
   private require(bytes: number): void {
     if (this.position + bytes <= this.chunk.length) return;
-    // What was begun moves along, so that a frame of small messages stays in one piece.
+    // Move the partial frame too, so that a frame of small messages stays contiguous.
     const begun = this.chunk.subarray(this.start, this.position);
     this.chunk = Buffer.allocUnsafeSlow(Math.max(chunkBytes, begun.length + bytes));
     this.memory = this.chunk.buffer;

@@ -6,15 +6,15 @@ import type { Peers } from './peers.ts';
 import type { Routes } from './routes.ts';
 import type { NetContext } from './wire.ts';
 
-/** What the connections of one hub share. */
+/** State shared by all connections of a hub. */
 export interface HubContext extends NetContext {
   readonly directory: Directory;
   readonly peers: Peers;
   readonly announcements: Announcements;
-  /** Ways to the mailboxes that peers have announced on relaxed connections. */
+  /** Routes to the mailboxes that peers have announced on relaxed connections. */
   readonly routes: Routes;
-  /** Takes what the peer sends on a connection whose preambles are exchanged. */
+  /** Starts receiving on a connection, after the preambles have been exchanged. */
   receive(duplex: Duplex): void;
-  /** The peer has introduced itself or, if there is no introduction, is of a released version. */
+  /** Records a peer's introduction. Undefined means an older version that sends none. */
   introduced(duplex: Duplex, introduction: Introduction | undefined): void;
 }

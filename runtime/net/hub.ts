@@ -27,53 +27,56 @@ import { protocols } from './wire.ts';
 
 export interface HubOptions {
   /**
-   * Where other processes reach this one, `host:port`; port 0 lets the system choose. Without it they can only answer on the connections that this one has
-   * opened; see `replyRoutes` of MailboxesOptions.
+   * The `host:port` to listen on. Port 0 picks a free port. Without an address, peers can only reply on connections
+   * that this process opened (see `MailboxesOptions.replyRoutes`).
    */
   readonly listenAddress?: string;
   readonly environment: NetEnvironment;
-  /** Plain TCP unless given. */
+  /** Default: plain TCP. */
   readonly transport?: Transport;
   /**
-   * What receivers know this process by across restarts: no two processes may have the same. Unless given it is the listening address, or a
-   * random one if that names no host.
+   * Identifies this process to receivers across restarts, so it must be unique. Default: the listening address, or a
+   * random name if that has no specific host.
    */
   readonly name?: string;
-  /** Largest frame, and so almost the largest message, in bytes: 64 MiB unless given. The same in all processes of a system. */
+  /**
+   * The maximum frame size, which is slightly above the maximum message size. All processes must use the same value.
+   * Default: 64 MiB.
+   */
   readonly frameLimitBytes?: number;
-  /** Incoming connections held at the same time: 1024 unless given. */
+  /** The maximum number of incoming connections. Default: 1,024. */
   readonly connectionLimit?: number;
-  /** For how long a connected stranger may take to say who it is: 5,000 unless given. */
+  /** The time an incoming connection has to finish its handshake. Default: 5,000. */
   readonly handshakeTimeoutMilliseconds?: number;
   /**
-   * For how long `close` waits once nothing it has sent gets through any more. Unless given, 1,000 for a process that cannot be reached and 3,000
-   * for one that can.
+   * The time `close` keeps waiting after delivery stops making progress. Default: 1,000 for an unreachable peer and
+   * 3,000 for a connected one.
    */
   readonly lingerMilliseconds?: number;
   /**
-   * What this process is able to do, in words of its own: letters, digits and any of `_ . : / + -`, 240 characters in all. Its peers learn it when a
-   * connection opens; see `featuresOf`.
+   * Application-defined capabilities, announced to peers when a connection opens (see `featuresOf`). They may use
+   * letters, digits and `_ . : / + -`, up to 240 characters in total.
    */
   readonly features?: readonly string[];
 }
 
-/** The first to write to a process decides for the link to it. */
+/** A link keeps the options of the first channel opened on it. */
 export type ChannelOptions = LinkLimits;
 
-/** A mailbox's place on a hub. */
+/** A mailbox's handle on its hub. */
 export interface Registration {
-  /** Takes the mailbox away. Letters that it had, and that nobody has read, are for the next one with this id. */
+  /** Unregisters the mailbox. Its unread messages go to the next mailbox with this id. */
   end(unread?: readonly Letter[]): void;
-  /** Counts a message that the mailbox dropped for want of room. */
+  /** Counts a message that the mailbox dropped because it was full. */
   noteDropped(): void;
 }
 
 /**
- * One process's place in the network: one listening address, and one outgoing connection per peer address and kind of link, all shared by
- * any number of mailboxes.
+ * A process's network endpoint, shared by any number of mailboxes. It has one listening address, and one outgoing
+ * connection per peer address and kind of link.
  */
 export class Hub {
-  /** Largest message `send` may be given, in bytes. */
+  /** The largest payload that `send` accepts. */
   readonly messageLimitBytes: number;
   private readonly options: HubOptions;
   private readonly context: HubContext;
@@ -94,7 +97,7 @@ export class Hub {
     this.options = options;
     const { environment, transport = tcpTransport, frameLimitBytes = 64 * 1024 * 1024 } = options;
     const { connectionLimit = 1024, handshakeTimeoutMilliseconds = 5_000, lingerMilliseconds = 0 } = options;
-    // Whoever records wants to know the clocks of those it hears from.
+    // A recording process needs its peers to attach clocks to their messages.
     const ofRecording = tracingOfEnvironment() === undefined ? [] : [clocksFeature];
     const features = [...(options.features ?? []), ...ofRecording];
     requireOption('frameLimitBytes', frameLimitBytes, 2 * dataOverheadBytes, true);
@@ -138,17 +141,17 @@ export class Hub {
     return this.context.environment;
   }
 
-  /** Where this hub listens, with the port the system chose; undefined if it does not. */
+  /** The listening address with the actual port, or undefined if the hub does not listen. */
   get address(): string | undefined {
     return this.listener === undefined ? undefined : formatAddress(this.listener.address);
   }
 
-  /** What this process has said that it is able to do. */
+  /** The features that this process announces. */
   get features(): readonly string[] {
     return this.context.peers.own.features;
   }
 
-  /** Why messages that were sent reliably had not arrived when the hub was closed; undefined if all had. */
+  /** Describes the reliable messages that were undelivered when the hub closed, if any. */
   get loss(): NetworkError | undefined {
     return this.lossOnClose;
   }
@@ -164,7 +167,7 @@ export class Hub {
     this.listener = await this.context.transport.listen(address, (connection) =>
       this.reception.accept(connection),
     );
-    // Others cannot use an address that names no host.
+    // Peers cannot dial a wildcard address.
     if (['', '0.0.0.0', '::'].includes(address.host)) return;
     const ownAddress = formatAddress(this.listener.address);
     this.context.peers.own = { ...this.context.peers.own, address: ownAddress };
@@ -172,8 +175,8 @@ export class Hub {
   }
 
   /**
-   * Delivers what is sent to `id` to `inbox`, what reliable senders have sent before too. Throws NetworkError `MAILBOX_TAKEN`. `addressOf` says
-   * under which address others of this process know the mailbox; it is asked only if the hub does not listen.
+   * Delivers messages for `id` to `inbox`, including reliable ones sent earlier. Throws NetworkError `MAILBOX_TAKEN`.
+   * @param addressOf The address that local senders use for this mailbox. Called only if the hub does not listen.
    */
   register(id: Value, inbox: Inbox, addressOf?: () => string | undefined): Registration {
     const place = this.directory.register(id, inbox);
@@ -194,7 +197,7 @@ export class Hub {
     };
   }
 
-  /** Calls `listener` when `close` is called; answers how to stop that. */
+  /** Calls `listener` when `close` is called. Returns a function that unsubscribes. */
   onClose(listener: () => void): () => void {
     this.closeListeners.add(listener);
     return () => void this.closeListeners.delete(listener);
@@ -229,8 +232,8 @@ export class Hub {
   }
 
   /**
-   * An at-most-once channel to mailbox `id` of a process that need not listen: it is reached by the latest connection on which it has announced that
-   * mailbox. While there is none, messages are dropped and counted under `messagesDroppedNoRoute`.
+   * An at-most-once channel to a mailbox whose process need not listen. It uses the last connection that announced the
+   * mailbox. While there is none, messages are dropped and counted in `messagesDroppedNoRoute`.
    */
   openRouted(id: Value, options: ChannelOptions): OutgoingChannel {
     if (this.isClosed) throw new NetworkError('CLOSED', 'this hub has been closed');
@@ -238,27 +241,27 @@ export class Hub {
   }
 
   /**
-   * The `features` that the process at `address` announced when it was last connected: none if it is of a released version that knows no features,
-   * undefined while there has been no connection.
+   * The `features` that the process at `address` announced when it last connected. Empty if its version predates
+   * features, and undefined if there has been no connection yet.
    */
   featuresOf(address: string): readonly string[] | undefined {
     return this.context.peers.featuresOf(formatAddress(parseAddress(address)));
   }
 
-  /** As `featuresOf`, for the process that has connected to us and announced mailbox `id`. Undefined while there is none. */
+  /** Like `featuresOf`, for the connected process that announced mailbox `id`. Undefined if there is none. */
   featuresOfMailbox(id: Value): readonly string[] | undefined {
     return this.context.routes.get(id, false)?.features;
   }
 
-  /** Calls `listener` whenever an answer of `featuresOf` may have changed; answers how to stop that. */
+  /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
   onFeaturesChange(listener: () => void): () => void {
     return this.context.peers.subscribe(listener);
   }
 
   /**
-   * Stops: takes no more messages to send, waits until what was sent reliably has arrived, or until nothing gets through for the linger time, then
-   * closes every connection. Messages that have not arrived are counted under `messagesUndelivered` and reported as a warning. May be called
-   * more than once.
+   * Rejects new messages, waits for reliable ones to arrive, and closes every connection. It stops waiting after the
+   * linger time passes without progress. Undelivered messages are counted in `messagesUndelivered` and reported as a
+   * warning. Safe to call more than once.
    */
   close(): Promise<void> {
     if (this.closing === undefined) {
@@ -273,7 +276,7 @@ export class Hub {
     return parseAddress(address);
   }
 
-  /** Is the mailbox `id` at `target` one of ours? Another process may have one with the same id. */
+  /** True if the mailbox is on this hub. The id alone is not enough, because another process may use it too. */
   private isHere(target: string, id: Value): boolean {
     if (this.address !== undefined) return target === this.address;
     if (!this.directory.has(id)) return false;
@@ -288,7 +291,7 @@ export class Hub {
     return channel;
   }
 
-  /** The link by which messages could go on `duplex`. */
+  /** The link that could send on `duplex`. */
   private linkOf(duplex: Duplex): ReliableLink | RelaxedLink | undefined {
     if (duplex.protocol === protocols.relaxed) return this.relaxedLinks.of(duplex);
     return this.reliableLinks.get(duplex.address ?? '');
@@ -304,7 +307,7 @@ export class Hub {
     this.reception.close();
   }
 
-  /** Waits for what was written: as long as anything gets through, and the linger time longer. */
+  /** Waits until all messages are delivered, or the linger time passes without progress. */
   private async linger(): Promise<void> {
     const { clock } = this.environment;
     let [before, sinceMilliseconds] = [Infinity, clock.nowMilliseconds()];
@@ -334,11 +337,11 @@ export class Hub {
   }
 }
 
-/** While it closes, a hub looks this often whether all has arrived, and every so many times asks its peers. */
+/** A closing hub checks for delivery at this interval, and probes its peers every `turnsPerQuestion` checks. */
 const turnMilliseconds = 5;
 const turnsPerQuestion = 50;
 
-/** A hub that listens, if it is to. Rejects with a NetworkError if it cannot. */
+/** Creates a hub, listening if `listenAddress` is set. Rejects with a NetworkError if it cannot listen. */
 export async function startHub(options: HubOptions): Promise<Hub> {
   const hub = new Hub(options);
   await hub.listen();

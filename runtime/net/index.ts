@@ -1,5 +1,9 @@
 /**
- * The network: hubs that carry messages between the mailboxes of processes, and the seams below them.
+ * The network layer carries encoded messages between processes. It knows nothing about sections.
+ *
+ * From the bottom up: a Transport moves bytes, a Wire frames them, a link sends messages, a session receives them, and
+ * a Hub connects these to mailboxes. A new transport implements transport.ts. A new frame goes in protocol.ts and must
+ * be harmless to older versions. The monitor-* files serve the failure detector.
  */
 export { formatAddress, parseAddress } from './address.ts';
 export type { Address } from './address.ts';

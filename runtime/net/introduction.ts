@@ -3,19 +3,19 @@ import type { Value } from '../tla/index.ts';
 import { NetworkError } from './errors.ts';
 
 /**
- * What a process says of itself when a connection opens. Released versions know no introductions. So the text travels where they expect something
- * that only its sender understands: a link's random name (reliable), or the id of a mailbox (relaxed), which nobody has.
+ * The details a process announces when a connection opens. Older versions do not know about introductions, so the text
+ * travels in a field they treat as opaque: a link's random name (reliable), or the id of an unknown mailbox (relaxed).
  */
 export interface Introduction {
-  /** Where the process listens, `host:port`. Empty if it does not listen, or at no address that others could use. */
+  /** The `host:port` the process listens on. Empty if it has no address that peers can dial. */
   readonly address: string;
-  /** Abilities in the words of the host program. */
+  /** Capabilities defined by the host program. */
   readonly features: readonly string[];
 }
 
-/** Introductions have to fit into a handshake's text, beside a random id. */
+/** An introduction and a random id must fit in one handshake field. */
 const limitCharacters = 480;
-/** Features may fill this much of it. */
+/** The part of that limit available for features. */
 const featuresLimitCharacters = 240;
 const featurePattern = /^[\w.:/+-]+$/;
 
@@ -37,28 +37,28 @@ export function checkFeatures(features: readonly string[]): void {
   }
 }
 
-/** `firstWord` identifies what the text stands for; it has no spaces. */
+/** @param firstWord The id that carries the introduction. It must not contain spaces. */
 export function introductionText(firstWord: string, { address, features }: Introduction): string {
   const text = [firstWord, address, ...features].join(' ');
   return text.length <= limitCharacters ? text : [firstWord, '', ...features].join(' ');
 }
 
-/** The introduction in a text of `introductionText`; undefined for texts of released versions, which have one word. */
+/** Parses the output of `introductionText`. Returns undefined for the single word that older versions send. */
 export function readIntroduction(text: string): Introduction | undefined {
   const [, address, ...features] = text.split(' ');
   if (address === undefined || !features.every((feature) => featurePattern.test(feature))) return undefined;
   return { address, features };
 }
 
-/** Begin the ids by which relaxed connections introduce a process. */
+/** Prefixes of the ids that carry introductions on relaxed connections. */
 const idWords = { usual: 'mpcal-ts', urgent: 'mpcal-ts/urgent' } as const;
 
-/** `isUrgent` says what the connection is for. */
+/** @param isUrgent True if the connection carries urgent messages. */
 export function introductionId(introduction: Introduction, isUrgent: boolean): Uint8Array {
   return encodeValue(introductionText(isUrgent ? idWords.urgent : idWords.usual, introduction));
 }
 
-/** Undefined for ids that are none of `introductionId`. */
+/** Returns undefined unless `introductionId` produced the id. */
 export function readIntroductionId(
   id: Value,
 ): { readonly introduction: Introduction; readonly isUrgent: boolean } | undefined {

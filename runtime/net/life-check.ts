@@ -3,13 +3,13 @@ import { frameKinds } from './protocol.ts';
 import type { NetEnvironment, NetTimer } from './transport.ts';
 import type { Wire } from './wire.ts';
 
-/** A busy peer is not a dead one. */
+/** Long enough not to mistake a busy peer for a dead one. */
 const shortestPatienceMilliseconds = 3_000;
 
 /**
- * Asks the receiver of a relaxed link for a sign of life now and then, while anything is sent: the operating system would take messages for a
- * machine that has vanished for many minutes. The question is an empty list of channels. Peers of older versions make nothing of it, so
- * silence proves something only if the peer has answered before.
+ * Periodically probes the receiver of an active relaxed link. Otherwise the OS would keep accepting messages for a
+ * vanished machine for many minutes. The probe is an empty list of channels. Older versions ignore it, so silence
+ * counts only if the peer has replied before.
  */
 export class LifeCheck {
   private readonly environment: NetEnvironment;
@@ -46,7 +46,7 @@ export class LifeCheck {
 
   private ask(wire: Wire): void {
     this.timer = undefined;
-    // While the connection takes nothing, that is watched instead.
+    // The link's watchdog handles a connection that is full.
     if (!wire.hasRoom) return;
     this.hasAsked = true;
     wire.frame.begin();
@@ -55,7 +55,7 @@ export class LifeCheck {
     this.timer = setLongTimer(this.environment.clock, this.patienceMilliseconds, () => {
       this.timer = undefined;
       if (!this.hasAsked || !this.answers) return;
-      // The next one to listen there may be of an older version.
+      // The next process at this address may run an older version.
       this.answers = false;
       this.onSilence();
     });

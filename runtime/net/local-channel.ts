@@ -6,8 +6,8 @@ import type { MessageOrigin, OutgoingChannel } from './mail.ts';
 import type { Deliverer, Place } from './place.ts';
 
 /**
- * A reliable way to a mailbox that is, or will be, on the same hub, without the network: messages wait here while the mailbox does not exist
- * or has all it takes from one sender.
+ * A reliable channel to a mailbox on the same hub, bypassing the network. Messages queue here while the mailbox does
+ * not exist or has reached its per-sender capacity.
  */
 export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
   private readonly place: Place;
@@ -70,7 +70,10 @@ export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
   }
 }
 
-/** A relaxed way to a mailbox of the same hub: what cannot be delivered at once is dropped and counted. */
+/**
+ * A relaxed channel to a mailbox on the same hub. Messages that cannot be delivered immediately are dropped and
+ * counted.
+ */
 export class RelaxedLocalChannel implements OutgoingChannel, Deliverer {
   private readonly place: Place;
 
@@ -83,11 +86,11 @@ export class RelaxedLocalChannel implements OutgoingChannel, Deliverer {
   }
 
   reserve(): void {
-    // Room is never short: what does not fit is dropped.
+    // No reservation is needed, because overflow is dropped.
   }
 
   unreserve(): void {
-    // Nothing was set aside.
+    // Nothing was reserved.
   }
 
   subscribe(): () => void {

@@ -1,17 +1,17 @@
-/** The two ends of a message's way: what a mailbox resource sends through, and what a mailbox gives the network to deliver to. */
+/** The interfaces between mailbox resources and the network, for sending and for receiving. */
 
 /** The sending end of one mailbox of one process. */
 export interface OutgoingChannel {
-  /** False if a message would have to wait outside; whoever has subscribed is then told when there is room. */
+  /** False if the buffer is full. Subscribers are then notified when it has room. */
   hasRoom(): boolean;
-  /** Sets aside room for a message that will be sent or given up; always possible, to let a section that has begun to write go on. */
+  /** Reserves room for a message. Always succeeds, so that a section that has started writing can finish. */
   reserve(bytes: number): void;
   unreserve(bytes: number): void;
-  /** Sends a message that room was reserved for. It must not change any more. */
+  /** Sends a message after `reserve`. The caller must not modify the payload afterwards. */
   send(payload: Uint8Array): void;
-  /** Calls `listener` when there is room again after `hasRoom` was false; answers how to stop that. */
+  /** Calls `listener` when room frees up after `hasRoom` returned false. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
-  /** One of those who opened the channel will not send any more. */
+  /** Signals that one user of the channel has finished sending. */
   leave?(): void;
   /** Opens a connection, unless there is one or the last attempt has just failed. */
   connect?(): void;
@@ -19,13 +19,15 @@ export interface OutgoingChannel {
 
 /** The receiving end: a mailbox of this process. */
 export interface Inbox {
-  /** How much one reliable sender may have waiting here: it is kept from sending more. At least 1. */
+  /** The most unread messages that one reliable sender may have here before it is blocked. At least 1. */
   readonly capacityMessages: number;
   readonly capacityBytes: number;
   /**
-   * Takes a message; `payload` is valid during the call only. With an `origin` the sender has kept within the capacity, and
-   * `origin.consumed` is to be called once when a section has taken the message for good. Without, the mailbox may be full. `invalid`, or an
-   * exception, means that the mailbox cannot work with the message: it is left out, counted and reported.
+   * Accepts a message. `payload` is valid only during the call.
+   *
+   * A message with an `origin` is within its sender's capacity. Call `origin.consumed` once, when the section that
+   * reads it commits. A message without one may find the mailbox full. Return `invalid` or throw to reject a message,
+   * which is then skipped, counted and reported.
    */
   accept(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'invalid';
 }
@@ -40,7 +42,7 @@ export interface Letter {
   readonly origin: MessageOrigin;
 }
 
-/** Room for messages that wait on the sending side: a bound on their number and their bytes, with subscribers to be told of space. */
+/** Tracks the count and size of outgoing messages against their limits, and notifies subscribers when room frees up. */
 export class SendBuffer {
   private readonly limitMessages: number;
   private readonly limitBytes: number;
@@ -60,7 +62,7 @@ export class SendBuffer {
     return false;
   }
 
-  /** True from half full on. */
+  /** True if at least half full. */
   get isPressed(): boolean {
     return this.heldMessages * 2 >= this.limitMessages || this.heldBytes * 2 >= this.limitBytes;
   }

@@ -9,32 +9,32 @@ import { RoundTrips } from './round-trips.ts';
 import { protocols, Wire } from './wire.ts';
 import type { NetContext } from './wire.ts';
 
-/** Body of a watch frame: the monitor takes no large ones. */
+/** The body size of a watch frame. Monitors reject large frames. */
 const watchFrameBytes = 1024;
-/** A new connection takes one round trip to open, one for the preambles and one for the first question. */
+/** A new connection needs one round trip to open, one for the preambles and one for the first poll. */
 const firstRoundTrips = 3;
-/** Node's timers may fire that much early by the clock. */
+/** Node's timers can fire this much early relative to the clock. */
 const timerSlackMilliseconds = 1;
 
 /**
- * Asks one monitor, over a connection that is kept open, which of its nodes are alive. Has no timer: whoever owns it calls `poll` at regular
- * intervals and `expire` when answers should be there.
+ * Polls one monitor over a persistent connection. It has no timer, so its owner calls `poll` periodically and `expire`
+ * when a reply is due.
  */
 export class MonitorClient {
   private readonly context: NetContext;
   private readonly address: Address;
   private readonly watched: { readonly id: Uint8Array; readonly report: (isAlive: boolean) => void }[] = [];
   private wire: Wire | undefined = undefined;
-  /** How many of `watched` the monitor has been told of on this connection. */
+  /** The number of `watched` entries sent on this connection. */
   private told = 0;
   private polls = 0;
-  /** When the first poll was due that there is no answer to; undefined if there is none. */
+  /** The time of the oldest unanswered poll, if any. */
   private waitingSince: number | undefined = undefined;
-  /** When we last dialled or asked, on the present connection. */
+  /** The time of the last dial or poll on the current connection. */
   private busySince = 0;
   private hasAnswered = false;
   private readonly roundTrips = new RoundTrips();
-  /** Whether the connection broke since the last poll and was dialled again at once. */
+  /** True if the connection has broken and been redialled since the last poll. */
   private hasRedialled = false;
   private closed = false;
 
@@ -44,14 +44,14 @@ export class MonitorClient {
     this.address = parseAddress(address);
   }
 
-  /** From the next answer on, `report` is told whether `id` is alive; silence counts as not alive. */
+  /** Calls `report` with the state of `id` after each reply. A missing reply counts as dead. */
   watch(id: Value, report: (isAlive: boolean) => void): void {
     if (this.watched.length >= watchLimit)
       throw new Error(`more than ${watchLimit} nodes watched at one monitor`);
     this.watched.push({ id: encodeValue(id), report });
   }
 
-  /** Asks, unless an earlier question is still open; gives up a connection on which one has been open for `patienceMilliseconds`. */
+  /** Sends a poll unless one is outstanding. Reconnects if that one is older than `patienceMilliseconds`. */
   poll(patienceMilliseconds: number): void {
     if (this.closed) return;
     const now = this.context.environment.clock.nowMilliseconds();
@@ -68,8 +68,8 @@ export class MonitorClient {
   }
 
   /**
-   * Takes the nodes for dead if a question has been open for `timeoutMilliseconds`, or longer if the monitor is known to be farther away than that. Answers
-   * after how many milliseconds to ask again; `Infinity` if there is nothing to wait for.
+   * Reports the nodes as dead if a poll has timed out. The timeout is extended if measured round trips need it. Returns
+   * the delay until the next call is due, or `Infinity` if there is nothing to wait for.
    */
   expire(timeoutMilliseconds: number): number {
     if (this.waitingSince === undefined) return Infinity;
@@ -144,7 +144,7 @@ export class MonitorClient {
 
   private onClosed(): void {
     this.wire = undefined;
-    // A connection that worked may have broken for reasons of its own: one more attempt decides, now and not at the next poll.
+    // A working connection can break while the monitor is fine, so retry once right away before suspecting it.
     if (this.hasAnswered && !this.hasRedialled) {
       this.hasRedialled = true;
       this.waitingSince ??= this.context.environment.clock.nowMilliseconds();

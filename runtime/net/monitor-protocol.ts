@@ -1,9 +1,9 @@
 /**
- * The frames between a failure detector (dials) and a monitor (answers).
+ * The frames between a failure detector, which dials, and a monitor.
  *
- * - watch: any number of mailbox ids, encoded; they are numbered from 0 in the order they were first told
- * - poll: the number of the poll, from 1
- * - states: the number of the poll answered (0 when sent unasked, since a state has changed), then 1 or 0 for each id watched: alive or not
+ * - watch: any number of encoded mailbox ids, numbered from 0 in the order they are sent.
+ * - poll: the poll's number, starting at 1.
+ * - states: the poll's number (0 for an unsolicited update), then 1 (alive) or 0 for each watched id.
  */
 export const monitorFrames = { watch: 1, poll: 2, states: 3 } as const;
 

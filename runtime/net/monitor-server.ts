@@ -12,15 +12,15 @@ import type { NetContext } from './wire.ts';
 
 export interface MonitorServerOptions {
   readonly environment: NetEnvironment;
-  /** Plain TCP unless given. */
+  /** Default: plain TCP. */
   readonly transport?: Transport;
-  /** Connections held at the same time: 1024 unless given. */
+  /** The maximum number of connections. Default: 1,024. */
   readonly connectionLimit?: number;
 }
 
 const handshakeTimeoutMilliseconds = 5_000;
 
-/** Answers failure detectors who ask which of the nodes of this process are alive. */
+/** Replies to failure detectors' polls about the nodes in this process. */
 export class MonitorServer {
   private readonly context: NetContext & { readonly counters: ReturnType<typeof newCounters> };
   private readonly connectionLimit: number;
@@ -40,7 +40,7 @@ export class MonitorServer {
     return this.context.counters;
   }
 
-  /** Where it listens, with the port the system chose; undefined before `listen`. */
+  /** The listening address with the actual port, or undefined before `listen`. */
   get address(): string | undefined {
     return this.listener === undefined ? undefined : formatAddress(this.listener.address);
   }
@@ -52,7 +52,7 @@ export class MonitorServer {
     );
   }
 
-  /** Tells everybody who watches that some state has changed. */
+  /** Pushes the current states to all watchers. */
   announce(): void {
     for (const watcher of this.watchers) watcher.wire.requestFlush();
   }
@@ -92,7 +92,7 @@ export class MonitorServer {
   }
 }
 
-/** One failure detector that asks. */
+/** One connected failure detector. */
 class Watcher {
   readonly wire: Wire;
   private readonly isAlive: (id: Value) => boolean;
@@ -114,7 +114,7 @@ class Watcher {
     return undefined;
   }
 
-  /** The states now, in answer to the latest poll if there was one since the last answer. */
+  /** Sends the current states, with the number of the latest unanswered poll or else 0. */
   answer(): void {
     const { frame } = this.wire;
     frame.begin();

@@ -5,7 +5,7 @@ interface Peer {
   features: readonly string[] | undefined;
 }
 
-/** Introductions of the processes at other addresses, remembered as long as anybody here has to do with them. */
+/** Peers' introductions by address, kept while a link or connection refers to them. */
 export class Peers {
   /** The introduction of this process. */
   own: Introduction;
@@ -17,14 +17,14 @@ export class Peers {
   }
 
   /**
-   * The features that the process at `address` announced when it was last connected: none for a released version, undefined while nothing is
-   * known.
+   * The features that the process at `address` announced when it last connected. Empty for an older version, and
+   * undefined if unknown.
    */
   featuresOf(address: string): readonly string[] | undefined {
     return address === this.own.address ? this.own.features : this.byAddress.get(address)?.features;
   }
 
-  /** Remembers what is noted of `address`, until as many calls of `release`. */
+  /** Keeps the entry for `address` until a matching `release`. */
   hold(address: string): void {
     const peer = this.byAddress.get(address) ?? { holders: 0, features: undefined };
     this.byAddress.set(address, peer);
@@ -40,7 +40,7 @@ export class Peers {
     if (peer.features !== undefined) this.announceChange();
   }
 
-  /** The process at `address` has introduced itself or, if there is no introduction, is of a released version. */
+  /** Records a peer's introduction. Undefined means an older version that sends none. */
   note(address: string, introduction: Introduction | undefined): void {
     const peer = this.byAddress.get(address);
     const features = introduction?.features ?? [];
@@ -49,13 +49,13 @@ export class Peers {
     this.announceChange();
   }
 
-  /** Calls `listener` whenever an answer of `featuresOf` may have changed; answers how to stop that. */
+  /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
   }
 
-  /** Something that `subscribe` tells of has changed. */
+  /** Notifies the subscribers. */
   announceChange(): void {
     for (const listener of [...this.listeners]) listener();
   }

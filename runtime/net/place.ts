@@ -5,11 +5,11 @@ import { NetworkError } from './errors.ts';
 import type { Inbox, Letter, MessageOrigin } from './mail.ts';
 import type { NetEnvironment } from './transport.ts';
 
-/** Somebody who delivers to a mailbox, which may not exist yet, or not any more. */
+/** A sender attached to a mailbox id. The mailbox may not currently exist. */
 export interface Deliverer {
-  /** Called whenever a mailbox is registered at the place or taken away. */
+  /** Called whenever the mailbox is registered or unregistered. */
   inboxChanged(): void;
-  /** Called when there is room again after `Place.room` was less than the mailbox's capacity. */
+  /** Called when room frees up after `Place.roomFor` returned less than the mailbox's capacity. */
   roomMade?(): void;
 }
 
@@ -17,18 +17,18 @@ export interface Deliverer {
 export interface PlaceContext {
   readonly counters: MutableCounters;
   readonly environment: NetEnvironment;
-  /** Bytes of letters kept at `place` have come (or, negative, gone). */
+  /** Reports a change in the bytes held at `place`. */
   noteKept(place: Place, bytes: number): void;
-  /** Nobody may have to do with `place` any more. */
+  /** Reports that `place` may no longer be in use. */
   noteIdle(place: Place): void;
 }
 
-/** Refusals of one mailbox are reported at once, and then at most this often. */
+/** A mailbox's first refusal is reported immediately, and later ones at most this often. */
 const warningIntervalMilliseconds = 60_000;
 
 /**
- * Where the mailbox of one id is, or will be: the way of every message to it ends here. Letters that arrive by reliable ways while there is no
- * mailbox, and those that a closed one had not read, are kept for the next one.
+ * The destination of every message to one mailbox id. It outlives the mailbox. Reliable messages that arrive while
+ * there is no mailbox, or that a closed one left unread, are held for the next one.
  */
 export class Place {
   readonly id: Value;
@@ -37,7 +37,7 @@ export class Place {
   private readonly context: PlaceContext;
   private kept: Letter[] = [];
   private keptBytes = 0;
-  /** Unread letters of senders that are not connected. */
+  /** Unread messages from disconnected senders. */
   private absentMessages = 0;
   private absentBytes = 0;
   private readonly curtailed = new Set<Deliverer>();
@@ -71,8 +71,8 @@ export class Place {
   }
 
   /**
-   * Delivers a message. One that came by a reliable way has an origin: it always finds room. `refused` means that the mailbox cannot work with
-   * it: it is left out.
+   * Delivers a message. A reliable one has an origin and always fits. Returns `refused` if the mailbox rejects it as
+   * invalid.
    */
   deliver(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'refused' | 'gone' {
     if (this.inbox !== undefined) return this.hand(this.inbox, payload, origin);
@@ -85,7 +85,7 @@ export class Place {
     return 'taken';
   }
 
-  /** Takes letters that the mailbox here had when it was closed. */
+  /** Takes back the unread messages of a closed mailbox. */
   takeBack(letters: readonly Letter[]): void {
     for (const letter of letters) {
       if (this.inbox === undefined) this.keep(letter);
@@ -93,7 +93,7 @@ export class Place {
     }
   }
 
-  /** Gives up what is kept: nobody has opened the mailbox again. */
+  /** Discards the messages held for a mailbox that was not reopened. */
   dropKept(): void {
     const letters = this.kept;
     this.forgetKept();
@@ -103,8 +103,8 @@ export class Place {
   }
 
   /**
-   * What one sender may have waiting here. Letters of senders that are gone, or cut off, take room from all others: else each restart of a sender
-   * could fill the mailbox once more.
+   * The capacity available to one sender. Unread messages from disconnected senders count against everyone. Otherwise
+   * each restart of a sender could add another mailbox's worth.
    */
   roomFor(deliverer: Deliverer): { readonly messages: number; readonly bytes: number } {
     if (this.inbox === undefined) return { messages: 0, bytes: 0 };
@@ -116,7 +116,10 @@ export class Place {
     };
   }
 
-  /** A sender has gone and left unread letters behind; or, with negative numbers, has come back, or one of them was read. */
+  /**
+   * Adds the unread messages of a sender that disconnected. The numbers are negative when it reconnects or a message is
+   * read.
+   */
   noteAbsent(messages: number, bytes: number): void {
     this.absentMessages += messages;
     this.absentBytes += bytes;

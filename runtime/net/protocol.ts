@@ -5,16 +5,16 @@ import type { FrameBuilder } from './frames.ts';
 import type { NetEnvironment } from './transport.ts';
 
 /**
- * The frames of mailbox links. Either side of a connection may send messages, if both know introductions: each has a sending half, and a receiving one
- * that answers with acknowledgements and grants. With released versions only the dialling side sends messages.
+ * The frames of mailbox links. If both sides support introductions, each has a sending half and a receiving half, which
+ * replies with acknowledgements and grants. With an older version, only the dialling side sends messages.
  *
- * - hello (reliable, dialling side first): name, session, target, link
- * - welcome (reliable, the answer): link, number of the last message delivered
- * - open: any number of (channel, mailbox id); channels are numbered from 1 by the sender, for one link
- * - data: number of the first message (0 on relaxed links), then any number of (channel, payload); channel 0, without a payload, asks for an
- *   acknowledgement at once
- * - control (reliable): number of the last message delivered, then any number of (channel, limit of messages, limit of bytes), counted from the
- *   beginning of the link
+ * - hello (reliable, dialling side first): name, session, target, link.
+ * - welcome (reliable, the reply): link, number of the last message delivered.
+ * - open: any number of (channel, mailbox id). The sender numbers a link's channels from 1.
+ * - data: number of the first message (0 on relaxed links), then any number of (channel, payload).
+ *   Channel 0 has no payload and requests an immediate acknowledgement.
+ * - control (reliable): number of the last message delivered, then any number of
+ *   (channel, message limit, byte limit). The limits count from the start of the link.
  */
 export const frameKinds = { hello: 1, welcome: 2, open: 3, data: 4, control: 5 } as const;
 
@@ -23,8 +23,8 @@ const textLimitBytes = 512;
 /** Longest encoded mailbox id. */
 export const idLimitBytes = 2 * 1024;
 /**
- * Channels from this number on are for a hub itself: it introduces itself by opening this one, for a mailbox whose id is the introduction. Released
- * versions take that for a mailbox that they do not have, and no message for it follows.
+ * This channel number and higher ones are reserved for the hub. It introduces itself by opening this channel, with the
+ * introduction as the mailbox id. Older versions see an unknown mailbox that never gets a message.
  */
 export const introductionChannel = 2 ** 32;
 /** A message is smaller than the frame limit by at least this. */
@@ -33,16 +33,16 @@ export const dataOverheadBytes = 64;
 export interface Hello {
   /** The sending process: a restarted one keeps its name. */
   readonly name: string;
-  /** Chosen at random when the sending link was made. */
+  /** A random id, chosen when the sending link is created. */
   readonly session: string;
-  /** The address that was dialled: one process may reach another by several, each with a link of its own. */
+  /** The dialled address. A process may reach a peer at several addresses, with one link each. */
   readonly target: string;
-  /** What the receiver called this link at the last handshake; empty at the first. */
+  /** The receiver's id for this link from the last handshake, or empty on the first. */
   readonly link: string;
 }
 
 export interface Welcome {
-  /** Chosen at random when the receiver set up its side; another one than before means that it knows nothing of what was sent before. */
+  /** A random id for the receiver's side. A new id means that the receiver has no record of earlier messages. */
   readonly link: string;
   readonly delivered: number;
 }
@@ -89,7 +89,7 @@ export function randomId(environment: NetEnvironment): string {
   return word() + word();
 }
 
-/** The mailbox id, or undefined for bytes that are no value. */
+/** Decodes a mailbox id, or returns undefined if the bytes are invalid. */
 export function readId(encoded: Uint8Array): Value | undefined {
   try {
     return decodeValue(encoded);

@@ -17,28 +17,28 @@ export interface ReceptionOptions {
   readonly handshakeTimeoutMilliseconds: number;
 }
 
-/** Told of processes that have connected to us and can be answered on the same connection. */
+/** Receives notice of incoming connections that can also carry our messages. */
 export interface CallerListener {
   callerCame(duplex: Duplex): void;
   callerLeft(duplex: Duplex): void;
-  /** A reliable sender has connected, though it may not take messages that way. */
+  /** A reliable sender has connected, though it may not accept messages on that connection. */
   senderCame(name: string): void;
 }
 
 /**
- * Reliable senders remembered. Beyond that, the one that has been disconnected for longest is forgotten: should it come back, it starts anew, as
- * after a restart of this process.
+ * The maximum number of reliable sessions. Beyond it, the one disconnected the longest is evicted. If that sender
+ * returns, it starts over as if this process had restarted.
  */
 const sessionLimit = 65_536;
 
-/** Where a hub takes the messages of other processes: accepts their connections, finds out who they are, and remembers reliable senders. */
+/** The incoming side of a hub. It accepts connections, identifies peers and keeps the sessions of reliable senders. */
 export class Reception {
   private readonly context: HubContext;
   private readonly options: ReceptionOptions;
   private readonly listener: CallerListener;
   private readonly sessions = new Map<string, ReliableSession>();
   private readonly accepted = new Set<Duplex>();
-  /** Of each process that can be answered on connections of its own, the latest of a kind. */
+  /** The latest incoming connection that can carry replies, for each peer and kind of link. */
   private readonly callers = new Map<string, Duplex>();
   private isClosed = false;
 
@@ -70,7 +70,7 @@ export class Reception {
     duplex.wire.start();
   }
 
-  /** Takes what the peer sends, whoever dialled. */
+  /** Starts receiving on a connection, whichever side dialled. */
   receive(duplex: Duplex): void {
     if (duplex.protocol === protocols.relaxed) {
       duplex.wire.clearDeadline();
@@ -85,7 +85,7 @@ export class Reception {
     };
   }
 
-  /** The peer has introduced itself or, if there is no introduction, is of a released version. */
+  /** Records a peer's introduction. Undefined means an older version that sends none. */
   introduced(duplex: Duplex, introduction: Introduction | undefined): void {
     const { peers } = this.context;
     duplex.features = introduction?.features ?? [];
@@ -94,7 +94,7 @@ export class Reception {
       return;
     }
     if (introduction === undefined) return;
-    // Processes on other machines may have the same address from their point of view, such as 127.0.0.1:8001.
+    // A process on another machine may report the same address as a local one, such as 127.0.0.1:8001.
     if (!hasHost(introduction.address, duplex.wire.remoteHost)) return;
     const { address } = introduction;
     duplex.address = address;
@@ -104,7 +104,7 @@ export class Reception {
     this.listener.callerCame(duplex);
   }
 
-  /** The latest connection that the process at `address` has opened and takes messages on. */
+  /** The latest connection from `address` that can carry our messages. */
   callerOf(protocol: Protocol, address: string, isUrgent = false): Duplex | undefined {
     return this.callers.get(callerKey(protocol, address, isUrgent));
   }
@@ -113,7 +113,7 @@ export class Reception {
     this.isClosed = true;
   }
 
-  /** Tells reliable senders what has arrived, and forgets them. */
+  /** Sends final acknowledgements to reliable senders and drops their sessions. */
   takeLeave(): void {
     for (const session of [...this.sessions.values()]) session.close('local');
   }
@@ -142,7 +142,7 @@ export class Reception {
     duplex.wire.clearDeadline();
     known.resume(duplex);
     this.introduced(duplex, readIntroduction(session));
-    // A process that listens is known by its address: if we wait for it, it is there again.
+    // A listening process is named after its address, so a link that is waiting to redial it can retry now.
     this.listener.senderCame(name);
     return undefined;
   }
@@ -154,7 +154,7 @@ export class Reception {
     );
   }
 
-  /** A sender that has taken its leave is forgotten. Others may come back: of these, those that left last stand last. */
+  /** Drops the session if its sender said goodbye. Otherwise moves it to the end of the eviction order. */
   private noteDisconnected(key: string, session: ReliableSession): void {
     if (this.sessions.get(key) !== session) return;
     this.sessions.delete(key);

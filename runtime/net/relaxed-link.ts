@@ -23,10 +23,11 @@ interface Waiting {
 }
 
 /**
- * The sending side of a relaxed link to one process: every message arrives at most once, those that arrive are in order per connection, and
- * a sender never waits. Messages to a process that cannot be reached are dropped at once; while the connection is being opened, or takes
- * nothing, they wait in a bounded queue, which drops its oldest ones when it overflows (protocols that live with loss want the newest).
- * Everything dropped is counted.
+ * The sending side of a relaxed link to one process. Messages arrive at most once, in order per connection, and senders
+ * never block.
+ *
+ * Messages to an unreachable peer are dropped immediately. While the connection is opening or full, they wait in a
+ * bounded queue. Overflow drops the oldest, because loss-tolerant protocols prefer the newest. Every drop is counted.
  */
 export class RelaxedLink {
   private readonly context: HubContext;
@@ -83,7 +84,7 @@ export class RelaxedLink {
     return channel;
   }
 
-  /** The process has opened a connection on which it takes messages. */
+  /** Offers a connection that the peer opened and accepts messages on. */
   offer(duplex: Duplex): void {
     this.dialer.offer(duplex);
   }
@@ -92,7 +93,7 @@ export class RelaxedLink {
     this.dialer.withdraw(duplex);
   }
 
-  /** Hands what waits to the connection, if there is one, and closes it. */
+  /** Flushes the queue to the connection, if there is one, and closes it. */
   close(): void {
     const { wire } = this.dialer;
     if (wire !== undefined) this.flush(wire);
@@ -140,7 +141,7 @@ export class RelaxedLink {
     this.lifeCheck.noteSent(wire);
   }
 
-  /** One frame of messages, after one that tells of the channels they use first. */
+  /** Sends one data frame, preceded by an open frame for any new channels. */
   private sendSome(wire: Wire): void {
     const { frame } = wire;
     const batch: Waiting[] = [];
@@ -178,7 +179,7 @@ export class RelaxedLink {
     this.context.counters.messagesOut += batch.length;
   }
 
-  /** Drops a connection that takes nothing while messages wait. */
+  /** Drops a connection that makes no progress while messages are queued. */
   private watch(): void {
     if (this.watchdog !== undefined) return;
     const before = this.drains;
@@ -213,11 +214,11 @@ export class RelaxedLink {
   }
 }
 
-/** One mailbox at the other end of a relaxed link. It always has room: what does not fit is dropped. */
+/** A mailbox at the other end of a relaxed link. It always has room, because overflow is dropped. */
 class RelaxedChannel implements OutgoingChannel {
   readonly number: number;
   readonly id: Uint8Array;
-  /** The connection that has been told of this channel. */
+  /** The number of the last connection on which this channel was opened. */
   openedOn = 0;
   readonly connect: () => void;
   private readonly enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void;
@@ -243,7 +244,7 @@ class RelaxedChannel implements OutgoingChannel {
   }
 
   unreserve(): void {
-    // Nothing was set aside.
+    // Nothing was reserved.
   }
 
   send(payload: Uint8Array): void {

@@ -18,7 +18,7 @@ export class RelaxedLinks {
     this.context = context;
   }
 
-  /** The link to the process at `target`; `caller` is its own connection, if there is one. */
+  /** The link to the process at `target`. `caller` returns that peer's incoming connection, if any. */
   to(target: Address, limits: LinkLimits, caller: () => Duplex | undefined): RelaxedLink {
     const address = formatAddress(target);
     const key = linkKey(address, limits.isUrgent === true);
@@ -51,7 +51,7 @@ export class RelaxedLinks {
     for (const link of this.byAddress.values()) link.close();
   }
 
-  /** Only one link may send on a connection: that to the address of the peer, if it has any. */
+  /** Only one link may send on a connection. If the peer has an address, it is that address's link. */
   private by(duplex: Duplex, limits: LinkLimits): RelaxedLink {
     const known = this.byCaller.get(duplex) ?? this.of(duplex);
     if (known !== undefined) return known;

@@ -11,16 +11,19 @@ import { frameKinds, idLimitBytes, introductionChannel, readId } from './protoco
 import { channelLimit } from './reliable-session.ts';
 import type { NetTimer } from './transport.ts';
 
-/** A peer that answers the preamble introduces itself in the same moment. One that has not done so after this time, or four round trips, never will. */
+/**
+ * A peer introduces itself right after its preamble. If it has not after this time or four round trips, whichever is
+ * longer, it never will.
+ */
 const introductionMilliseconds = 200;
 
-/** The receiving half of a relaxed connection: what arrives is delivered if the mailbox exists and has room. */
+/** The receiving half of a relaxed connection. It delivers a message if the mailbox exists and has room. */
 export class RelaxedSession implements Half {
   private readonly context: HubContext;
   private readonly duplex: Duplex;
   private readonly channels = new Map<number, RelaxedIncoming>();
   private hasAccepted = false;
-  /** The sender has asked for an answer before, so it understands one. */
+  /** The sender has probed us before, so it understands replies. */
   private hasAsked = false;
   private owesAnswer = false;
   private isIntroduced = false;
@@ -75,7 +78,7 @@ export class RelaxedSession implements Half {
     this.context.introduced(this.duplex, undefined);
   }
 
-  /** Says who we are and which mailboxes we have. */
+  /** Sends our introduction and announces our mailboxes. */
   private introduce(): void {
     const { wire } = this.duplex;
     wire.frame.begin();

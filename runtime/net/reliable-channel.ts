@@ -10,7 +10,7 @@ export class ReliableChannel implements OutgoingChannel {
   private readonly enqueued: (channel: ReliableChannel) => void;
   private readonly left: () => void;
   private readonly queue = new Deque<Uint8Array>();
-  /** How many of the queue are not in the link's order, for want of a grant. */
+  /** The number of queued messages taken out of the link's send order because they lack a grant. */
   private aside = 0;
   private sentMessages = 0;
   private sentBytes = 0;
@@ -75,7 +75,7 @@ export class ReliableChannel implements OutgoingChannel {
     this.aside += 1;
   }
 
-  /** Answers how many messages to put back in order. Limits never shrink. */
+  /** Raises the limits, which never shrink. Returns the number of messages to put back in the send order. */
   grant(limitMessages: number, limitBytes: number): number {
     this.limitMessages = Math.max(this.limitMessages, limitMessages);
     this.limitBytes = Math.max(this.limitBytes, limitBytes);
@@ -84,7 +84,7 @@ export class ReliableChannel implements OutgoingChannel {
     return count;
   }
 
-  /** Gives up what waits here. */
+  /** Discards the queued messages. */
   clear(): void {
     for (let payload = this.queue.shift(); payload !== undefined; payload = this.queue.shift()) {
       this.buffer.remove(payload.length);

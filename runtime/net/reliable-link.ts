@@ -21,7 +21,7 @@ import type { NetTimer } from './transport.ts';
 import { protocols } from './wire.ts';
 import type { Wire } from './wire.ts';
 
-/** For how long what waits for a process that is out of reach is kept once nobody can send to it any more. */
+/** The time that messages for an unreachable peer are kept after the last sender has closed. */
 const forgetUnattendedMilliseconds = 600_000;
 
 interface InFlight {
@@ -30,18 +30,17 @@ interface InFlight {
 }
 
 /**
- * The sending side of a reliable link to one process: every message arrives exactly once, in order per mailbox, whatever happens to the
- * connections that carry it.
+ * The sending side of a reliable link to one process. Every message arrives exactly once, in order per mailbox, even if
+ * connections break.
  *
- * Messages are numbered from 1 as they are first sent and kept until the receiver acknowledges them. After a reconnect the receiver says what
- * the last one was it delivered, and the rest is sent again. A message leaves only if the receiver has granted its mailbox the room, so a
- * mailbox that nobody reads stops neither the others nor grows; what cannot leave waits in the channel's bounded buffer.
+ * Messages are numbered from 1 when first sent, and kept until acknowledged. After a reconnect, the receiver reports
+ * the last one it delivered and the rest are resent. Each message needs a grant for its mailbox, and waits in the
+ * channel's bounded buffer until it has one. So an unread mailbox neither grows nor holds up the others.
  *
- * If the receiver's process has died and started anew, what had been sent to the old one without acknowledgement may or may not have been
- * delivered there; it is not sent to the new one (`messagesLostToRestart`). What had not been sent yet is: no message is ever delivered twice.
+ * If the receiver restarts, its old process may or may not have delivered the unacknowledged messages. To avoid
+ * duplicates they are not resent (`messagesLostToRestart`). Messages not yet sent go to the new process.
  *
- * A peer that owes us anything, an acknowledgement or the room for a message, has to give signs of life. When it is silent for half of the
- * time it may be, it is asked for one.
+ * A peer that owes an acknowledgement or a grant must show that it is alive. It is probed after half the timeout.
  */
 export class ReliableLink {
   private readonly context: HubContext;
@@ -52,15 +51,15 @@ export class ReliableLink {
   private readonly dialer: Dialer;
   private readonly channels = new ValueMap<ReliableChannel>();
   private readonly channelsByNumber: ReliableChannel[] = [];
-  /** Channels the present connection has not been told of. */
+  /** Channels not yet opened on the current connection. */
   private unopened: ReliableChannel[] = [];
-  /** One entry per message that waits and is not known to lack a grant, in the order they were sent in. */
+  /** The send order: one entry per queued message, except those known to lack a grant. */
   private readonly order = new Deque<ReliableChannel>();
   private readonly inFlight = new Deque<InFlight>();
   /** Messages in the buffers of all channels, reservations not counted. */
   private waiting = 0;
   private link = '';
-  /** 1 <= firstUnacknowledged <= nextOnWire <= nextNumber; what lies between the last two is to be sent again. */
+  /** 1 <= firstUnacknowledged <= nextOnWire <= nextNumber. Messages between the last two need resending. */
   private firstUnacknowledged = 1;
   private nextOnWire = 1;
   private nextNumber = 1;
@@ -86,7 +85,7 @@ export class ReliableLink {
     });
   }
 
-  /** The channel to mailbox `id`; its buffer has the size that was asked for first. */
+  /** The channel to mailbox `id`. The first call sets its buffer size. */
   open(id: Value, bufferMessages: number, bufferBytes: number): OutgoingChannel {
     this.users += 1;
     this.dialer.isUnattended = false;
@@ -105,7 +104,7 @@ export class ReliableLink {
     return channel;
   }
 
-  /** Messages written that are not acknowledged, those included that wait for a disk. */
+  /** The number of unacknowledged messages, including those waiting for a sync. */
   get undelivered(): number {
     return this.channelsByNumber.reduce((sum, channel) => sum + channel.buffer.messages, 0);
   }
@@ -114,7 +113,10 @@ export class ReliableLink {
     return this.dialer.wire !== undefined;
   }
 
-  /** Asks the peer to say at once what has arrived and been read. Answers whether bytes have moved since the last call. */
+  /**
+   * Returns true if bytes have moved since the last call. Otherwise asks the peer for an immediate acknowledgement and
+   * grants.
+   */
   askForNews(): boolean {
     const { wire } = this.dialer;
     if (wire === undefined) return false;
@@ -123,7 +125,7 @@ export class ReliableLink {
     return false;
   }
 
-  /** The process has opened a connection on which it takes messages. */
+  /** Offers a connection that the peer opened and accepts messages on. */
   offer(duplex: Duplex): void {
     this.dialer.offer(duplex);
   }
@@ -132,7 +134,7 @@ export class ReliableLink {
     this.dialer.withdraw(duplex);
   }
 
-  /** The process has connected to us, but cannot take messages that way: it is worth trying to reach it. */
+  /** Redials now, because the peer has connected to us but cannot accept messages on that connection. */
   noteAlive(): void {
     this.dialer.hurry();
   }
@@ -146,7 +148,7 @@ export class ReliableLink {
     this.dialer.close(true);
   }
 
-  /** An empty frame of data: nothing is to come, and the receiver may forget us. Older receivers make nothing of it. */
+  /** Says goodbye with an empty data frame, so that the receiver can drop the session. Older receivers ignore it. */
   private takeLeave(wire: Wire): void {
     const { frame } = wire;
     frame.begin();
@@ -175,7 +177,7 @@ export class ReliableLink {
   }
 
   private enqueue(channel: ReliableChannel): void {
-    // Messages that still waited for a disk when the hub closed have been reported as undelivered.
+    // Messages that were waiting for a sync when the hub closed have already been reported as undelivered.
     if (this.closed) return;
     if (this.waiting === 0) this.heardMilliseconds = this.context.environment.clock.nowMilliseconds();
     this.waiting += 1;
@@ -214,7 +216,7 @@ export class ReliableLink {
     return undefined;
   }
 
-  /** The receiver knows nothing of this link. */
+  /** Starts over, because the receiver has no record of this link. */
   private startAnew(link: string): void {
     this.context.counters.messagesLostToRestart += this.inFlight.length;
     this.acknowledge(this.nextNumber - 1);
@@ -280,7 +282,7 @@ export class ReliableLink {
     wire.sendFrame();
   }
 
-  /** Is there a message that may be sent now? Puts those that lack a grant aside. */
+  /** True if a message can be sent now. Sets aside messages that lack a grant. */
   private hasNext(): boolean {
     if (this.nextOnWire < this.nextNumber) return true;
     for (;;) {
@@ -323,7 +325,7 @@ export class ReliableLink {
     wire.sendFrame();
   }
 
-  /** Drops a connection on which nothing is heard while the peer owes us something. */
+  /** Drops the connection if the peer stays silent while it owes an acknowledgement or a grant. */
   private watch(delayMilliseconds: number): void {
     const { clock } = this.context.environment;
     this.watchdog = setLongTimer(clock, delayMilliseconds, () => {
@@ -351,7 +353,7 @@ export class ReliableLink {
     else this.dialer.request();
   }
 
-  /** The process is taken to be gone for good. Should there be one again, it is another one. */
+  /** Gives up on the peer. A later process at its address gets a new session. */
   private forgetPeer(): void {
     const { counters, environment } = this.context;
     const count = this.waiting;
@@ -366,7 +368,7 @@ export class ReliableLink {
   }
 }
 
-/** The error that reports messages given up. */
+/** The error that reports discarded messages. */
 export function undelivered(count: number, target: string, reason: string): NetworkError {
   return new NetworkError(
     'MESSAGES_UNDELIVERED',

@@ -11,7 +11,7 @@ import { buildWelcome, frameKinds, idLimitBytes, readId } from './protocol.ts';
 import type { NetTimer } from './transport.ts';
 import type { Wire } from './wire.ts';
 
-/** An acknowledgement leaves after this many messages or bytes, or after this time, or when asked for. */
+/** An acknowledgement is sent after this many messages, bytes or milliseconds, or on request. */
 const acknowledgeMessages = 128;
 const acknowledgeBytes = 256 * 1024;
 const acknowledgeMilliseconds = 20;
@@ -19,13 +19,13 @@ const acknowledgeMilliseconds = 20;
 export const channelLimit = 4096;
 
 /**
- * The receiving side of a reliable link: what one sender has sent, over all the connections it has used one after the other. Delivers each
- * message once, acknowledges, and grants each mailbox's sender the room that the mailbox's readers make.
+ * The receiving side of a reliable link, which persists across one sender's connections. It delivers each message once,
+ * acknowledges it, and grants more room as readers empty the mailboxes.
  */
 export class ReliableSession implements Half {
-  /** What the sender calls this link; another link of the same sender and target replaces it. */
+  /** The sender's id for this link. A new link with the same sender and target replaces it. */
   readonly session: string;
-  /** What we call it. */
+  /** Our id for this link. */
   readonly link: string;
   private readonly context: HubContext;
   private readonly channels = new Map<number, IncomingChannel>();
@@ -36,14 +36,14 @@ export class ReliableSession implements Half {
   private hasAccepted = false;
   private finished = false;
   private duplex: Duplex | undefined = undefined;
-  /** The sender is to be told something. */
+  /** A control frame is due. */
   private owesControl = false;
   private delivered = 0;
   private acknowledged = 0;
   private bytesSinceAcknowledged = 0;
   private timer: NetTimer | undefined = undefined;
 
-  /** `disconnected` is called when the connection has ended by itself. */
+  /** @param disconnected Called when the connection ends, unless this session dropped it. */
   constructor(
     context: HubContext,
     session: string,
@@ -69,7 +69,7 @@ export class ReliableSession implements Half {
     return this.duplex?.wire;
   }
 
-  /** Goes on with another connection, whose hello has been read. */
+  /** Continues on a new connection, after its hello has been read. */
   resume(duplex: Duplex): void {
     this.leave('superseded');
     const { wire } = duplex;
@@ -102,7 +102,7 @@ export class ReliableSession implements Half {
     this.disconnected(this);
   }
 
-  /** Forgets the link for good. If the cause is `local`, the sender learns what has arrived, and the connection is left to others. */
+  /** Ends the session. For `local`, sends a final acknowledgement and leaves the connection open. */
   close(cause: 'local' | 'superseded'): void {
     if (cause === 'local') this.sendControl();
     else this.leave(cause);
@@ -110,7 +110,7 @@ export class ReliableSession implements Half {
     for (const channel of this.channels.values()) channel.detach();
   }
 
-  /** Drops the present connection. */
+  /** Drops the current connection. */
   private leave(cause: DropCause): void {
     const { duplex } = this;
     if (duplex === undefined) return;
@@ -178,7 +178,7 @@ export class ReliableSession implements Half {
         const channel = this.channels.get(channelNumber);
         if (channel === undefined) return 'malformed';
         if (!channel.hasGrant) return 'creditExceeded';
-        // A message that is refused counts as delivered: it would be refused again.
+        // A refused message counts as delivered, because resending it would not help.
         if (channel.deliver(payload)) this.hasAccepted = true;
         else hasRefused = true;
         this.delivered = number;
@@ -212,13 +212,13 @@ export class ReliableSession implements Half {
     this.bytesSinceAcknowledged = 0;
   }
 
-  /** Channel's: its sender may send more. */
+  /** Schedules a grant for the channel. */
   noteGrant(channel: IncomingChannel): void {
     this.granting.add(channel);
     this.reportSoon();
   }
 
-  /** Channel's: its sender may send a little more, which it is told when it asks. */
+  /** Notes a small gain in room, which is granted only when the sender asks. */
   noteRead(channel: IncomingChannel): void {
     this.read.push(channel);
   }
@@ -247,7 +247,7 @@ export class ReliableSession implements Half {
   }
 }
 
-/** One mailbox as one reliable sender fills it; all counts are from the beginning of the link. */
+/** One reliable sender's channel to one mailbox. All counts run from the start of the link. */
 class IncomingChannel implements Deliverer, MessageOrigin {
   readonly number: number;
   private readonly session: ReliableSession;
@@ -293,7 +293,7 @@ class IncomingChannel implements Deliverer, MessageOrigin {
     this.session.noteGrant(this);
   }
 
-  /** True if the sender is connected: what it has sent, and nobody has read, is accounted for otherwise when it is not. */
+  /** While the sender is disconnected, its unread messages are charged to the mailbox's place. */
   setPresent(isPresent: boolean): void {
     if (this.isPresent === isPresent) return;
     this.isPresent = isPresent;
@@ -323,7 +323,7 @@ class IncomingChannel implements Deliverer, MessageOrigin {
     const { inbox } = this.place;
     if (inbox === undefined) return;
     const { capacityMessages, capacityBytes } = inbox;
-    // Half the capacity at a time: the sender never runs dry while the reader keeps up, and grants stay few.
+    // Granting half the capacity at a time keeps grants rare, and never starves the sender of a reader that keeps up.
     const messages = this.consumedMessages + capacityMessages - this.limitMessages;
     const bytesMore = this.consumedBytes + capacityBytes - this.limitBytes;
     if (messages * 2 >= capacityMessages || bytesMore * 2 >= capacityBytes) {
@@ -334,7 +334,7 @@ class IncomingChannel implements Deliverer, MessageOrigin {
     }
   }
 
-  /** The limits as they are now. Without a mailbox, nothing beyond what was granted before. */
+  /** Returns the updated limits. They do not grow while the mailbox is closed. */
   grant(): { readonly limitMessages: number; readonly limitBytes: number } {
     this.isRead = false;
     const room = this.place.roomFor(this);

@@ -1,7 +1,7 @@
-/** Before anything has been measured, an answer may take this long. */
+/** The estimate before the first sample, and the upper limit. */
 const unknownMilliseconds = 1_000;
 
-/** Estimates how long an answer may take, as TCP does for its retransmissions (RFC 6298). */
+/** Estimates a reply timeout the way TCP estimates its retransmission timeout (RFC 6298). */
 export class RoundTrips {
   private averageMilliseconds = unknownMilliseconds;
   private variationMilliseconds = 0;
@@ -19,7 +19,7 @@ export class RoundTrips {
     this.averageMilliseconds += (milliseconds - this.averageMilliseconds) / 8;
   }
 
-  /** An exchange of `count` questions and answers, one after the other, is overdue after this time. */
+  /** The timeout for `count` consecutive round trips. */
   limitMilliseconds(count: number): number {
     return Math.min(unknownMilliseconds, count * this.averageMilliseconds + 4 * this.variationMilliseconds);
   }

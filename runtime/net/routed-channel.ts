@@ -1,12 +1,13 @@
 import type { OutgoingChannel } from './mail.ts';
 
 /**
- * A relaxed way to a mailbox whose process has connected to us. The way is looked up for each message, since the process may leave and come back.
+ * A relaxed channel to a mailbox whose process has connected to us. The route is looked up for each message, because
+ * the process may reconnect.
  */
 export class RoutedChannel implements OutgoingChannel {
   private readonly findWay: () => OutgoingChannel | undefined;
 
-  /** Without a way, messages are dropped. */
+  /** Messages are dropped while `findWay` returns undefined. */
   constructor(findWay: () => OutgoingChannel | undefined) {
     this.findWay = findWay;
   }
@@ -16,11 +17,11 @@ export class RoutedChannel implements OutgoingChannel {
   }
 
   reserve(): void {
-    // Room is never short: what does not fit is dropped.
+    // No reservation is needed, because overflow is dropped.
   }
 
   unreserve(): void {
-    // Nothing was set aside.
+    // Nothing was reserved.
   }
 
   subscribe(): () => void {

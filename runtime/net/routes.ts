@@ -11,15 +11,15 @@ interface Announced {
 }
 
 /**
- * The ways to mailboxes that have no address of their own. Every process announces its mailboxes on its connections; the way to a mailbox is the connection
- * that announced it last. Nothing is remembered of connections that have ended.
+ * Routes to mailboxes without an address. Every process announces its mailboxes on its connections, and the latest
+ * announcement wins. A connection's routes are removed when it closes.
  */
 export class Routes {
   private readonly usual = new ValueMap<Duplex>();
   private readonly urgent = new ValueMap<Duplex>();
   private readonly announced = new Map<Duplex, Announced>();
 
-  /** A process that has one kind of connection gets all its messages there. */
+  /** Falls back to the other kind of connection if the peer has only one. */
   get(mailbox: Value, isUrgent: boolean): Duplex | undefined {
     const [first, second] = isUrgent ? [this.urgent, this.usual] : [this.usual, this.urgent];
     return first.get(mailbox) ?? second.get(mailbox);
@@ -46,7 +46,7 @@ export class Routes {
     this.forgetWay(duplex, mailbox);
   }
 
-  /** The connection has ended. Answers whether it had announced anything. */
+  /** Removes the routes of a closed connection. Returns true if it had announced any. */
   forget(duplex: Duplex): boolean {
     for (const mailbox of this.announced.get(duplex)?.mailboxes.values() ?? [])
       this.forgetWay(duplex, mailbox);

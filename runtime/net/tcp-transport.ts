@@ -7,16 +7,19 @@ import { NetworkError } from './errors.ts';
 import type { NetworkErrorCode } from './errors.ts';
 import type { Connection, ConnectionHandler, Listener, Transport } from './transport.ts';
 
-/** Bytes in a socket's queue from which on `write` asks to stop. */
+/** `write` returns false once this many bytes are queued. */
 const highWaterBytes = 1024 * 1024;
-/** Longer pieces of memory are handed to the socket part by part: it would not say how much of one has left. Slow lines have to move some parts a second. */
+/**
+ * Larger buffers are written in parts, because a socket does not report progress within one write. Even a slow link
+ * must move a few parts per second.
+ */
 const partBytes = 64 * 1024;
-/** A peer whose machine vanished is noticed by the operating system's probes. */
+/** TCP keep-alive detects a peer whose machine has vanished. */
 const keepAliveMilliseconds = 10_000;
-/** For how long a closed connection may stand still before its last bytes are given up. */
+/** The time a closing connection may stall before its remaining bytes are discarded. */
 const lingerMilliseconds = 2_000;
 
-/** Dialled sockets read into this. Copying out of it costs less than the buffer and the stream that Node would make for each read. */
+/** The shared read buffer of dialled sockets. Copying from it is cheaper than Node's stream and per-read allocation. */
 const readMemory = new ArrayBuffer(64 * 1024);
 
 /** Plain TCP. */
@@ -32,7 +35,7 @@ export const tcpTransport: Transport = {
       server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(address, error)));
       server.listen({ port: address.port, ...(address.host === '' ? {} : { host: address.host }) }, () => {
         server.removeAllListeners('error');
-        // Errors of a listening server concern single connections that could not be accepted (too many open files): the peer dials again.
+        // Later errors are failed accepts, such as too many open files. The peer will dial again.
         server.on('error', () => undefined);
         resolve(new TcpListener(server, address));
       });
@@ -92,7 +95,7 @@ class TcpConnection implements Connection {
   constructor(socket: Socket, accepted: boolean) {
     this.socket = socket;
     this.accepted = accepted;
-    // Between its creation and `start` a socket may fail already; without a listener that would end the process.
+    // A socket can fail before `start`, and an error without a listener would crash the process.
     socket.on('error', () => undefined);
   }
 
@@ -127,7 +130,7 @@ class TcpConnection implements Connection {
       this.feed();
       return this.waitingBytes < highWaterBytes && this.parts.length === 0;
     }
-    // A half-written chunk makes `write` answer false long before the limit; the drain event comes in either case.
+    // A partial write makes the socket return false long before our limit. The drain event fires either way.
     return this.socket.write(bytes) || this.socket.writableLength < highWaterBytes;
   }
 
@@ -139,7 +142,7 @@ class TcpConnection implements Connection {
     return this.partsBytes + this.socket.writableLength;
   }
 
-  /** Gives the socket as much as may stand still without anybody noticing. */
+  /** Keeps the socket's own queue short, so that progress stays measurable. */
   private feed(limitBytes = 2 * partBytes): void {
     while (this.parts.length > 0 && this.socket.writableLength < limitBytes) {
       const part = this.parts.shift() as Uint8Array;

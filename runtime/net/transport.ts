@@ -1,36 +1,36 @@
 import type { Address } from './address.ts';
 
 /**
- * The seam between the protocols and the outside: production gives TCP, simulation a network made of memory with faults, and
- * whoever needs encryption or authentication of peers wraps the one in the other.
+ * The byte transport under the protocols. Production uses TCP, and simulation uses an in-memory network with faults. To
+ * add encryption or authentication, wrap one transport in another.
  */
 export interface Transport {
   /** Accepts connections; rejects with a NetworkError. With port 0 the system picks one. */
   listen(address: Address, onConnection: (connection: Connection) => void): Promise<Listener>;
-  /** Starts to open a connection; how that ends is told to the handler given to `start`. */
+  /** Starts connecting. The handler passed to `start` receives the outcome. */
   connect(address: Address): Connection;
 }
 
 export interface Listener {
-  /** Where it really listens. */
+  /** The address actually bound. */
   readonly address: Address;
-  /** Accepts no more connections; those already accepted live on. */
+  /** Stops accepting connections. Existing ones stay open. */
   close(): Promise<void>;
 }
 
 /** A reliable stream of bytes in both directions, with no message boundaries. */
 export interface Connection {
-  /** Begins to report events; called once, at once after the connection was obtained. */
+  /** Starts reporting events. Called once, immediately after the connection is obtained. */
   start(handler: ConnectionHandler): void;
-  /** Takes bytes, which must not change afterwards. False asks the caller to stop until `onDrain`. */
+  /** Queues bytes, which must not be modified afterwards. Returns false to ask the caller to wait for `onDrain`. */
   write(bytes: Uint8Array): boolean;
-  /** The machine at the other end, as a number (`10.0.0.7`, `::1`). A connection that does not know says nothing. */
+  /** The peer's IP address (`10.0.0.7`, `::1`), if known. */
   readonly remoteHost?: string | undefined;
-  /** Bytes that `write` took and that have not left yet. A connection that does not know says nothing. */
+  /** The number of bytes queued but not yet sent, if known. */
   readonly waitingBytes?: number;
-  /** Writes what was taken so far, then closes. */
+  /** Flushes queued bytes, then closes. */
   end(): void;
-  /** Closes at once; what was not written is lost. `onClose` is not called any more. */
+  /** Closes immediately and discards queued bytes. `onClose` is not called. */
   destroy(): void;
 }
 
@@ -39,13 +39,13 @@ export interface ConnectionHandler {
   onOpen(): void;
   /** `bytes` may be kept. */
   onData(bytes: Uint8Array): void;
-  /** There is room again after a `write` that answered false. */
+  /** There is room again after `write` returned false. */
   onDrain(): void;
-  /** Called last and once: `ended` if the peer closed in peace, `reset` for anything else, a failed dial included. */
+  /** The final event. The cause is `ended` if the peer closed cleanly, and `reset` otherwise, including a failed dial. */
   onClose(cause: 'ended' | 'reset'): void;
 }
 
-/** Time and chance, as the kernel's environment supplies them. */
+/** The part of the kernel's Environment that the network uses. */
 export interface NetEnvironment {
   readonly clock: {
     nowMilliseconds(): number;
@@ -55,7 +55,10 @@ export interface NetEnvironment {
   random(): number;
   /** Runs `action` soon, after pending I/O has been served. */
   defer(action: () => void): void;
-  /** Runs `take`, which handles input from `source`. If the process hears nobody else, what `take` defers follows at once. */
+  /**
+   * Runs `take`, which handles input from `source`. If that is the only active source, actions that `take` defers run
+   * right after it.
+   */
   respond?(source: object, take: () => void): void;
   /** Receives problems that no promise or section can report, such as a refused message. Without it they are dropped. */
   warn?(problem: Error): void;

@@ -4,7 +4,7 @@ import { setLongTimer } from '../timers.ts';
 import { FrameBuilder, FrameDecoder } from './frames.ts';
 import type { Connection, NetEnvironment, NetTimer, Transport } from './transport.ts';
 
-/** What every part of one endpoint of the network shares. */
+/** State shared by all parts of a network endpoint. */
 export interface NetContext {
   readonly environment: NetEnvironment;
   readonly transport: Transport;
@@ -13,44 +13,47 @@ export interface NetContext {
   readonly frameLimitBytes: number;
 }
 
-/** What a connection is used for; stands in the preamble both sides begin with. */
+/** The purpose of a connection, as stated in both sides' preambles. */
 export const protocols = { reliable: 1, relaxed: 2, monitor: 3 } as const;
 export type Protocol = (typeof protocols)[keyof typeof protocols];
 
 const magic = Buffer.from('MPCAL\0', 'latin1');
 const wireVersion = 1;
-export const preambleBytes = magic.length + 2;
+const preambleBytes = magic.length + 2;
 
 /** Largest frame a peer may send before its handshake is over. */
 export const handshakeLimitBytes = 4 * 1024;
 
-/** For how long a peer may pause in the middle of a frame. */
+/** The longest a peer may pause in the middle of a frame. */
 const frameTimeoutMilliseconds = 30_000;
-/** Between two calls of `onProgress`. */
+/** The minimum interval between calls to `onProgress`. */
 const progressMilliseconds = 250;
 
-/** Input in larger pieces is a stream, whose answers should share frames. */
+/** Larger reads indicate bulk traffic, so their replies are batched. */
 const fewBytes = 4 * 1024;
 
 export interface WireHandler {
   /** Both preambles are exchanged. */
   onReady(protocol: Protocol): void;
-  /** A frame has arrived; it is valid during the call only. A cause drops the connection. May throw MalformedBytes. */
+  /**
+   * Handles a frame, which is valid only during the call. Return a cause or throw MalformedBytes to drop the
+   * connection.
+   */
   onFrame(body: Uint8Array): DropCause | undefined;
-  /** A flush was asked for and the connection has room: write what is waiting. */
+  /** Writes pending data. Called after `requestFlush`, once the connection has room. */
   onFlush(): void;
-  /** Part of a frame has arrived, some time after the last whole one: a peer that waits for an answer can be told so. */
+  /** Called while a slow frame is arriving, so that the handler can reassure a peer that expects a reply. */
   onProgress?(): void;
-  /** The connection is gone; called last and once, not after `drop` or `end` by the owner. */
+  /** The final event. Not called after the owner's `drop` or `end`. */
   onClosed(cause: DropCause): void;
 }
 
 /**
- * One connection that carries frames. It checks what arrives down to the frame level, counts, and drops the connection at the first byte
- * that is wrong. It gathers writes: `requestFlush` any number of times in one turn of the event loop leads to one `onFlush`.
+ * A connection that carries frames. It validates and counts incoming frames, and drops the connection at the first
+ * invalid byte. All `requestFlush` calls in one event loop turn produce a single `onFlush`.
  */
 export class Wire {
-  /** What happens is told to; may be replaced when the protocol is known. */
+  /** Receives the events. It may be replaced once the protocol is known. */
   handler: WireHandler;
   readonly frame = new FrameBuilder();
   private readonly connection: Connection;
@@ -79,8 +82,8 @@ export class Wire {
   };
 
   /**
-   * `expected` is the protocol of a dialled connection; undefined takes the one the peer asks for. `onReleased` is called
-   * once when the connection is over, whoever ended it.
+   * @param expected The protocol of a dialled connection. Undefined accepts the one that the peer requests.
+   * @param onReleased Called once when the connection ends, whichever side ended it.
    */
   constructor(
     context: NetContext,
@@ -96,7 +99,7 @@ export class Wire {
     this.onReleased = onReleased;
   }
 
-  /** Begins; events may come during the call. */
+  /** Events may fire during this call. */
   start(): void {
     this.connection.start({
       onOpen: () => this.onOpen(),
@@ -122,19 +125,19 @@ export class Wire {
     return this.connection.remoteHost;
   }
 
-  /** How long the peer took to answer the preamble. */
+  /** The time the peer took to reply to the preamble. */
   get handshakeMilliseconds(): number {
     return this.answeredMilliseconds - this.openedMilliseconds;
   }
 
-  /** True while a write would be taken at once. */
+  /** True while the connection accepts writes without back-pressure. */
   get hasRoom(): boolean {
     return this.room && !this.closed;
   }
 
   /**
-   * Has the peer taken any of the bytes that could not leave at the last call? Then it is alive, though it may be long until it can answer. Bytes
-   * that left at once prove nothing: the operating system takes them for a peer that is dead.
+   * True if the peer has accepted bytes that were stuck at the last call. That shows it is alive, even if it cannot
+   * reply yet. Bytes sent without delay prove nothing, because the OS buffers them even for a dead peer.
    */
   hasMoved(): boolean {
     const { waitingBytes = 0 } = this.connection;
@@ -145,7 +148,7 @@ export class Wire {
     return moved;
   }
 
-  /** Lets the peer send frames of full size; to be called when its handshake was right. */
+  /** Allows full-size frames. Call it after a valid handshake. */
   acceptLargeFrames(): void {
     this.decoder.limitBytes = this.context.frameLimitBytes;
   }
@@ -161,7 +164,7 @@ export class Wire {
     this.deadline = undefined;
   }
 
-  /** Asks for `onFlush` once the present turn is over and there is room. */
+  /** Schedules `onFlush` for the end of the current turn, or for when there is room. */
   requestFlush(): void {
     if (this.flushRequested || this.closed) return;
     this.flushRequested = true;
@@ -176,19 +179,19 @@ export class Wire {
     for (const part of this.frame.finish()) this.write(part);
   }
 
-  /** Closes at once, with no `onClosed`. */
+  /** Closes immediately, without calling `onClosed`. */
   drop(cause: DropCause): void {
     if (this.closed) return;
     this.release(cause);
     this.connection.destroy();
   }
 
-  /** Closes at once, and `onClosed` says so. */
+  /** Closes immediately and calls `onClosed`. */
   fail(cause: DropCause): void {
     this.finish(cause);
   }
 
-  /** Closes after what was written, with no `onClosed`. */
+  /** Flushes and closes, without calling `onClosed`. */
   end(): void {
     if (this.closed) return;
     this.release('local');
@@ -240,7 +243,7 @@ export class Wire {
     this.handler.onProgress();
   }
 
-  /** Drops a connection that stops in the middle of a frame: what has arrived of it takes memory. */
+  /** Drops a connection that stalls mid-frame, because the partial frame holds memory. */
   private watchFrame(): void {
     if (this.closed) return;
     this.noteProgress();
@@ -255,7 +258,7 @@ export class Wire {
     });
   }
 
-  /** Answers what follows the preamble; nothing if the preamble is not complete or not right. */
+  /** Returns the bytes after the preamble, or none if the preamble is incomplete or invalid. */
   private takePreamble(begun: Buffer, bytes: Uint8Array): Uint8Array {
     const missing = preambleBytes - begun.length;
     const preamble = Buffer.concat([begun, bytes.subarray(0, missing)]);
@@ -282,7 +285,7 @@ export class Wire {
     return bytes.subarray(missing);
   }
 
-  /** Answers whether to go on. */
+  /** Returns false to stop decoding. */
   private onBody(body: Uint8Array): boolean {
     this.context.counters.framesIn += 1;
     let fault: DropCause | undefined;

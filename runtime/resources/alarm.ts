@@ -2,8 +2,8 @@ import type { Clock, Timer } from '../kernel/seams.ts';
 import { setLongTimer } from '../timers.ts';
 
 /**
- * One clock timer, set only while somebody waits. To put off what one waits for costs nothing: the timer fires when it was set for, and
- * `action` then finds that it is too early and arms the alarm again.
+ * A single timer that is set only while a section waits. Postponing the deadline is free: the timer fires at the old
+ * time, and `action` sees that it is early and rearms the alarm.
  */
 export class Alarm {
   private readonly clock: Clock;
@@ -16,7 +16,7 @@ export class Alarm {
     this.action = action;
   }
 
-  /** Makes sure that the alarm goes off at `dueMilliseconds` of the clock, or earlier. */
+  /** Ensures that the alarm fires no later than the clock time `dueMilliseconds`. */
   arm(dueMilliseconds: number): void {
     if (dueMilliseconds >= this.dueMilliseconds) return;
     this.timer?.cancel();

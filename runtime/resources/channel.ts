@@ -5,15 +5,15 @@ import { closedError, requireNumber, ResourceError } from './errors.ts';
 import { Fifo } from './fifo.ts';
 
 /**
- * A bounded queue between archetypes of one process: written by some, read by others. A read takes the oldest value, and is blocked when
- * there is none; a write is blocked when the channel is full. What a section writes others see when it commits, and what it took is back
- * if it does not. Nothing leaves the process here, so that a value need not wait for the sync of its section's durable changes: what
- * its readers send waits for that sync.
+ * A bounded queue between archetypes in one process. A read takes the oldest value and blocks if there is none. A write
+ * blocks if the channel is full. Writes become visible on commit, and an abort puts taken values back.
+ *
+ * Values stay inside the process, so they do not wait for a sync. Their readers' output waits for it instead.
  */
 export class Channel extends Resource {
   readonly capacity: number;
   private readonly queue = new Fifo<Value>();
-  /** Values the present section took: those of `queue` first, then its own. */
+  /** The number of values the current section has taken, first from `queue` and then from its own writes. */
   private taken = 0;
   private written: Value[] = [];
   private closed = false;
@@ -44,7 +44,7 @@ export class Channel extends Resource {
     if (this.written.length > 0) this.written = [];
   }
 
-  /** Ends the channel; sections parked on it are woken and fail with RESOURCE_CLOSED. */
+  /** Parked sections wake up and fail with RESOURCE_CLOSED. */
   override close(): Promise<void> {
     if (!this.closed) {
       this.closed = true;

@@ -5,7 +5,7 @@ import type { Value } from '../tla/index.ts';
 import { ResourceError } from './errors.ts';
 import { Fifo } from './fifo.ts';
 
-/** A host program's function for each output value. The next value waits for the promise, if one is returned. */
+/** The host's callback for each output value. If it returns a promise, the next value waits for it. */
 export type Consumer = (value: Value) => unknown;
 
 /** Hands values to a host program's consumer, in order and one at a time, until it fails. */
@@ -19,7 +19,7 @@ export class ConsumerFeed implements Outlet {
   private pushedCount = 0;
   private consumedCount = 0;
 
-  /** @param consumed Called after each value that the consumer is done with. */
+  /** @param consumed Called each time the consumer finishes a value. */
   constructor(consumer: Consumer, consumed: () => void) {
     this.consumer = consumer;
     this.consumed = consumed;

@@ -7,19 +7,19 @@ import { closedError, requireNumber } from './errors.ts';
 
 export interface CustomInChanOptions {
   readonly environment: Environment;
-  /** What a read gives when the interval has gone by without a signal. Default TRUE. */
+  /** The value read when the interval passes without a signal. Default: TRUE. */
   readonly defaultValue?: Value;
   /**
-   * Whether the interval begins anew with every value read, signals included: yes unless given. If not, it begins anew only when it is over: the
-   * default value then comes at its interval, before any signals that wait, however many there are.
+   * If true (the default), every read restarts the interval. If false, the default value arrives once per interval,
+   * ahead of any queued signals.
    */
   readonly signalsRestartInterval?: boolean;
 }
 
 /**
- * An input channel for work that is due at intervals, and at once when somebody signals: a read takes the channel's oldest value, or, if
- * there is none and the interval has gone by since the last successful read (see also `signalsRestartInterval`), gives a default value.
- * Else it is blocked; the section is woken by whichever comes first.
+ * An input channel for work that runs periodically and also on demand. A read takes the oldest signal. If there is none
+ * and the interval has passed since the last read, it returns a default value (see `signalsRestartInterval`). Otherwise
+ * it blocks until either happens.
  */
 export class CustomInChan extends Resource {
   private readonly channel: Resource;
@@ -29,9 +29,9 @@ export class CustomInChan extends Resource {
   private readonly signalsRestartInterval: boolean;
   private readonly alarm: Alarm;
   private lastReadMilliseconds: number;
-  /** The present section has read a value that begins a new interval. */
+  /** The current section has read a value that restarts the interval. */
   private restartsInterval = false;
-  /** A read found nothing since a section last parked or committed: whoever parks next has to be woken when the interval is over. */
+  /** A read has blocked since the last park or commit, so the next section to park needs the alarm. */
   private wasEmpty = false;
   private closed = false;
 
@@ -66,7 +66,7 @@ export class CustomInChan extends Resource {
     this.restartsInterval = false;
   }
 
-  /** The channel stays open: it belongs to whoever made it. */
+  /** Leaves the wrapped channel open, because the caller owns it. */
   override close(): Promise<void> {
     if (!this.closed) {
       this.closed = true;
@@ -116,7 +116,7 @@ export class CustomInChan extends Resource {
 }
 
 /**
- * @param channel Where signals come from: a channel that an archetype writes, or an input channel the host program writes.
+ * @param channel The source of signals: a channel or an input channel.
  * @param timeoutMilliseconds The interval.
  */
 export function newCustomInChan(

@@ -2,19 +2,19 @@ import { statSync, watch } from 'node:fs';
 import type { FSWatcher } from 'node:fs';
 import { join } from 'node:path';
 
-/** LevelDB makes this file when it opens a database, and never touches it again. */
+/** LevelDB creates this file when it opens a database, and never touches it again. */
 const lockFile = 'LOCK';
 
 /**
- * Notices that the directory of an open database is removed, or replaced by another one. LevelDB does not: its files stay open, and what is
- * written to them is lost when the process ends.
+ * Detects that the directory of an open database was removed or replaced. LevelDB does not notice, because its files
+ * stay open. Anything written to them is lost when the process exits.
  */
 export class DirectoryGuard {
   private readonly path: string;
   private readonly inode: number | undefined;
   private watcher: FSWatcher | undefined = undefined;
 
-  /** @param removed Called when the database is no longer in its place, soon after it happens if the system can watch files. */
+  /** @param removed Called soon after the database disappears, if the system can watch files. */
   constructor(directory: string, removed: () => void) {
     this.path = join(directory, lockFile);
     this.inode = this.inodeNow();
@@ -31,7 +31,7 @@ export class DirectoryGuard {
     }
   }
 
-  /** Takes two microseconds: short enough to ask after each write. */
+  /** Takes two microseconds, so it is cheap enough to call after each write. */
   isInPlace(): boolean {
     return this.inodeNow() === this.inode;
   }
@@ -45,7 +45,7 @@ export class DirectoryGuard {
     try {
       return statSync(this.path, { throwIfNoEntry: false })?.ino;
     } catch {
-      // A path that may not be looked at any more says nothing about the files.
+      // An inaccessible path does not mean that the files are gone.
       return this.inode;
     }
   }

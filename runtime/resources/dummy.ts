@@ -3,7 +3,7 @@ import type { Attempt } from '../kernel/resource.ts';
 import { defaultInitValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
-/** Every read, at whatever index, gives one fixed value; what is written is swallowed. It takes no part in sections. */
+/** Returns one fixed value at every index and ignores writes. It takes no part in commits. */
 export class Dummy extends Resource {
   private readonly value: Value;
 
@@ -29,7 +29,7 @@ export class Dummy extends Resource {
   override abort(): void {}
 }
 
-/** @param value What reads give; `defaultInitValue` if left out. */
+/** @param value The result of every read. Default: `defaultInitValue`. */
 export function newDummy(value: Value = defaultInitValue): Dummy {
   return new Dummy(value);
 }

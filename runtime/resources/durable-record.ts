@@ -11,7 +11,7 @@ export interface DurableDomain {
   readonly storage: Storage;
 }
 
-/** The store that a domain is; undefined if only its storage was given. */
+/** The domain as a dependency list, or undefined if it is not a DurableStore. */
 export function storesOf(domain: DurableDomain): readonly DurableStore[] | undefined {
   return domain instanceof DurableStore ? domain.alone : undefined;
 }
@@ -28,8 +28,8 @@ export async function storedEntries(
 }
 
 /**
- * Any name as a part of a storage key: letters, digits and `_` stand for themselves, all else for `%` and its UTF-16 code. So names cannot
- * run into what follows them, and keys are ASCII, which every store puts in the same order.
+ * Escapes a name for use in a storage key. Anything but letters, digits and `_` becomes `%` and its UTF-16 code. A name
+ * then cannot contain a separator, and keys are ASCII, which every store sorts the same way.
  */
 export function escapedName(name: string): string {
   return name.replace(/[^A-Za-z0-9_]/g, (unit) => `%${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
@@ -38,7 +38,7 @@ export function escapedName(name: string): string {
 const formatVersion = 1;
 const headerBytes = 5;
 
-/** A value as it is stored: format version, checksum over key and value, value. */
+/** Encodes a record: the format version, a checksum of key and value, and the value. */
 export function sealRecord(key: string, value: Value): Uint8Array {
   const payload = encodeValue(value);
   const record = Buffer.allocUnsafe(headerBytes + payload.length);
@@ -48,7 +48,7 @@ export function sealRecord(key: string, value: Value): Uint8Array {
   return record;
 }
 
-/** The value of a record; anything but what `sealRecord` made for this key fails with STORAGE_CORRUPT. */
+/** Decodes a record. Throws STORAGE_CORRUPT unless `sealRecord` produced it for this key. */
 export function openRecord(key: string, record: Uint8Array): Value {
   if (record.length < headerBytes) throw corrupt(`the record ${key} is cut off`);
   if (record[0] !== formatVersion) {
@@ -70,14 +70,14 @@ export function corrupt(what: string, options?: ErrorOptions): ResourceError {
   return new ResourceError('STORAGE_CORRUPT', `the stored data is corrupt: ${what}`, options);
 }
 
-/** The key covers the record, so that one found under another's key does not pass. */
+/** The checksum includes the key, so a record under the wrong key is rejected. */
 function checksumOf(key: string, payload: Uint8Array): number {
   return crc32(payload, crc32(key));
 }
 
 const claims = new WeakMap<Storage, Set<string>>();
 
-/** Makes sure that no two open resources keep their state under the same key. Answers how to give the key free. */
+/** Ensures that no two open resources use the same key. Returns a function that releases it. */
 export function claimKey(storage: Storage, key: string, what: string): () => void {
   let claimed = claims.get(storage);
   if (claimed === undefined) {

@@ -3,8 +3,8 @@ import type { Attempt } from '../kernel/resource.ts';
 import type { Value } from '../tla/index.ts';
 
 /**
- * One element of a resource whose elements are no resources of their own, for those who ask by `index`. It has no state: what is read,
- * written, locked and parked on is the holder.
+ * A stateless view of one element, returned by `index` when the elements are not resources themselves. Reads, writes,
+ * locks and parking all go to the holder.
  */
 export class ElementOf extends Resource {
   private readonly holder: Resource;

@@ -1,6 +1,6 @@
 import { numberFault } from '../number-option.ts';
 
-/** Stable codes of resource failures; texts may change, codes do not. */
+/** Stable codes for resource failures. Messages may change, but codes do not. */
 export type ResourceErrorCode =
   /** A read or write of a resource that was closed. */
   | 'RESOURCE_CLOSED'
@@ -8,17 +8,17 @@ export type ResourceErrorCode =
   | 'RESOURCE_PLACEHOLDER'
   /** An index that is outside the domain of a value, or that a map has no resource for. */
   | 'RESOURCE_INDEX_OUTSIDE_DOMAIN'
-  /** A value the resource cannot take, such as an unknown command to a persistent log. */
+  /** A value that the resource does not accept, such as an unknown log command. */
   | 'RESOURCE_BAD_VALUE'
   /** One section writes more than the resource can ever hold. */
   | 'RESOURCE_CAPACITY_EXCEEDED'
   /** The host program's consumer of an output failed. */
   | 'RESOURCE_CONSUMER_FAILED'
-  /** An options object that makes no sense. */
+  /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
   /** A file could not be read or written, or lies outside the directory the resource may use. */
   | 'RESOURCE_FILE'
-  /** What was found on disk is not what was written there. */
+  /** The data on disk differs from what was written. */
   | 'STORAGE_CORRUPT'
   /** The data directory belongs to another server or cluster. */
   | 'STORAGE_IDENTITY_MISMATCH'
@@ -28,10 +28,10 @@ export type ResourceErrorCode =
   | 'STORAGE_UNUSABLE'
   /** The data directory was removed or replaced while it was in use. */
   | 'STORAGE_REMOVED'
-  /** A write to storage failed, or came after one that did, or after the end. */
+  /** A write to storage failed, or was attempted after a failure or after closing. */
   | 'STORAGE_WRITE_FAILED';
 
-/** A resource, or the storage under it, cannot do what it was asked. `code` is stable; `cause` is the error underneath, if any. */
+/** A resource or its storage failed. `code` is stable, and `cause` holds the underlying error, if any. */
 export class ResourceError extends Error {
   readonly code: ResourceErrorCode;
 
@@ -46,7 +46,7 @@ export function closedError(what: string): ResourceError {
   return new ResourceError('RESOURCE_CLOSED', `the ${what} is closed`);
 }
 
-/** Checks a host program's number, such as a capacity or a time-out. */
+/** Validates a numeric option, such as a capacity or timeout. */
 export function requireNumber(name: string, value: unknown, least: number, whole: boolean): void {
   const fault = numberFault(name, value, least, whole);
   if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', fault);

@@ -8,11 +8,11 @@ import { closedError, requireNumber } from './errors.ts';
 
 export interface FailureDetectorOptions {
   readonly environment: NetEnvironment;
-  /** Plain TCP unless given. */
+  /** Default: plain TCP. */
   readonly transport?: Transport;
-  /** Between two polls of a monitor: 200 unless given. */
+  /** The time between polls of a monitor. Default: 200. */
   readonly pullIntervalMilliseconds?: number;
-  /** For how long a monitor may take to answer before its nodes are suspected: 100 unless given. It grows to what distant monitors are seen to need, up to 1,000. */
+  /** The time a monitor has to reply before its nodes are suspected. Default: 100. It adapts to slow links, up to 1,000. */
   readonly timeoutMilliseconds?: number;
 }
 
@@ -20,9 +20,9 @@ export interface FailureDetectorOptions {
 const frameLimitBytes = 64 * 1024;
 
 /**
- * Suspects nodes of having failed, indexed by node id: a read gives TRUE if the node's monitor says that it is not alive, cannot be reached, or
- * does not answer in time. It is not perfect: a slow node is suspected, and not any more once it answers. A node is watched from the first
- * read on, and taken to be alive until there is an answer, or should be one.
+ * A failure detector, indexed by node id. A read returns TRUE if the node's monitor reports it dead, is unreachable, or
+ * replies late. A slow node may be suspected wrongly until it replies. Monitoring starts at the first read, and the
+ * node counts as alive until the first reply or timeout.
  */
 export class FailureDetector extends Resource {
   private readonly monitorAddressOf: (id: Value) => string | undefined;
@@ -55,11 +55,11 @@ export class FailureDetector extends Resource {
   }
 
   override commit(): void {
-    // The elements take part in sections themselves.
+    // Each element commits itself.
   }
 
   override abort(): void {
-    // The elements take part in sections themselves.
+    // Each element aborts itself.
   }
 
   override async close(): Promise<void> {
@@ -108,13 +108,13 @@ export class FailureDetector extends Resource {
     });
   }
 
-  /** For how long a monitor may leave a question open before its connection is made anew. */
+  /** The time a poll may go unanswered before the client reconnects. */
   private get patienceMilliseconds(): number {
     return 5 * Math.max(this.pullIntervalMilliseconds, this.timeoutMilliseconds);
   }
 }
 
-/** What is thought of one node. */
+/** The detector's current verdict on one node. */
 class Suspicion extends Resource {
   private isSuspected = false;
   private closed = false;

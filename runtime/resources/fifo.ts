@@ -1,4 +1,7 @@
-/** A queue with access by position; all operations take constant time, `drop` time in proportion to what it drops. */
+/**
+ * A queue with indexed access. `drop` is linear in the number of items dropped, and other operations take constant
+ * time.
+ */
 export class Fifo<T> {
   private items: (T | undefined)[] = [];
   private first = 0;
@@ -11,7 +14,7 @@ export class Fifo<T> {
     this.items.push(item);
   }
 
-  /** The item at a 0-based position from the head; undefined outside. */
+  /** The item at a 0-based offset from the head, or undefined if it is out of range. */
   at(position: number): T | undefined {
     return this.items[this.first + position];
   }
@@ -22,16 +25,16 @@ export class Fifo<T> {
     return item;
   }
 
-  /** Removes `count` items, at most `length`, at the head. */
+  /** Removes up to `count` items from the head. */
   drop(count: number): void {
     const end = Math.min(this.first + count, this.items.length);
     while (this.first < end) {
-      // Lets go of the item now, although the slot stays for a while.
+      // Release the item for garbage collection. The slot is reclaimed later.
       this.items[this.first] = undefined;
       this.first += 1;
     }
     if (this.first === this.items.length) {
-      // A queue that mostly holds one item keeps its array.
+      // Reuse the array in the common case of a single item.
       if (this.first === 1) this.items.pop();
       else this.items = [];
       this.first = 0;

@@ -5,22 +5,25 @@ import { basename, dirname, join, sep } from 'node:path';
 import { reasonOf } from '../kernel/errors.ts';
 import { ResourceError } from './errors.ts';
 
-/** A file's new content, on disk beside the file and synced, but not yet in its place. */
+/** A file's new content, synced to a temporary file next to it. */
 export interface StagedFile {
-  /** Puts the content in place, durably and in one step. */
+  /** Replaces the file atomically and durably. */
   publish(): void;
   discard(): Promise<void>;
 }
 
-/** What the file system resource does to files: a seam, so that simulation can supply its own. Paths are absolute. */
+/** The file operations behind the file system resource. A simulation can supply its own. Paths are absolute. */
 export interface FileAccess {
   read(path: string): Promise<string>;
   stage(path: string, content: string): Promise<StagedFile>;
-  /** Calls `changed` when the file may have changed, `failed` if that can no longer be told; answers how to stop. */
+  /**
+   * Calls `changed` when the file may have changed, and `failed` if watching fails. Returns a function that stops
+   * watching.
+   */
   watch(path: string, changed: () => void, failed: (error: unknown) => void): () => void;
 }
 
-/** Node's files under `root`, which is created when the first file is written. Symbolic links must not lead out of it. */
+/** Accesses real files under `root`, which is created on the first write. Symbolic links must not point outside it. */
 export function nodeFileAccess(root: string): FileAccess {
   async function requireInside(path: string): Promise<void> {
     const [realRoot, real] = await Promise.all([realpath(root), realpath(path)]);
@@ -81,7 +84,7 @@ export function nodeFileAccess(root: string): FileAccess {
   };
 }
 
-/** The failure of an operation on a file, in words that name the file. */
+/** Wraps a failed file operation in an error that names the file. */
 export function fileError(path: string, attempted: string, error: unknown): ResourceError {
   if (error instanceof ResourceError) return error;
   return new ResourceError('RESOURCE_FILE', `the file ${path} cannot be ${attempted}: ${reasonOf(error)}`, {

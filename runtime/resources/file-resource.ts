@@ -10,28 +10,28 @@ import type { FileAccess, StagedFile } from './file-access.ts';
 import { abbreviated } from './function-value.ts';
 
 /**
- * One file, as a string. A read blocks its section until the content is there. A write is on disk, synced, before its section commits, and
- * takes the file's place in one step when the section's effects are released. A section that has read the file and waits is woken when the
- * file changes, through this resource or otherwise.
+ * One file, as a string. A read blocks until the content is loaded. A write is synced to a temporary file before the
+ * commit, and atomically replaces the file when the section's effects are released. A parked reader wakes when the file
+ * changes, even if another program changed it.
  */
 export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
-  /** What was read from disk; kept until a section that saw it commits, or the file changes. */
+  /** The content read from disk. Cached until a section that read it commits, or the file changes. */
   private content: string | undefined = undefined;
   private loading = false;
-  /** Why the last load failed: for the section that asked for it. */
+  /** The error of the last load, to be thrown in the section that started it. */
   private loadFailure: ResourceError | undefined = undefined;
   private stopWatching: (() => void) | undefined = undefined;
-  /** The present section's content. */
+  /** The content written by the current section. */
   private written: string | undefined = undefined;
   private staged: StagedFile | undefined = undefined;
-  /** Counts the ends of sections, so that a staging that outlives its section is noticed. */
+  /** Counts finished sections, to detect staging that completes after its section has ended. */
   private sections = 0;
-  /** What was committed and is not in place yet. */
+  /** Committed content that has not replaced the file yet. */
   private unpublished: string | undefined = undefined;
   private publishing = 0;
-  /** The file is not what a committed section made it: nothing can be said about it any more. */
+  /** Fails if a committed write could not be published, which leaves the file in an unknown state. */
   private readonly broken = new FailureSignal<ResourceError>();
   private closed = false;
 
@@ -80,7 +80,7 @@ export class FileResource extends Resource implements Outlet {
     return Promise.resolve();
   }
 
-  /** A file is in its place, or has failed to get there, as soon as its section is released. */
+  /** Publishing is synchronous, so it has succeeded or failed by the time the section's effects are released. */
   whenIdle(): Promise<void> {
     return this.broken.failure === undefined ? Promise.resolve() : Promise.reject(this.broken.failure);
   }
@@ -191,7 +191,7 @@ export class FileResource extends Resource implements Outlet {
     if (this.publishing === 0) this.unpublished = undefined;
   }
 
-  /** A temporary file that cannot be removed does no harm but for its space. */
+  /** A leftover temporary file only wastes space, so errors are ignored. */
   private discard(staged: StagedFile): void {
     staged.discard().catch(() => undefined);
   }

@@ -58,9 +58,7 @@ export class FileSystem extends ResourceMap {
   }
 }
 
-/**
- * The files under the directory `root`, each a string. Paths that lead out of it are an error, and so is reading a file that is not there.
- */
+/** The files under `root`, as strings. A path outside `root` is an error, and so is reading a missing file. */
 export function newFileSystem(root: string, access?: FileAccess): FileSystem {
   const absolute = resolve(root);
   return new FileSystem(absolute, access ?? nodeFileAccess(absolute));

@@ -3,19 +3,19 @@ import type { Value } from '../tla/index.ts';
 import { ResourceError } from './errors.ts';
 
 /**
- * Access to the elements of a value that a resource holds. Reads fail as function application does. A write outside the domain is an error
- * too, although EXCEPT would leave the function as it is: a write that changes nothing hides a mistake.
+ * Element access for resources that hold a function. Reads fail like function application. Unlike EXCEPT, a write
+ * outside the domain also fails, because ignoring it would hide a mistake.
  */
 
 const longestText = 200;
 
-/** A value in TLC's notation, cut to what fits in a message. */
+/** A value in TLC's notation, truncated for a message. */
 export function abbreviated(value: Value): string {
   const text = toTlaString(value);
   return text.length <= longestText ? text : `${text.slice(0, longestText)}...`;
 }
 
-/** `holder[i1][i2]...`, from position `from` of `indices` on. */
+/** `holder[i1][i2]...`, starting at `indices[from]`. */
 export function readElementPath(holder: Value, indices: readonly Value[], from: number): Value {
   let value = holder;
   for (let position = from; position < indices.length; position += 1) {
@@ -30,7 +30,7 @@ export function writeElement(holder: Value, index: Value, value: Value): Value {
   return except(holder, index, value);
 }
 
-/** `[holder EXCEPT ![i1][i2]... = value]`, from position `from` of `indices` on. */
+/** `[holder EXCEPT ![i1][i2]... = value]`, starting at `indices[from]`. */
 export function writeElementPath(
   holder: Value,
   indices: readonly Value[],

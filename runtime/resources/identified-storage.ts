@@ -1,9 +1,9 @@
 import type { Storage } from '../kernel/seams.ts';
 
-/** A storage that knows which data it holds, so that others can notice when a process comes back without them. */
+/** A storage whose data has an identity, so that peers can detect a process that restarts without its data. */
 export interface IdentifiedStorage extends Storage {
-  /** A random name of the data. Data that were begun anew have another one, and so has a copy, which may be outdated. */
+  /** A random id for the data. A fresh database gets a new one, and so does a copy, which may be outdated. */
   readonly incarnation: string;
-  /** The incarnation began with no data, with a copy, or with data of a version that had no incarnations. */
+  /** The incarnation started from an empty database, a copy, or data written before incarnations existed. */
   readonly origin: 'empty' | 'copy' | 'upgrade';
 }

@@ -6,8 +6,8 @@ import { ElementOf } from './element.ts';
 import { readElementPath } from './function-value.ts';
 
 /**
- * A value that never changes, such as a part of the configuration. Reads give it, `x[i]` applies it as a function, writes are unsupported.
- * As there is nothing to wait for, it takes no part in sections.
+ * A read-only value, such as a configuration setting. `x[i]` applies it as a function. It never changes, so it takes no
+ * part in commits.
  */
 export class ImmutableResource extends Resource {
   private readonly value: Value;

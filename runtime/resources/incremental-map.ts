@@ -5,11 +5,11 @@ import { closedError } from './errors.ts';
 import { ResourceMap } from './resource-map.ts';
 
 export interface IncrementalMapOptions {
-  /** Whether the resources made may veto a commit or answer asynchronously; the kernel has to know before there are any. Default false. */
+  /** True if the elements may veto or commit asynchronously. The kernel must know this before any exist. Default: false. */
   readonly mayVeto?: boolean;
 }
 
-/** A resource for every index, made when the index is first used. */
+/** Creates a resource for each index on first use. */
 export class IncrementalMap extends ResourceMap {
   private readonly map = new ValueMap<Resource>();
   private readonly make: (index: Value) => Resource;
@@ -39,7 +39,7 @@ export class IncrementalMap extends ResourceMap {
   }
 }
 
-/** A map whose resources `make` makes on first use; they are kept, also when the section that used them first is abandoned. */
+/** A map that calls `make` on the first use of each index. The new resource is kept even if that section aborts. */
 export function newIncrementalMap(
   make: (index: Value) => Resource,
   options: IncrementalMapOptions = {},

@@ -1,4 +1,9 @@
-/** What the reference parameters of archetypes are bound to. See ARCHITECTURE.md, "Resources". */
+/**
+ * The resources that archetypes' reference parameters are bound to. docs/resources.md describes each one.
+ *
+ * A new resource needs a file here, an export below, a test that runs `resourceSuite`, and an entry on that page.
+ * docs/writing-resources.md explains the contract.
+ */
 
 // ---- variables and fixed values
 export { LocalSharedVariable, newLocalSharedVariable } from './local-shared-variable.ts';

@@ -11,11 +11,11 @@ interface WaitingSender {
 }
 
 export interface InputChannelOptions {
-  /** Values the channel holds at most; the host waits beyond that. Default 1024. */
+  /** The maximum number of queued values. Default: 1,024. */
   readonly capacity?: number;
 }
 
-/** Values from the host program to an archetype. A read takes the oldest, and is blocked when there is none. */
+/** Carries values from the host program to an archetype. A read takes the oldest value and blocks if there is none. */
 export class InputChannel extends Resource {
   readonly capacity: number;
   private readonly queue = new Fifo<Value>();
@@ -34,7 +34,7 @@ export class InputChannel extends Resource {
     return this.queue.length;
   }
 
-  /** Host's: adds a value; false, and the value is not taken, if the channel is full. Throws RESOURCE_CLOSED after `close`. */
+  /** Adds a value, or returns false if the channel is full. Throws RESOURCE_CLOSED after `close`. */
   push(value: Value): boolean {
     if (this.closed) throw closedError('input channel');
     if (this.queue.length + this.senders.length >= this.capacity) return false;
@@ -43,7 +43,7 @@ export class InputChannel extends Resource {
     return true;
   }
 
-  /** Host's: adds a value once there is room, in the order of the calls. Rejects with RESOURCE_CLOSED if the channel is closed before. */
+  /** Adds a value once there is room, in call order. Rejects with RESOURCE_CLOSED if the channel closes first. */
   send(value: Value): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.closed) reject(closedError('input channel'));
@@ -64,7 +64,7 @@ export class InputChannel extends Resource {
     this.taken = 0;
   }
 
-  /** Ends the channel; sections parked on it are woken and fail with RESOURCE_CLOSED, waiting senders are refused. */
+  /** Parked sections and waiting senders fail with RESOURCE_CLOSED. */
   override close(): Promise<void> {
     if (!this.closed) {
       this.closed = true;

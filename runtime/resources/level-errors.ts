@@ -1,7 +1,7 @@
 import { reasonOf } from '../kernel/errors.ts';
 import { ResourceError } from './errors.ts';
 
-/** What can be done about a database that lacks data. */
+/** Advice for recovering from lost data. */
 const wayBack =
   'restore the directory from a copy, or, if other processes hold the same data, move it away and start again without it';
 
@@ -22,7 +22,7 @@ export function lockedDatabase(directory: string, reason: string, cause: unknown
   );
 }
 
-/** LevelDB's own reason is in the cause of what `level` reports. */
+/** The `level` package puts LevelDB's own error in `cause`. */
 export function databaseFailure(
   directory: string,
   attempted: 'opened' | 'read',
@@ -33,7 +33,7 @@ export function databaseFailure(
   const code = inner instanceof Error && 'code' in inner ? inner.code : undefined;
   const reason = reasonOf(inner);
   if (code === 'LEVEL_LOCKED') return lockedDatabase(directory, reason, error);
-  // A database that lacks one of its files reports an I/O error, although disk and permissions are fine.
+  // LevelDB reports a missing file as an I/O error, even though the disk and permissions are fine.
   if (code === 'LEVEL_CORRUPTION' || /no such file/i.test(reason)) {
     return corruptDatabase(directory, inner instanceof Error ? inner : new Error(reason));
   }

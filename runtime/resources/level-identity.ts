@@ -4,7 +4,7 @@ import { ResourceError } from './errors.ts';
 import type { IdentifiedStorage } from './identified-storage.ts';
 import { locationOf } from './leveldb/location.ts';
 
-/** Keeps the keys of users apart from the storage's own. */
+/** Separates user keys from the storage's metadata. */
 export const dataPrefix = 'data:';
 const ownerKey = 'meta:identity';
 const incarnationKey = 'meta:incarnation';
@@ -14,8 +14,8 @@ export type Database = Level<string, Uint8Array>;
 type Identity = Pick<IdentifiedStorage, 'incarnation' | 'origin'>;
 
 /**
- * Reads the owner and the incarnation of a database. Writes them into a new one, and gives a copy a new incarnation.
- * @param owner Fails with STORAGE_IDENTITY_MISMATCH if the data are somebody else's; undefined if anybody may use them.
+ * Reads a database's owner and incarnation. Initialises both in a new database, and gives a copy a new incarnation.
+ * @param owner The expected owner, or undefined to accept any. A mismatch throws STORAGE_IDENTITY_MISMATCH.
  */
 export async function identify(
   database: Database,

@@ -21,8 +21,8 @@ const operationsPerTurn = 1_000;
 
 export interface LevelStorageOptions {
   /**
-   * Says whose data this is, such as the cluster's name and the server's number. It is written into a new database; one that has another
-   * identity, or data and no identity, is refused.
+   * Names the owner of the data, such as a cluster and server number. A new database stores it. A database with a
+   * different identity, or with data but no identity, is rejected.
    */
   readonly identity?: string;
 }
@@ -31,14 +31,14 @@ export interface LevelStorageOptions {
 export class LevelStorage implements IdentifiedStorage {
   readonly incarnation: string;
   readonly origin: IdentifiedStorage['origin'];
-  /** A write that a crash interrupted before it was synced, and that was left out when the database was opened. */
+  /** Describes a write that a crash interrupted before its sync, and that was discarded on opening. */
   readonly interrupted: string | undefined;
   private readonly database: Database;
   private readonly directory: string;
   private readonly guard: DirectoryGuard;
   private readonly syncMark: SyncMarkWriter;
   private readonly signal = new FailureSignal<ResourceError>();
-  /** The last write: LevelDB may otherwise perform writes out of order. */
+  /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
   private last: Promise<void> = Promise.resolve();
   private closing: Promise<void> | undefined = undefined;
 
@@ -107,7 +107,7 @@ export class LevelStorage implements IdentifiedStorage {
       isInPlace = this.guard.isInPlace();
       if (isInPlace) this.syncMark.update();
     } catch (error) {
-      // After a failed sync the operating system may have dropped what it could not write: a second try could succeed and mean nothing.
+      // After a failed sync, the OS may have dropped the dirty pages. A retry could then succeed without storing them.
       throw this.signal.fail(
         new ResourceError(
           'STORAGE_WRITE_FAILED',
@@ -116,7 +116,7 @@ export class LevelStorage implements IdentifiedStorage {
         ),
       );
     }
-    // Files that were removed while they are open take every write, and are gone with the process.
+    // Writes to deleted files succeed, but are lost when the process exits.
     if (!isInPlace) throw this.signal.fail(this.removed());
   }
 
@@ -129,13 +129,13 @@ export class LevelStorage implements IdentifiedStorage {
 
   private writeSynced(batch: readonly StorageOperation[]): Promise<void> {
     const [first] = batch;
-    // A server with little to do writes one record at a time, and `put` costs half of what a batch of one does.
+    // A lightly loaded server writes one record at a time, and `put` costs half as much as a batch of one.
     if (batch.length === 1 && first?.kind === 'put')
       return this.database.put(dataPrefix + first.key, first.value, { sync: true });
     return this.writeMany(batch);
   }
 
-  /** Serves the event loop while it hands a large batch to LevelDB. The batch is still one atomic write. */
+  /** Yields to the event loop while passing a large batch to LevelDB. The write is still atomic. */
   private async writeMany(batch: readonly StorageOperation[]): Promise<void> {
     const chained = this.database.batch();
     for (const operation of batch) {
@@ -148,14 +148,17 @@ export class LevelStorage implements IdentifiedStorage {
   }
 }
 
-/** LevelDB orders by UTF-8, we by UTF-16 code unit. */
+/** LevelDB sorts by UTF-8 bytes, but `Storage` promises UTF-16 order. */
 function inKeyOrder(entries: (readonly [string, Uint8Array])[]): (readonly [string, Uint8Array])[] {
   return entries.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
 }
 
 /**
- * Opens, or creates, the LevelDB database in `directory`. Rejects with STORAGE_UNUSABLE if the directory cannot be used, STORAGE_LOCKED if
- * another process uses it, STORAGE_CORRUPT if anything is missing that was stored, STORAGE_IDENTITY_MISMATCH if it is somebody else's.
+ * Opens or creates the LevelDB database in `directory`. Rejects with:
+ * - STORAGE_UNUSABLE if the directory cannot be used;
+ * - STORAGE_LOCKED if another process has it open;
+ * - STORAGE_CORRUPT if stored data is missing or damaged;
+ * - STORAGE_IDENTITY_MISMATCH if it has a different owner.
  */
 export async function openLevelStorage(
   directory: string,
@@ -179,7 +182,7 @@ export async function openLevelStorage(
   }
 }
 
-/** Looks for damage. What another process is writing may look like damage, but does not stay the same. */
+/** Checks for damage. Another process's writes can look like damage, so it counts only if the files stay unchanged. */
 async function inspect(directory: string): Promise<Inspection> {
   for (let attempt = 1; ; attempt += 1) {
     const before = await stateOfFiles(directory);
@@ -203,7 +206,7 @@ async function stateOfFiles(directory: string): Promise<string> {
   return states.join('\n');
 }
 
-/** Loads LevelDB when it is needed: programs without durable resources, bundles of them too, do without its native code. */
+/** Loads LevelDB lazily, so that programs and bundles without durable resources do not need its native code. */
 async function loadLevel(): Promise<typeof Level> {
   try {
     return (await import('level')).Level;

@@ -6,11 +6,11 @@ import { ElementOf } from './element.ts';
 import { readElementPath, writeElement, writeElementPath } from './function-value.ts';
 
 /**
- * A variable shared by archetypes of one process. Holds any value; `x[i]` applies it as a function, `x[i] := e` is EXCEPT. A section sees
- * its own writes at once, others see them when it commits, and sections that are parked on the variable are woken then.
+ * A variable shared by archetypes in one process. `x[i]` applies its value as a function, and `x[i] := e` is EXCEPT. A
+ * section sees its own writes immediately. Its commit publishes them and wakes parked sections.
  */
 export class LocalSharedVariable extends Resource {
-  /** What the present section sees; the same as `committed` while none has written. */
+  /** The value that the current section sees. Equals `committed` until it writes. */
   protected current: Value;
   protected committed: Value;
 
@@ -25,7 +25,7 @@ export class LocalSharedVariable extends Resource {
     return this.committed;
   }
 
-  // The accessors below are the busiest code of a running system: they inline what the base class would dispatch.
+  // These accessors are the hottest code in a running system, so they inline the base class's dispatch.
 
   override read(attempt: Attempt): Value | undefined {
     attempt.touch(this);
@@ -81,7 +81,7 @@ export class LocalSharedVariable extends Resource {
   }
 }
 
-/** A variable shared by the archetypes of this process that are given it. */
+/** Creates a variable that archetypes in this process can share. */
 export function newLocalSharedVariable(initial: Value): LocalSharedVariable {
   return new LocalSharedVariable(initial);
 }

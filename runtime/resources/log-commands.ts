@@ -13,7 +13,7 @@ import type { TlaRecord, TlaTuple, Value } from '../tla/index.ts';
 import { ResourceError } from './errors.ts';
 import { abbreviated } from './function-value.ts';
 
-/** The spec's constants that say what is done to the log. */
+/** The spec's constants for the log commands. */
 export interface LogCommands {
   /** `cmd` of `[cmd |-> LogConcat, entries |-> <<...>>]`: the entries are appended. */
   readonly concat: Value;
@@ -34,7 +34,7 @@ export interface LogState {
   readonly unchanged: number;
 }
 
-/** Fails with RESOURCE_BAD_OPTION if two commands could not be told apart. */
+/** Throws RESOURCE_BAD_OPTION if two commands have the same value. */
 export function checkCommands(commands: LogCommands): void {
   const tags = [commands.concat, commands.pop, commands.drop, commands.reset].filter(
     (tag) => tag !== undefined,
@@ -43,7 +43,7 @@ export function checkCommands(commands: LogCommands): void {
     throw new ResourceError('RESOURCE_BAD_OPTION', 'the commands of a persistent log have to differ');
 }
 
-/** The log after a command; the same object if the command changes nothing, so that no sync is spent on it. */
+/** Applies a command. Returns the same object if nothing changes, which avoids a sync. */
 export function obey(commands: LogCommands, command: Value, log: LogState): LogState {
   const tag = isRecord(command) ? command.get('cmd') : undefined;
   const next = isRecord(command) && tag !== undefined ? changed(commands, tag, command, log) : undefined;

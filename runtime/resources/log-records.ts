@@ -4,29 +4,32 @@ import type { Value } from '../tla/index.ts';
 import { corrupt, openRecord, sealRecord } from './durable-record.ts';
 import type { LogState } from './log-commands.ts';
 
-/** Digits of a position in a key, so that keys order as positions do. */
+/** Positions are padded to this width, so that keys sort numerically. */
 const positionDigits = 16;
-/** A record with more entries would take long to rewrite when the log is cut within it. */
+/** A larger record would be slow to rewrite when the log is truncated inside it. */
 const maximumEntriesPerRecord = 4096;
-/** End of the key under which the number of dropped entries is stored, unless it is 0. It comes after all positions. */
+/** The key suffix for the count of dropped entries, which is stored unless it is 0. It sorts after all positions. */
 const droppedSuffix = 'dropped';
 
 interface LogRecord {
-  /** Position of its first entry: 1 for the first that the log ever had. */
+  /** The position of its first entry, counting from 1 and including dropped entries. */
   readonly first: number;
   readonly count: number;
 }
 
 /**
- * How a log lies on disk: as records of consecutive entries, each under a key that ends in the position of its first entry. A batch adds the
- * entries that are new since the last one as one record, because the cost of a batch is in its keys. A record goes when all its entries are
- * dropped; one that is dropped in part stays as it is.
+ * The disk layout of a log: records of consecutive entries, each keyed by the position of its first entry. A batch
+ * stores its new entries as one record, because its cost depends on the number of keys. A record is deleted only when
+ * all its entries have been dropped.
  */
 export class LogRecords {
   private readonly prefix: string;
-  /** On disk after the batch under way; consecutive, the first with at least one entry that is not dropped. */
+  /**
+   * The records on disk once the current batch is synced. They are consecutive, and the first has at least one live
+   * entry.
+   */
   private readonly records: LogRecord[];
-  /** Entries up to this position are on disk as they are in the log. */
+  /** The disk matches the log up to this position. */
   private kept: number;
   /** The number of dropped entries on disk. */
   private dropped: number;
@@ -39,12 +42,12 @@ export class LogRecords {
     this.dropped = dropped;
   }
 
-  /** Entries beyond `position` were removed, whatever was appended after that. */
+  /** Notes that the log was truncated to `position`, even if it has grown again since. */
   keep(position: number): void {
     this.kept = Math.min(this.kept, position);
   }
 
-  /** Adds to `batch` what brings the disk to `log`. */
+  /** Adds the operations that bring the disk up to date with the log. */
   collect({ entries, dropped }: LogState, batch: WriteBatch): void {
     const stale = new Set<number>();
     let next = this.kept + 1;
@@ -52,7 +55,7 @@ export class LogRecords {
       if (lastPositionOf(last) <= this.kept) break;
       this.records.pop();
       stale.add(last.first);
-      // The log was cut within this record: what is left of it is written again.
+      // The log was truncated inside this record, so rewrite the remainder.
       next = Math.min(next, last.first);
     }
     const firstKept = this.records.findIndex((record) => lastPositionOf(record) > dropped);
@@ -91,8 +94,8 @@ function lastPositionOf(record: LogRecord): number {
 }
 
 /**
- * The log that the entries under `prefix` hold. Fails with STORAGE_CORRUPT unless they are whole records, one after the other from the
- * first entry that was not dropped.
+ * Rebuilds a log from the records under `prefix`. Throws STORAGE_CORRUPT unless they are intact and consecutive from
+ * the first live entry.
  */
 export function recoverLog(
   prefix: string,

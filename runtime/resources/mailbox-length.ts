@@ -8,8 +8,8 @@ import type { LocalMailbox } from './mailboxes-local.ts';
 import type { Mailboxes } from './mailboxes.ts';
 
 /**
- * The lengths of the local mailboxes of a set, indexed by node id: how many messages have arrived that neither an earlier section nor the
- * present one has taken. A section that has read a length is parked on the mailbox itself, and so woken when the length changes.
+ * The number of unread messages in each local mailbox, indexed by node id. Messages taken by the current section do not
+ * count. A reader parks on the mailbox itself, so it wakes when the length changes.
  */
 export class MailboxLength extends Resource {
   private readonly mailboxes: Mailboxes;
@@ -37,11 +37,11 @@ export class MailboxLength extends Resource {
   }
 
   override commit(): void {
-    // The mailboxes take part in sections themselves.
+    // Each mailbox commits itself.
   }
 
   override abort(): void {
-    // The mailboxes take part in sections themselves.
+    // Each mailbox aborts itself.
   }
 
   private mailbox(id: Value): LocalMailbox {

@@ -4,13 +4,13 @@ import type { Value } from '../tla/index.ts';
 import { RemoteMailbox } from './mailboxes-remote.ts';
 import type { SendingRules } from './mailboxes-remote.ts';
 
-/** Mailboxes of processes without an address that are kept at the same time. */
+/** The maximum number of cached mailboxes for processes without an address. */
 const routedLimit = 4096;
 
-/** Opens the way to a mailbox of another process; without an address, by the connection that the process has opened. */
+/** Opens a channel to a remote mailbox. Without an address, it uses the connection that the peer opened. */
 export type OpenWay = (id: Value, address: string | undefined) => OutgoingChannel;
 
-/** The mailboxes of other processes, as one mailbox set writes to them. */
+/** The remote mailboxes that one mailbox set writes to. */
 export class MailboxesElsewhere {
   private readonly hub: Hub;
   private readonly open: OpenWay;
@@ -47,7 +47,7 @@ export class MailboxesElsewhere {
     this.routed.delete(id);
   }
 
-  /** Clients come and go, so their mailboxes are not kept for ever: they hold nothing that could not be made again. */
+  /** Clients come and go, so the cache is bounded. Its mailboxes can always be recreated. */
   private keepRouted(id: Value, mailbox: RemoteMailbox): void {
     if (this.routedCount === routedLimit) {
       this.routed = new ValueMap();

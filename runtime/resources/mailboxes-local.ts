@@ -12,21 +12,20 @@ interface Received {
   readonly value: Value;
   readonly bytes: number;
   readonly origin: MessageOrigin | undefined;
-  /** Of the section that has sent it, if that was recorded. */
+  /** The sending section's clock, if it was recorded. */
   readonly clock?: Clock | undefined;
 }
 
-/** The limits of a mailbox. */
 export interface MailboxCapacity {
   readonly messages: number;
   readonly bytes: number;
 }
 
-/** A mailbox of this process: read by its archetype, filled by the network, and written by whoever writes to a local id. */
+/** A mailbox in this process. Its archetype reads it, and both the network and local sections write to it. */
 export class LocalMailbox extends Resource implements Inbox {
   readonly capacityMessages: number;
   readonly capacityBytes: number;
-  /** For recordings: whoever reads a message knows what its sender knew, not what all who have used the mailbox did. */
+  /** In a recording, a reader depends only on the message's sender, not on every earlier user of the mailbox. */
   readonly carriesClocks = true;
   private readonly dropsOverflow: boolean;
   private readonly isAcceptable: (message: Value) => boolean;
@@ -34,11 +33,11 @@ export class LocalMailbox extends Resource implements Inbox {
   private queue = new Fifo<Received>();
   private queueBytes = 0;
   private readonly registration: Registration;
-  /** Messages the present section took from the queue and, once that was empty, of those it had written itself. */
+  /** The number of messages the current section has taken from the queue, and then from its own writes. */
   private taken = 0;
   private takenOwn = 0;
   private written: Received[] = [];
-  /** Messages committed here whose release is still to come. */
+  /** Local writes that are committed but not yet released. */
   private unreleased = 0;
   private unreleasedBytes = 0;
   private closed = false;
@@ -60,7 +59,10 @@ export class LocalMailbox extends Resource implements Inbox {
     this.registration = hub.register(id, this, addressOf);
   }
 
-  /** Network's; see Inbox. Throws what the host's `isAcceptable` throws, and a TlaCodecError for bytes that are no value. */
+  /**
+   * Called by the network (see Inbox). Throws a TlaCodecError for invalid bytes, and propagates errors from
+   * `isAcceptable`.
+   */
   accept(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'invalid' {
     if (origin === undefined && this.isFull) return 'full';
     const { payload: message, clock } = unsealed(payload);
@@ -121,7 +123,7 @@ export class LocalMailbox extends Resource implements Inbox {
     return own?.value;
   }
 
-  /** Room is asked for once per section: having begun to write, it can write on, whatever the capacity. */
+  /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
   protected override writeValue(value: Value): boolean {
     if (this.closed) throw closedError('mailbox');
     const waiting = this.queue.length + this.unreleased - this.taken;
@@ -160,7 +162,7 @@ export class LocalMailbox extends Resource implements Inbox {
     this.wake();
   }
 
-  /** Leaves what nobody has read to the next mailbox with this id. A section that is committing keeps what it has taken. */
+  /** Passes unread messages to the next mailbox with this id. A committing section keeps the ones it has taken. */
   private handOver(): void {
     const all = this.queue;
     this.queue = new Fifo();

@@ -8,7 +8,7 @@ import { sealed } from '../tracing/index.ts';
 import type { Clock, Witness } from '../tracing/index.ts';
 import { closedError } from './errors.ts';
 
-/** Questions that a remote mailbox asks of its set when a section commits. */
+/** Callbacks into the mailbox set, used when a section commits. */
 export interface SendingRules {
   /** The process with mailbox `id` is known to understand messages with clocks. */
   readonly readsClocks: (id: Value) => boolean;
@@ -16,7 +16,7 @@ export interface SendingRules {
   readonly skipsDisk: (() => boolean) | undefined;
 }
 
-/** A mailbox of another process: what is written leaves when the section's durable changes are synced. It cannot be read. */
+/** A write-only mailbox in another process. Messages are sent once the section's durable changes are synced. */
 export class RemoteMailbox extends Resource {
   private readonly id: Value;
   private readonly channel: OutgoingChannel;
@@ -86,7 +86,7 @@ export class RemoteMailbox extends Resource {
     return Promise.resolve();
   }
 
-  /** Room is asked for once per section: having begun to write, it can write on, whatever the capacity. */
+  /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
   protected override writeValue(value: Value): boolean {
     if (this.closed) throw closedError('mailbox');
     const { hub } = this;
@@ -95,7 +95,7 @@ export class RemoteMailbox extends Resource {
       throw new NetworkError('CLOSED', message);
     }
     if (this.written.length === 0 && !this.channel.hasRoom()) return false;
-    // Encoding here and not at the commit lets a value that cannot be sent fail in the section that writes it.
+    // Encode now rather than on commit, so that an unsendable value fails at the write.
     const payload = encodeValue(value);
     if (payload.length > hub.messageLimitBytes) {
       throw new NetworkError(

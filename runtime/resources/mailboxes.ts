@@ -12,69 +12,76 @@ import type { OpenWay } from './mailboxes-elsewhere.ts';
 import type { RemoteMailbox } from './mailboxes-remote.ts';
 
 export interface MailboxesOptions {
-  /** Carries the messages; shared by any number of mailbox sets, and not closed with them. */
+  /** Carries the messages. Any number of mailbox sets can share a hub, and closing a set leaves it open. */
   readonly hub: Hub;
-  /** The ids whose mailboxes are in this process; each may be local to one mailbox set of a hub, among those with the same `name`. */
+  /** The ids of the mailboxes in this process. Sets with the same hub and `name` cannot share a local id. */
   readonly local: readonly Value[];
   /**
-   * Tells this set from others whose ids are the same, such as requests to servers and replies to clients that are both counted from 1. All
-   * processes must give a set the same name, or none.
+   * Distinguishes sets that use the same ids, such as servers and clients that are both numbered from 1. Every process
+   * must use the same name for a set.
    */
   readonly name?: string;
-  /** The address of the hub that has mailbox `id`, `host:port`; undefined for an id that nobody has. Asked once per id; see `readdress`. */
+  /**
+   * Returns the `host:port` of the hub with mailbox `id`, or undefined for an unknown id. Called once per id (see
+   * `readdress`).
+   */
   readonly addressOf: (id: Value) => string | undefined;
   /**
-   * Relaxed mailboxes: ids without an address belong to processes that connect to us, such as clients. Messages to them return on the connection that has
-   * announced the mailbox last. Those to a process that is not connected are dropped and counted under `messagesDroppedNoRoute`. Unless given,
-   * a write to an id without an address fails with UNKNOWN_MAILBOX.
+   * Relaxed mailboxes only. Treats ids without an address as clients that connect to us. A message to one uses the
+   * connection that last announced its mailbox. If there is none, it is dropped and counted in
+   * `messagesDroppedNoRoute`. By default, writing to an id without an address fails with UNKNOWN_MAILBOX.
    *
    *     const net = newRelaxedMailboxes({ hub, local: [1], addressOf: serverAddress, replyRoutes: true });
    */
   readonly replyRoutes?: boolean;
   /**
-   * Messages a local mailbox holds: 1,024 unless given. For TCP mailboxes, each sending process may fill that much and is then kept from
-   * sending; relaxed ones drop what arrives beyond it, whoever sent it.
+   * The capacity of a local mailbox in messages. Default: 1,024. TCP mailboxes apply it per sending process, and block
+   * that sender. Relaxed mailboxes apply it to the total, and drop the excess.
    */
   readonly receiveChanSize?: number;
-  /** Messages to one remote mailbox that may wait on this side, before a writer is blocked or, relaxed, the oldest are dropped: as many. */
-  readonly sendChanSize?: number;
   /**
-   * Bytes at which a local mailbox is full, whatever the number of messages: 16 MiB unless given. As with `receiveChanSize`, each process that
-   * sends to a TCP mailbox has that much. One message may overrun it, so that a message of any size arrives.
+   * The send buffer for one remote mailbox, in messages. When it is full, TCP mailboxes block and relaxed ones drop the
+   * oldest. Default: `receiveChanSize`.
    */
+  readonly sendChanSize?: number;
+  /** Like `receiveChanSize`, in bytes. Default: 16 MiB. One message may exceed it, so that large messages still arrive. */
   readonly receiveChanBytes?: number;
-  /** Bytes to one remote mailbox that may wait on this side: as many. */
+  /** Like `sendChanSize`, in bytes. Default: `receiveChanBytes`. */
   readonly sendChanBytes?: number;
   /**
-   * Relaxed mailboxes: whether a message must not wait for others, as the heartbeats of a leader that sends large values over a slow line. Urgent messages
-   * travel on a connection of their own, so they may overtake others, and others them.
+   * Relaxed mailboxes only. Selects messages that must not queue behind others, such as heartbeats on a slow link. They
+   * use a separate connection, so they are not ordered relative to other messages.
    *
    *     isUrgent: (message) => fieldOf(message, 'mtype') === 'heartbeat'
    */
   readonly isUrgent?: (message: Value) => boolean;
   /**
-   * While this answers true, urgent messages do not wait for the disk either. Give it only if they promise nothing that a crash could take back.
+   * While this returns true, urgent messages do not wait for a sync either. Use it only if they promise nothing that a
+   * crash could undo.
    */
   readonly urgentSkipsDisk?: () => boolean;
   /**
-   * Whether the archetypes of this process can work with a message; all are taken unless given. If it answers false or throws, the message is
-   * left out, counted under `messagesRefused` and reported as a warning; the others arrive. A connection that brings nothing else is dropped.
+   * Validates incoming messages. If it returns false or throws, the message is skipped, counted in `messagesRefused`
+   * and reported as a warning. A connection that delivers only invalid messages is dropped. Default: accept all.
    */
   readonly isAcceptable?: (message: Value) => boolean;
-  /** From dialling a process to the end of the handshake: 2,000 unless given. The first to write to a process decides for its link. */
+  /**
+   * The time allowed to connect and finish the handshake. Default: 2,000. The first set to write to a peer fixes it for
+   * that link.
+   */
   readonly dialTimeoutMilliseconds?: number;
-  /** For how long a peer may take no bytes, or acknowledge none, before its connection is made anew: 10,000 unless given. */
+  /** The time a peer may go without accepting or acknowledging bytes before we reconnect. Default: 10,000. */
   readonly writeTimeoutMilliseconds?: number;
   /**
-   * TCP mailboxes: for how long a process may be out of reach before it is forgotten, and the messages that wait for it are given up: for ever
-   * unless given, and ten minutes once the set is closed. For servers that answer clients who come and go.
+   * TCP mailboxes only. The time a peer may be unreachable before its queued messages are discarded. Set it on servers
+   * whose clients come and go. Default: no limit, or ten minutes once the set is closed.
    */
   readonly forgetAfterMilliseconds?: number;
 }
 
 /**
- * The mailboxes of a system, indexed by node id: those of this process are read, in the order of arrival; all can be written. What a section
- * writes leaves when its durable changes, and those of the sections before it, are synced.
+ * A system's mailboxes, indexed by node id. Any of them can be written, and local ones can be read in arrival order. A
+ * message is sent once the durable changes of its section and all earlier ones are synced.
  */
 export class Mailboxes extends Resource {
   private readonly options: MailboxesOptions;
@@ -82,7 +89,7 @@ export class Mailboxes extends Resource {
   private readonly locals = new ValueMap<LocalMailbox>();
   private readonly usual: MailboxesElsewhere;
   private readonly urgent: MailboxesElsewhere;
-  /** Writers that wait have to learn that nothing leaves any more. */
+  /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
   private closed = false;
 
@@ -149,8 +156,8 @@ export class Mailboxes extends Resource {
   }
 
   /**
-   * What the process with mailbox `id` is able to do: the `features` of its hub, as they were announced when it was last connected. None if it is of a
-   * released version that knows no features; undefined while nothing is known, since nobody has written to it, nor has it to us.
+   * The `features` that the process with mailbox `id` announced when it last connected. Empty if its version predates
+   * features, and undefined if there has been no connection yet.
    */
   featuresOf(id: Value): readonly string[] | undefined {
     const { hub, addressOf } = this.options;
@@ -165,26 +172,29 @@ export class Mailboxes extends Resource {
     if (this.locals.get(id) === undefined) (this.usual.get(id) ?? this.openRemote(id, this.usual)).connect();
   }
 
-  /** Asks `addressOf` again before the next message to `id`. Messages that were sent before go to the old address. */
+  /** Calls `addressOf` again before the next message to `id`. Earlier messages still go to the old address. */
   readdress(id: Value): void {
     this.usual.forget(id);
     this.urgent.forget(id);
   }
 
-  /** Calls `listener` whenever an answer of `featuresOf` may have changed; answers how to stop that. */
+  /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
   onFeaturesChange(listener: () => void): () => void {
     return this.options.hub.onFeaturesChange(listener);
   }
 
   override commit(): void {
-    // The mailboxes take part in sections themselves.
+    // Each mailbox commits itself.
   }
 
   override abort(): void {
-    // The mailboxes take part in sections themselves.
+    // Each mailbox aborts itself.
   }
 
-  /** Takes the local mailboxes off the hub; reads and writes fail with RESOURCE_CLOSED from now on. What was committed still leaves. */
+  /**
+   * Unregisters the local mailboxes. Later reads and writes fail with RESOURCE_CLOSED, but committed messages are still
+   * sent.
+   */
   override async close(): Promise<void> {
     this.closed = true;
     this.unsubscribe();
@@ -227,16 +237,17 @@ export class Mailboxes extends Resource {
 }
 
 /**
- * Mailboxes that lose nothing: messages from one process to one mailbox arrive exactly once and in order, across reconnects; a writer is blocked
- * while the buffers on the way are full. A process that dies takes the contents of its mailboxes, and what was under way to it, along.
+ * Reliable mailboxes. Messages from one process to one mailbox arrive exactly once and in order, even across
+ * reconnects. Writers block while the buffers are full. A crash loses the process's mailbox contents and the messages
+ * in flight to it.
  */
 export function newTcpMailboxes(options: MailboxesOptions): Mailboxes {
   return new Mailboxes(options, false);
 }
 
 /**
- * Mailboxes whose writers never wait: messages arrive at most once, those to a process that cannot be reached and those that find no room
- * are dropped and counted by the hub.
+ * Mailboxes whose writers never block. Messages arrive at most once. If the receiver is unreachable or full, the hub
+ * drops and counts them.
  */
 export function newRelaxedMailboxes(options: MailboxesOptions): Mailboxes {
   return new Mailboxes(options, true);

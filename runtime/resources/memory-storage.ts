@@ -9,8 +9,8 @@ interface HeldWrite {
 }
 
 /**
- * A simulated disk. What is written is durable at once, or, between `holdSyncs` and `releaseSyncs`, when it is let go; a crash loses what is
- * held then. For tests and simulation.
+ * A simulated disk for tests. Writes are durable immediately, unless `holdSyncs` delays them until `releaseSyncs`. A
+ * crash loses the held writes.
  */
 export class MemoryStorage implements IdentifiedStorage {
   readonly incarnation: string;
@@ -23,8 +23,8 @@ export class MemoryStorage implements IdentifiedStorage {
   private synced = 0;
 
   /**
-   * @param disk What was stored before.
-   * @param incarnation To be given by simulations, which must not depend on chance.
+   * @param disk The initial contents.
+   * @param incarnation Random by default. Pass one to keep a simulation deterministic.
    */
   constructor(
     disk: Map<string, Uint8Array> = new Map<string, Uint8Array>(),
@@ -39,7 +39,7 @@ export class MemoryStorage implements IdentifiedStorage {
     return this.synced;
   }
 
-  /** Number of batches that are written and wait for their sync. */
+  /** The number of batches waiting for a sync. */
   get heldBatches(): number {
     return this.held.length;
   }
@@ -52,7 +52,7 @@ export class MemoryStorage implements IdentifiedStorage {
   }
 
   write(batch: readonly StorageOperation[]): Promise<void> {
-    // A process that has crashed does not learn what became of its writes.
+    // A crashed process never learns the outcome of its writes.
     if (this.state === 'crashed') return new Promise(() => {});
     if (this.state !== 'open') return Promise.reject(this.unusable());
     if (this.nextFailure !== undefined) {
@@ -76,7 +76,7 @@ export class MemoryStorage implements IdentifiedStorage {
     return Promise.resolve();
   }
 
-  /** The next write fails with `error`, and all later ones fail too, as nothing is known of the disk any more. */
+  /** Fails the next write with `error`. All later writes fail too, as they do on a real storage. */
   failNextWrite(error: Error = new Error('simulated write error')): void {
     this.nextFailure = error;
   }
@@ -86,7 +86,7 @@ export class MemoryStorage implements IdentifiedStorage {
     this.holding = true;
   }
 
-  /** Syncs the oldest `count` of the held writes; all of them, and those to come, if it is left out. */
+  /** Syncs the oldest `count` held writes. Without `count`, syncs them all and stops holding. */
   releaseSyncs(count?: number): void {
     const released = this.held.splice(0, count ?? this.held.length);
     if (count === undefined) this.holding = false;
@@ -97,8 +97,8 @@ export class MemoryStorage implements IdentifiedStorage {
   }
 
   /**
-   * The process dies: writes that are held are lost, and their promises never settle.
-   * @param reached How many of the held writes had reached the disk all the same, although nobody was told; the oldest ones.
+   * Simulates a crash. Held writes are lost, and their promises never settle.
+   * @param reached The number of held writes, oldest first, that reached the disk unacknowledged.
    * @returns The storage as the restarted process finds it.
    */
   crash(reached = 0): MemoryStorage {
@@ -123,7 +123,7 @@ export class MemoryStorage implements IdentifiedStorage {
   }
 }
 
-/** @param incarnation To be given by simulations, which must not depend on chance. */
+/** @param incarnation Random by default. Pass one to keep a simulation deterministic. */
 export function newMemoryStorage(incarnation?: string): MemoryStorage {
   return new MemoryStorage(undefined, incarnation);
 }

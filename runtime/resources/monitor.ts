@@ -4,8 +4,8 @@ import { ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
 /**
- * Tells the failure detectors of other processes which nodes of this process are alive. Every process runs one, at an address of its own, so
- * that it answers however busy the mailboxes are. A node that was never registered is not alive.
+ * Reports to remote failure detectors which nodes in this process are alive. Each process runs one on a separate
+ * address, so that busy mailboxes do not delay its replies. An unregistered node counts as dead.
  */
 export class Monitor {
   private readonly server: MonitorServer;
@@ -21,7 +21,7 @@ export class Monitor {
     return this.server.listen(address);
   }
 
-  /** Where it listens, `host:port`, with the port the system chose. */
+  /** The `host:port` it listens on, with the actual port if 0 was requested. */
   get address(): string | undefined {
     return this.server.address;
   }
@@ -34,22 +34,22 @@ export class Monitor {
     return this.alive.get(id) === true;
   }
 
-  /** The archetype of node `id` runs from now on. */
+  /** Marks a node as alive. */
   register(id: Value): void {
     this.mark(id, true);
   }
 
-  /** It has crashed. */
+  /** Marks a node as crashed. */
   markFailed(id: Value): void {
     this.mark(id, false);
   }
 
-  /** It has come to its end: nothing is to be expected of it any more than of one that crashed. */
+  /** Marks a node as finished. Detectors treat it like a crashed one. */
   markFinished(id: Value): void {
     this.mark(id, false);
   }
 
-  /** Registers node `id` for as long as `run`, the promise of its context, is not settled; answers the same promise. */
+  /** Marks node `id` as alive until `run`, its context's promise, settles. Passes on the outcome of `run`. */
   async watch<T>(id: Value, run: Promise<T>): Promise<T> {
     this.register(id);
     try {
@@ -62,7 +62,7 @@ export class Monitor {
     }
   }
 
-  /** Stops answering: to others, everything here is dead. */
+  /** Stops replying, so that detectors suspect every node in this process. */
   close(): Promise<void> {
     return this.server.close();
   }

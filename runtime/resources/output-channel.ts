@@ -12,26 +12,31 @@ interface Receiver {
 }
 
 export interface OutputChannelOptions {
-  /** Values that are written and not yet consumed, at most; writes are blocked beyond that. Default 1024. */
+  /** The maximum number of unconsumed values. Further writes block. Default: 1,024. */
   readonly capacity?: number;
   /**
-   * Called with each value, in order, one at a time: the next one waits for the promise, if one is returned. `run()` of the contexts that
-   * write the channel resolves when the consumer is done with their values; if it fails, they fail with RESOURCE_CONSUMER_FAILED, and so
-   * do later writes. It may stop or close a context, but not wait for its `run()`. Without a consumer the host calls `receive`.
+   * Called with each value in order. If it returns a promise, the next value waits for it. Without a consumer, the host
+   * calls `receive`.
+   *
+   * A writing context's `run()` waits for the consumer. So the consumer may stop or close that context, but must not
+   * await its `run()`. If the consumer fails, those contexts and later writes fail with RESOURCE_CONSUMER_FAILED.
    */
   readonly consumer?: Consumer;
 }
 
-/** Values from an archetype to the host program. They come out, in order, once all that their sections made durable is synced. */
+/**
+ * Carries values from an archetype to the host program. They arrive in order, once their sections' durable changes are
+ * synced.
+ */
 export class OutputChannel extends Resource {
   readonly capacity: number;
   private readonly feed: ConsumerFeed | undefined;
   private written: Value[] = [];
-  /** Committed values that are not consumed: those that wait for a sync, those that have arrived, and the one the consumer is busy with. */
+  /** The number of committed values that are waiting for a sync, queued, or being consumed. */
   private outstanding = 0;
   private readonly arrived = new Fifo<Value>();
   private readonly receivers = new Fifo<Receiver>();
-  /** Why values that were committed can never come out. */
+  /** The failure that lost committed values, if any. */
   private lossCause: Error | undefined = undefined;
   private closed = false;
 
@@ -41,13 +46,14 @@ export class OutputChannel extends Resource {
     requireNumber('the capacity of an output channel', this.capacity, 1, true);
     if (options.consumer === undefined) return;
     this.feed = new ConsumerFeed(options.consumer, () => this.consumed());
-    // Sections that wait for room would wait for ever.
+    // Otherwise sections blocked on a full channel would wait forever.
     this.feed.onFailure(() => this.wake());
   }
 
   /**
-   * Host's: the next value, when it is there. After `close` it gives what is left and then rejects with RESOURCE_CLOSED. It rejects with the
-   * cause if a value that was written can never come out, such as a DurabilityError. Not for channels with a consumer.
+   * Waits for the next value. After `close`, returns the remaining values and then rejects with RESOURCE_CLOSED. If a
+   * committed value is lost, rejects with the cause, such as a DurabilityError. Not available if the channel has a
+   * consumer.
    */
   receive(): Promise<Value> {
     if (this.feed !== undefined) {
@@ -82,7 +88,7 @@ export class OutputChannel extends Resource {
     if (this.written.length > 0) this.written = [];
   }
 
-  /** Ends the channel: writes fail with RESOURCE_CLOSED; what was committed before still comes out. */
+  /** Later writes fail with RESOURCE_CLOSED, but committed values are still delivered. */
   override close(): Promise<void> {
     if (!this.closed) {
       this.closed = true;
@@ -124,7 +130,7 @@ export class OutputChannel extends Resource {
     this.wake();
   }
 
-  /** Those that wait would miss values without knowing. */
+  /** Rejects the waiting receivers, which would otherwise silently miss values. */
   private lose(count: number, cause: Error): void {
     this.outstanding -= count;
     this.lossCause ??= cause;

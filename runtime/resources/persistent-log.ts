@@ -13,8 +13,8 @@ import { recoverLog } from './log-records.ts';
 import type { LogRecords } from './log-records.ts';
 
 /**
- * Raft's log: a sequence that survives the process. Reads give the sequence or, at an index, an entry; writes are commands (see
- * LogCommands). Each batch of the durability domain stores what changed since the last one, whatever the length of the log.
+ * A durable sequence, such as Raft's log. A read returns the sequence or one entry. Writes are commands (see
+ * LogCommands). Each batch stores only the changes, however long the log is.
  */
 export class PersistentLog extends Resource implements DurableParticipant {
   private readonly commands: LogCommands;
@@ -46,7 +46,7 @@ export class PersistentLog extends Resource implements DurableParticipant {
     return this.committed.entries;
   }
 
-  /** The number of entries dropped from the beginning so far, as committed: `value` begins with entry `dropped + 1`. */
+  /** The committed count of entries dropped from the front. `value` starts with entry `dropped + 1`. */
   get dropped(): number {
     return this.committed.dropped;
   }
@@ -115,9 +115,8 @@ export class PersistentLog extends Resource implements DurableParticipant {
 }
 
 /**
- * Opens the persistent log `name` of a durability domain, with the entries that were made durable under that name.
- * Rejects with STORAGE_CORRUPT if what is stored there is not a whole log.
- * @param name Any text; each open log of a domain has its own.
+ * Opens a persistent log and recovers its entries. Rejects with STORAGE_CORRUPT if the stored log is damaged.
+ * @param name Any string that is unique among the domain's open logs.
  */
 export async function newPersistentLog(
   name: string,

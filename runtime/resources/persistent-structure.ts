@@ -10,14 +10,14 @@ import { recoverStructure } from './structure-records.ts';
 import type { StructureRecords } from './structure-records.ts';
 
 /**
- * A shared variable that survives the process, for a large value of which little changes at a time, such as a snapshot of a database. Each
- * batch stores the elements that have changed, at any depth of functions and records. Otherwise like PersistentValue.
+ * Like PersistentValue, for a large value that changes a little at a time, such as a database snapshot. Each batch
+ * stores only the changed elements, at any depth of functions and records.
  */
 export class PersistentStructure extends LocalSharedVariable implements DurableParticipant {
   private readonly records: StructureRecords;
   private readonly domain: DurableDomain;
   private readonly giveFree: () => void;
-  /** The value the disk has, or will have once the batch under way is synced. */
+  /** The value on disk once the current batch is synced. */
   private stored: Value | undefined;
 
   constructor(
@@ -49,7 +49,7 @@ export class PersistentStructure extends LocalSharedVariable implements DurableP
     let edit = changes.next();
     if (edit === undefined) this.current = this.committed;
     for (; edit !== undefined; edit = changes.next()) {
-      // A value that cannot be stored fails the section that wrote it. Strings and numbers always can.
+      // An unencodable value must fail the section that wrote it. Primitives need no check.
       if (typeof edit.key === 'object') encodeValue(edit.key);
       if (typeof edit.value === 'object') encodeValue(edit.value);
     }
@@ -75,9 +75,9 @@ export class PersistentStructure extends LocalSharedVariable implements DurableP
 }
 
 /**
- * Opens the persistent structure `name` of a durability domain: what was last made durable under that name, or `initial`.
- * Rejects with STORAGE_CORRUPT if what is stored there cannot be trusted.
- * @param name Any text; each open structure of a domain has its own.
+ * Opens a persistent structure with its last durable value, or `initial` if there is none. Rejects with STORAGE_CORRUPT
+ * if the stored value is damaged.
+ * @param name Any string that is unique among the domain's open structures.
  */
 export async function newPersistentStructure(
   name: string,

@@ -15,16 +15,16 @@ import type { DurableDomain } from './durable-record.ts';
 import { LocalSharedVariable } from './local-shared-variable.ts';
 
 /**
- * A shared variable that survives the process: each committed value becomes durable with the next batch of its durability domain, before
- * anything that its section sends leaves the process.
+ * A shared variable that survives restarts. A committed value is synced with the domain's next batch, before any output
+ * of its section leaves the process.
  */
 export class PersistentValue extends LocalSharedVariable implements DurableParticipant {
   private readonly key: string;
   private readonly domain: DurableDomain;
   private readonly giveFree: () => void;
-  /** The value the disk has, or will have once the batch under way is synced. */
+  /** The value on disk once the current batch is synced. */
   private stored: Value | undefined;
-  /** The present section's value, encoded; a value that cannot be stored fails the section that wrote it. */
+  /** The current section's value, encoded before the commit so that an unencodable value fails that section. */
   private encoded: Uint8Array | undefined = undefined;
   private committedBytes: Uint8Array | undefined = undefined;
 
@@ -86,9 +86,9 @@ export class PersistentValue extends LocalSharedVariable implements DurableParti
 }
 
 /**
- * Opens the persistent value `name` of a durability domain: what was last made durable under that name, or `initial`.
- * Rejects with STORAGE_CORRUPT if what is stored there cannot be trusted.
- * @param name Any text; each open value of a domain has its own.
+ * Opens a persistent value with its last durable value, or `initial` if there is none. Rejects with STORAGE_CORRUPT if
+ * the stored value is damaged.
+ * @param name Any string that is unique among the domain's open values.
  */
 export async function newPersistentValue(
   name: string,

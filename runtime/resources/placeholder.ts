@@ -3,7 +3,7 @@ import type { Attempt } from '../kernel/resource.ts';
 import type { Value } from '../tla/index.ts';
 import { ResourceError } from './errors.ts';
 
-/** Stands for a parameter that a program is sure never to use; any use is an error that names it. */
+/** Fills a parameter that the program never uses. Any access throws an error that names the parameter. */
 export class Placeholder extends Resource {
   private readonly parameter: string;
 
@@ -36,7 +36,7 @@ export class Placeholder extends Resource {
   }
 }
 
-/** @param parameter The parameter's name as the spec has it, for the message. */
+/** @param parameter The parameter's name in the spec, for the error message. */
 export function newPlaceholder(parameter: string): Placeholder {
   return new Placeholder(parameter);
 }

@@ -3,16 +3,16 @@ import type { Attempt } from '../kernel/resource.ts';
 import type { Value } from '../tla/index.ts';
 
 /**
- * The common part of resources that are nothing but their elements. Only the elements take part in sections; with more indices than one,
- * the rest goes to the element as it is, so that an element may be a variable that holds a function, or a map again.
+ * A base class for maps of resources. Only the elements take part in commits. The first index selects an element, and
+ * the rest are passed on to it. So an element can be another map, or a variable that holds a function.
  */
 export abstract class ResourceMap extends Resource {
   private closing: Promise<void> | undefined = undefined;
 
-  /** Implementor's: the elements there are. */
+  /** The elements that exist so far. */
   protected abstract elements(): Iterable<Resource>;
 
-  /** Implementor's: never blocked. */
+  /** Must not block. */
   abstract override index(index: Value, attempt: Attempt): Resource;
 
   override innerResources(): Iterable<Resource> {
@@ -45,7 +45,7 @@ export abstract class ResourceMap extends Resource {
 
   override abort(): void {}
 
-  /** Closes every element, also when one fails to close; rejects with the first failure. */
+  /** Closes every element, even if some fail. Rejects with the first failure. */
   override close(): Promise<void> {
     this.closing ??= this.closeElements();
     return this.closing;

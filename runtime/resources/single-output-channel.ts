@@ -3,7 +3,7 @@ import type { Attempt, CommitScope } from '../kernel/resource.ts';
 import type { Value } from '../tla/index.ts';
 import { closedError } from './errors.ts';
 
-/** Takes one value, for the host program that waits for an archetype's result. A second write fails with RESOURCE_CLOSED. */
+/** Carries a single result to the host program. A second write fails with RESOURCE_CLOSED. */
 export class SingleOutputChannel extends Resource {
   private written: Value | undefined = undefined;
   private committed = false;
@@ -18,13 +18,13 @@ export class SingleOutputChannel extends Resource {
       this.resolve = resolve;
       this.reject = reject;
     });
-    // A host that never asks for the value is not at fault when there is none.
+    // Avoid an unhandled rejection if the host never calls `receive`.
     this.outcome.catch(() => {});
   }
 
   /**
-   * Host's: the value, once its section is durable; rejects with RESOURCE_CLOSED if the channel is closed without one, and with the cause if
-   * the value can never come out, such as a DurabilityError.
+   * Resolves with the value once its section is durable. Rejects with RESOURCE_CLOSED if the channel closes without
+   * one. If the value is lost, rejects with the cause, such as a DurabilityError.
    */
   receive(): Promise<Value> {
     return this.outcome;

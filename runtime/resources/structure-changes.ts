@@ -3,22 +3,22 @@ import type { TlaFunctionLike, Value } from '../tla/index.ts';
 import { changesBetween } from '../tla/function-changes.ts';
 import type { NextChange } from '../tla/function-changes.ts';
 
-/** A function or record is stored element by element if it takes more bytes than this; all else is stored whole. */
+/** A function or record larger than this is stored element by element. Everything else is stored whole. */
 const largestWholeBytes = 1024;
 const bytesPerValue = 8;
 
-/** The keys that lead to an element. The first leads from nowhere to the value itself. */
+/** The keys that lead to an element. The first is `rootKey`, which selects the whole value. */
 export type Path = readonly Value[];
 export const rootKey: Value = 0;
 
-/** One step that brings a stored value to another. */
+/** A change to one element of a stored value. */
 export interface Edit {
-  /** The function that has the element; the same array for edits of one function that follow each other. */
+  /** The path of the enclosing function. Consecutive edits to one function share the array. */
   readonly path: Path;
   readonly key: Value;
   /** The element's value; undefined if it was removed. */
   readonly value: Value | undefined;
-  /** Roughly, for a value that is stored whole. */
+  /** The estimated size of a value that is stored whole. */
   readonly bytes: number;
 }
 
@@ -27,7 +27,7 @@ interface Frame {
   readonly next: NextChange;
 }
 
-/** Edits that lead from one value to another, inner functions included. Finding them takes time for what differs, not for what is shared. */
+/** Yields the edits that turn one value into another, including nested functions. Shared parts are skipped at no cost. */
 export class StructureChanges {
   /** The functions that are being compared, the outermost first. */
   private readonly frames: Frame[] = [];
@@ -37,7 +37,7 @@ export class StructureChanges {
     this.inOrder = inOrder;
   }
 
-  /** @param before Undefined if there is nothing yet. */
+  /** @param before Undefined if nothing is stored yet. */
   static between(before: Value | undefined, after: Value): StructureChanges {
     const changes = new StructureChanges(true);
     let change = before === after ? undefined : { key: rootKey, before, after };
@@ -53,9 +53,9 @@ export class StructureChanges {
   }
 
   /**
-   * The elements of a value that come after an element, as edits that say again what is stored. They neither remove an element nor empty a
-   * function, so that they do no harm to what was stored before.
-   * @param after Path of the element; empty for all elements.
+   * Yields edits that restate a value's elements. They never remove an element or empty a function, so they are safe to
+   * apply on top of earlier records.
+   * @param after Start after the element at this path. If it is empty, copy all elements.
    */
   static copying(value: Value, after: Path): StructureChanges {
     const copy = new StructureChanges(false);
@@ -104,7 +104,7 @@ function storedByElement(value: Value): TlaFunctionLike | undefined {
   return bytesOf(value) > largestWholeBytes ? value.evaluated() : undefined;
 }
 
-/** Roughly the bytes that a value takes. Stops counting in functions soon after the limit for those that are stored whole. */
+/** Estimates a value's size. Inside a function, stops counting soon after `largestWholeBytes`. */
 export function bytesOf(value: Value): number {
   if (typeof value === 'string') return bytesPerValue + value.length;
   if (typeof value !== 'object') return bytesPerValue;

@@ -12,19 +12,19 @@ interface Slot {
 }
 
 /**
- * A function that is being put together. Copies of its elements come in order, so that most elements need no map, which would take most of
- * the time that loading takes.
+ * A function being rebuilt from records. Copied elements arrive in key order, so most go into arrays. Putting them in a
+ * map would dominate the load time.
  */
 export class DraftFunction {
   /** Elements in order, undefined where one was removed. */
   private readonly keys: Value[] = [];
   private readonly contents: (Content | undefined)[] = [];
-  /** Position that was found last. */
+  /** The index of the last lookup. */
   private position = 0;
   /** Elements that were added out of order. */
   private readonly others = new ValueMap<Slot>();
 
-  /** Sets an element to what a copy of the whole function says. */
+  /** Sets an element that comes from a full copy of the function. */
   copy(key: Value, value: Value): void {
     const last = this.keys.at(-1);
     if (last !== undefined && compare(last, key) >= 0) this.set(key, value);
@@ -45,7 +45,7 @@ export class DraftFunction {
     else this.others.delete(key);
   }
 
-  /** The function at a key, to be changed. It is empty if there is none yet. */
+  /** The nested draft at a key. Creates an empty one if there is none. */
   inner(key: Value): DraftFunction {
     const content = this.find(key) ? this.contents[this.position] : this.others.get(key)?.content;
     if (content instanceof DraftFunction) return content;
@@ -81,12 +81,12 @@ export class DraftFunction {
     }
     for (const { key, content } of others.slice(next)) add(key, content);
     const result = canonicalFunction(keys, values);
-    // Made now, so that the first section that changes a large function does not have to wait for it.
+    // Build the tree now, so that the first section to update a large function is not delayed.
     if (result instanceof TlaFunction && result.size > ARRAY_LIMIT) void result.tree;
     return result;
   }
 
-  /** Moves to the position of a key in order; false if it is not there. Keys after the last one found are found the quickest. */
+  /** Moves to a key in the sorted array, and returns false if it is absent. Gallops forward from the last lookup. */
   private find(key: Value): boolean {
     const { keys } = this;
     let low = this.position;
@@ -107,7 +107,7 @@ export class DraftFunction {
   }
 }
 
-/** A value that is put together from edits, in the order in which they were stored. */
+/** Rebuilds a value by applying edits in the order they were stored. */
 export class StructureDraft {
   private readonly root = new DraftFunction();
 
@@ -118,7 +118,7 @@ export class StructureDraft {
     return holder;
   }
 
-  /** Undefined if the edits do not lead to one value. */
+  /** Returns undefined unless the edits produce exactly one root value. */
   finish(): Value | undefined {
     const all = this.root.value();
     return isFunctionLike(all) && all.size === 1 ? all.get(rootKey) : undefined;

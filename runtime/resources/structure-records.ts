@@ -8,16 +8,16 @@ import { StructureDraft } from './structure-draft.ts';
 import type { DraftFunction } from './structure-draft.ts';
 
 const numberDigits = 16;
-/** Edits of one function are stored in groups of at most this many; longer tuples are slow to make. */
+/** The maximum number of edits in a group. Longer tuples are slow to build. */
 const largestGroup = 64;
-/** The value is copied when its records take more than this times the bytes of one copy, and `copyAfterBytes` more. */
+/** A copy starts when the records exceed `copyFactor * valueBytes + copyAfterBytes`. */
 const copyFactor = 1.5;
 /** Bytes that are copied for each byte of changes. */
 const copiedPerChanged = 2;
-/** Of keys and headers. */
+/** The estimated overhead of a record's key and header. */
 const bytesPerRecord = 128;
 
-/** Smaller in tests. */
+/** Tests use smaller sizes. */
 export interface RecordSizes {
   readonly fullRecordBytes: number;
   readonly copyAfterBytes: number;
@@ -26,16 +26,19 @@ export interface RecordSizes {
 
 const usualSizes: RecordSizes = { fullRecordBytes: 1 << 15, copyAfterBytes: 1 << 13, deletedPerBatch: 256 };
 
-/** What a record says of all records. That of the last one counts. Bytes are estimates, all of one kind. */
+/**
+ * Bookkeeping for the whole structure. Every record has a header, and the last one is authoritative. Sizes are
+ * estimates on a common scale.
+ */
 interface Header {
-  /** Number of the record with which to start. Those before it wait to be deleted. */
+  /** The first record that recovery needs. Earlier ones are awaiting deletion. */
   start: number;
-  /** Bytes of the records from there on, and of the last complete copy. */
+  /** The size of the records since `start`, and of the last complete copy. */
   storedBytes: number;
   valueBytes: number;
-  /** The copy that is being made: the number of its first record, or 0 if there is none. */
+  /** The first record of the copy in progress, or 0 if there is none. */
   copyStart: number;
-  /** Bytes of the records from there on, and of the elements copied. */
+  /** The size of the records since `copyStart`, and of the elements copied so far. */
   bytesSinceCopyStart: number;
   copiedBytes: number;
   /** Path of the last element that was copied. */
@@ -43,9 +46,11 @@ interface Header {
 }
 
 /**
- * A large value on disk: numbered records of edits, which lead to the value when they are applied in order. Each batch adds what has changed.
- * From time to time all elements are copied, some with each batch, and then the records before the copy are deleted: so disk use and the
- * time for recovery depend on the size of the value, and the cost of a batch on its changes.
+ * The disk layout of a large value: numbered records of edits, which rebuild the value when applied in order. Each
+ * batch appends its changes.
+ *
+ * Periodically all elements are copied, a few per batch, and the records before the copy are deleted. So disk use and
+ * recovery time depend on the size of the value, while the cost of a batch depends only on its changes.
  */
 export class StructureRecords {
   private readonly prefix: string;
@@ -58,7 +63,10 @@ export class StructureRecords {
   private copied: Edit[] = [];
   private pendingBytes = 0;
 
-  /** @param oldest Number of the first record on disk; `next` is that of the next to be written. */
+  /**
+   * @param oldest The number of the first record on disk.
+   * @param next The number of the next record to write.
+   */
   constructor(prefix: string, header: Header, oldest: number, next: number, sizes: RecordSizes) {
     this.prefix = prefix;
     this.sizes = sizes;
@@ -67,10 +75,10 @@ export class StructureRecords {
     this.next = next;
   }
 
-  /** Adds to `batch` what brings the disk from one value to another. Pauses after each full record. */
+  /** Adds the operations that change the stored value from `before` to `after`. Yields after each full record. */
   *collect(before: Value | undefined, after: Value, batch: WriteBatch): Generator<void, void> {
     const { header, next: firstAdded } = this;
-    // What is stored first is as good as a copy.
+    // The first write counts as a complete copy.
     const isFirst = before === undefined;
     const changes = isFirst ? StructureChanges.copying(after, []) : StructureChanges.between(before, after);
     let edit = changes.next();
@@ -94,7 +102,7 @@ export class StructureRecords {
     for (; this.oldest < end; this.oldest += 1) batch.delete(keyOf(this.prefix, this.oldest));
   }
 
-  /** Copies about so many bytes of elements, and ends the copy when there are no more. */
+  /** Copies about `bytes` of elements, and finishes the copy if none remain. */
   private *copy(value: Value, bytes: number, batch: WriteBatch): Generator<void, void> {
     const { header } = this;
     const elements = StructureChanges.copying(value, header.copied);
@@ -116,7 +124,7 @@ export class StructureRecords {
     }
   }
 
-  /** True if a record was full and is in the batch now. */
+  /** Returns true if it flushed a full record to the batch. */
   private add(edit: Edit, isCopy: boolean, batch: WriteBatch): boolean {
     const isFull = this.pendingBytes >= this.sizes.fullRecordBytes;
     if (isFull) this.seal(batch);
@@ -190,7 +198,7 @@ function headerOf(key: string, record: Uint8Array): Header {
   } as Header;
 }
 
-/** Edits as `<<path, keys, values, removed keys>>`, one for a few edits of one function. */
+/** Groups consecutive edits to one function as `<<path, keys, values, removed keys>>`. */
 function groupsOf(edits: readonly Edit[]): Value {
   const groups: Value[] = [];
   for (let from = 0; from < edits.length;) {
@@ -215,8 +223,8 @@ function groupsOf(edits: readonly Edit[]): Value {
 }
 
 /**
- * The value that the entries under `prefix` hold; undefined if there are none. Fails with STORAGE_CORRUPT unless all records are there that the
- * value needs.
+ * Rebuilds the value stored under `prefix`, which is undefined if there are no records. Throws STORAGE_CORRUPT if a
+ * needed record is missing.
  */
 export function recoverStructure(
   prefix: string,
@@ -266,7 +274,7 @@ function apply(
   }
 }
 
-/** The elements of a tuple, `count` of them if it is given. */
+/** Returns the elements of a tuple, checking its length if `count` is given. */
 function partsOf(key: string, value: Value | undefined, count?: number): readonly Value[] {
   if (value === undefined || !isTuple(value) || value.length !== (count ?? value.length))
     throw malformed(key);

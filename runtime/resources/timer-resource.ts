@@ -6,9 +6,9 @@ import { Alarm } from './alarm.ts';
 import { closedError, requireNumber } from './errors.ts';
 
 /**
- * Raft's election timer. A read gives TRUE once a time drawn anew at each reset, from [timeout, timeout + offset), has gone by since the
- * last reset, else FALSE; a section that reads twice gets the same answer. A write, of whatever value, resets the timer when its section
- * commits. Sections that parked after reading FALSE are woken when the timer becomes due.
+ * A randomised timer, such as Raft's election timer. Each reset draws a delay from [timeout, timeout + offset). A read
+ * returns TRUE once that delay has passed, and repeated reads in a section agree. Writing any value resets the timer on
+ * commit. Sections that parked after reading FALSE wake when it expires.
  */
 export class TimerResource extends Resource {
   private readonly timeoutMilliseconds: number;
@@ -18,7 +18,7 @@ export class TimerResource extends Resource {
   private dueMilliseconds = 0;
   private resetWritten = false;
   private reading: boolean | undefined = undefined;
-  /** FALSE was read since a section last parked or committed: whoever parks next has to be woken when the timer is due. */
+  /** A read has returned FALSE since the last park or commit, so the next section to park needs the alarm. */
   private readFalse = false;
   private closed = false;
 
@@ -82,7 +82,7 @@ export class TimerResource extends Resource {
 
   /** The time from a reset until the timer is due. */
   protected drawMilliseconds(): number {
-    // Without a bound, 0 times Infinity is no number.
+    // The offset may be Infinity, and 0 * Infinity is NaN.
     return this.timeoutMilliseconds + (this.environment.random() * this.offsetMilliseconds || 0);
   }
 
@@ -102,9 +102,9 @@ export class TimerResource extends Resource {
 }
 
 /**
- * A randomised timer, running from now on.
- * @param timeoutMilliseconds The least time from a reset until the timer is due.
- * @param offsetMilliseconds The width of the interval the actual time is drawn from.
+ * Creates and starts a randomised timer.
+ * @param timeoutMilliseconds The minimum delay after a reset.
+ * @param offsetMilliseconds The maximum random delay added to that.
  */
 export function newTimerResource(
   timeoutMilliseconds: number,

@@ -1,4 +1,7 @@
-/** Records the attempts of archetypes, for `mpcal-ts trace`. */
+/**
+ * Records the attempts of archetypes, for `mpcal-ts trace`. recorder.ts defines the log format, trace-files.ts writes
+ * and rotates the files, and options.ts holds the options. The kernel calls them from recorded-context.ts.
+ */
 export type { Clock } from './clock.ts';
 export { digestOf } from './digest.ts';
 export { Disruption } from './disruption.ts';

@@ -9,7 +9,7 @@ import { TraceFiles } from './trace-files.ts';
 import type { TraceHost } from './trace-files.ts';
 import type { VariableText } from './variable-text.ts';
 
-/** Opens every file. The version changes with the layout of lines, and with `digestOf`. */
+/** The header of every file. Increase the version when the line format or `digestOf` changes. */
 export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
 
 /** The commit scope of a recording context. A resource attaches this clock to the messages that the section sends. */
@@ -56,11 +56,11 @@ export class Recorder {
   private readonly life: string;
   private readonly context: string;
   private readonly linePrefix: string;
-  /** By label, the start of a line. */
+  /** The cached line prefix for each label. */
   private readonly heads = new Map<string, Uint8Array>();
   private readonly clockPrefix: Uint8Array;
   private count = 0;
-  /** By context, the last clock entry in the log. */
+  /** The last clock entry logged for each context. */
   private readonly logged = new Map<string, LoggedEntry>();
   private label = '';
   private startMicroseconds = 0;
@@ -70,7 +70,7 @@ export class Recorder {
   private used: Use[] = [];
   private lastUse: Use | undefined = undefined;
   private isReceiving = false;
-  /** The aborted attempts since the last commit. A repetition of one is not logged. */
+  /** The attempts aborted since the last commit. Repeats are not logged. */
   private readonly aborted = new Set<string>();
 
   constructor({ archetype, self, constants }: RecordedProcess, options: TracingOptions, host: TraceHost) {
@@ -138,7 +138,7 @@ export class Recorder {
     this.choices += this.choices === '' ? `${chosen}` : `,${chosen}`;
   }
 
-  /** `isWaiting`: a condition of the section ended the attempt, and not a resource. */
+  /** @param isWaiting True if a condition in the section blocked the attempt, rather than a resource. */
   abort(isWaiting = false): void {
     const seen = this.accesses.bytes.toString('latin1', 0, this.accesses.length);
     if (seen === '' || this.aborted.has(seen)) return;

@@ -11,7 +11,7 @@ export interface TraceHost {
 
 const mostPendingBytes = 1 << 18;
 
-/** By scheduler, the files with unwritten lines. */
+/** The files with unwritten lines, for each scheduler. */
 const unflushed = new WeakMap<TraceHost, TraceFiles[]>();
 /** Closes the file of a context that was dropped without being stopped, as in a simulated crash. */
 const abandoned = new FinalizationRegistry<number>(closeSync);

@@ -6,7 +6,7 @@ import { bytesOf } from './byte-text.ts';
 
 const fieldName = /^[A-Za-z]\w*$/;
 
-/** By record shape, the text before each field's value; null if a key is not a field name. */
+/** For each record shape, the text before each field's value. Null if a key is not a valid field name. */
 const fieldPrefixes = new WeakMap<object, readonly Uint8Array[] | null>();
 
 /** Writes a value in TLA+ notation, escaped for use inside a JSON string. The common kinds take one pass. */

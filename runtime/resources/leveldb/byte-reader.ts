@@ -1,4 +1,4 @@
-/** Reads the numbers and texts that LevelDB stores, one after the other. Throws a RangeError at the end of the bytes. */
+/** Reads LevelDB's numbers and byte strings in sequence. Throws a RangeError past the end. */
 export class ByteReader {
   readonly bytes: Uint8Array;
   position = 0;
@@ -11,7 +11,7 @@ export class ByteReader {
     return this.position >= this.bytes.length;
   }
 
-  /** Seven bits in each byte, the low ones first. */
+  /** Seven bits per byte, low bits first. */
   varint(): number {
     let value = 0;
     for (let factor = 1; ; factor *= 128) {
@@ -32,12 +32,15 @@ export class ByteReader {
   }
 }
 
-/** A little-endian number of four bytes. */
+/** A little-endian 32-bit integer. */
 export function uint32At(bytes: Uint8Array, position: number): number {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(position, true);
 }
 
-/** A little-endian number of eight bytes. LevelDB counts its writes in 56 bits, of which numbers hold 53: enough for a million a second for 285 years. */
+/**
+ * A little-endian 64-bit integer, exact up to 53 bits. LevelDB's sequence numbers have 56, but 53 cover a million
+ * writes a second for 285 years.
+ */
 export function uint64At(bytes: Uint8Array, position: number): number {
   return uint32At(bytes, position) + uint32At(bytes, position + 4) * 2 ** 32;
 }

@@ -21,7 +21,7 @@ for (const [position, table] of tables.entries()) {
   for (const [n, crc] of previous.entries()) table[n] = (crc >>> 8) ^ (table0[crc & 0xff] as number);
 }
 
-/** CRC-32C (Castagnoli) of the bytes from <= position < to. Node's own crc32 uses another polynomial. */
+/** CRC-32C (Castagnoli) of the range [from, to). Node's crc32 uses a different polynomial. */
 export function crc32c(bytes: Uint8Array, from: number, to: number): number {
   let crc = -1;
   let i = from;
@@ -45,7 +45,7 @@ export function crc32c(bytes: Uint8Array, from: number, to: number): number {
   return ~crc >>> 0;
 }
 
-/** The checksum as LevelDB stores it, changed so that data which contains checksums can be checked again. */
+/** The checksum as LevelDB stores it. Masking makes it safe to checksum data that contains checksums. */
 export function maskedCrc32c(bytes: Uint8Array, from: number, to: number): number {
   const crc = crc32c(bytes, from, to);
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;

@@ -12,13 +12,13 @@ import { checkTable } from './table.ts';
 export interface Inspection {
   /** Number of puts and deletes that the database has seen. */
   readonly writes: number;
-  /** A write that a crash interrupted and that LevelDB will leave out; undefined if there is none. */
+  /** Describes a write that a crash interrupted, if any. LevelDB will discard it. */
   readonly interrupted: string | undefined;
 }
 
 /**
- * Reads all files of a LevelDB database and changes none. LevelDB itself leaves damaged writes out when it opens a database, and begins a new one
- * if it does not find the old. Throws a Damage if anything is missing that was synced.
+ * Checks every file of a LevelDB database without modifying it, and throws a Damage if synced data is missing. LevelDB
+ * itself silently drops damaged writes, and starts a new database if it cannot find the old one.
  */
 export async function inspectDatabase(directory: string): Promise<Inspection> {
   const names = await readdir(directory);
@@ -69,7 +69,7 @@ function fileNumber(number: number): string {
   return String(number).padStart(6, '0');
 }
 
-/** The logs of writes, in order. Only the last write may be incomplete. */
+/** The write-ahead logs, in order. Only the last write may be incomplete. */
 class LogChain {
   lastSequence = 0;
   interrupted: string | undefined = undefined;
@@ -93,7 +93,8 @@ class LogChain {
     if (this.interrupted !== undefined && first !== undefined) {
       throw new Damage(file, `has writes after one that is missing: ${this.interrupted}`);
     }
-    // LevelDB begins a log when the one before is full, or when it opens the database: then no other log is needed.
+    // LevelDB starts a log when the previous one is full, or on opening, when older logs become obsolete. So an empty
+    // log cannot precede one with data.
     if (first === undefined) this.emptyFile ??= file;
     else if (this.emptyFile !== undefined) {
       throw new Damage(this.emptyFile, `is cut off at its beginning, although there is ${file}`);
@@ -103,7 +104,7 @@ class LogChain {
       this.interrupted = `the write at byte ${fault.offset} of ${file} ${fault.reason}`;
   }
 
-  /** Writes are numbered, so that one which is missing between others is noticed. */
+  /** Checks sequence numbers to detect missing writes. */
   private follow(file: string, { offset, data }: LogRecord): void {
     if (data.length < 12) throw new Damage(file, `is damaged: the record at byte ${offset} is no write`);
     const sequence = uint64At(data, 0);
@@ -114,7 +115,7 @@ class LogChain {
   }
 }
 
-/** @param synced Bytes of the log that are known to have been synced; undefined if nothing is known of it. */
+/** @param synced The length of the log that is known to be synced, if any. */
 function isInterruption(fault: LogFault, synced: number | undefined): boolean {
   if (synced === undefined) return fault.isEnd;
   return fault.offset >= synced && !fault.isFollowed;

@@ -7,8 +7,9 @@ import { syncMarkFile } from './sync-mark.ts';
 const anchorFile = 'ANCHOR';
 
 /**
- * A text that changes when the files of a database are replaced by copies, but not when its directory is renamed. No tool can set the time at which a
- * file's status last changed. Tools that copy only what differs, such as rsync, replace the sync mark by a file with another inode.
+ * Returns a string that changes when the database files are replaced by copies, but not when the directory is renamed.
+ * It uses the ctime, which no tool can set. Incremental tools such as rsync skip the anchor, but give the sync mark a
+ * new inode.
  */
 export function locationOf(directory: string): string {
   const anchor = durableStatus(join(directory, anchorFile));

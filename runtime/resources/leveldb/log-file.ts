@@ -2,8 +2,8 @@ import { uint32At } from './byte-reader.ts';
 import { maskedCrc32c } from './crc32c.ts';
 
 /**
- * LevelDB's logs (of writes, and the MANIFEST): blocks of 32 KB with fragments of records, each after a checksum, a length and a type. The
- * last bytes of a block are left when no header fits into them.
+ * The format of LevelDB's write-ahead logs and MANIFEST: 32 KB blocks of record fragments, each preceded by a checksum,
+ * a length and a type. The end of a block is padding if no header fits there.
  */
 const blockBytes = 32_768;
 const headerBytes = 7;
@@ -15,14 +15,14 @@ export interface LogRecord {
   readonly data: Uint8Array;
 }
 
-/** The place from which on a log cannot be read. */
+/** The point at which a log becomes unreadable. */
 export interface LogFault {
-  /** Position of the first record that is not whole. */
+  /** The offset of the first damaged record. */
   readonly offset: number;
   readonly reason: string;
-  /** True if the log just ends there, or has only zeros: what a power failure leaves of a write that was not over. */
+  /** True if the log ends there or continues with zeros, as after a power failure during a write. */
   readonly isEnd: boolean;
-  /** True if a later record is whole. */
+  /** True if an intact record follows. */
   readonly isFollowed: boolean;
 }
 
@@ -67,7 +67,7 @@ interface Fragment {
   readonly data: Uint8Array;
 }
 
-/** The fragment at a position, or why there is none. */
+/** Returns the fragment at an offset, or the reason it is invalid. */
 function fragmentAt(bytes: Uint8Array, position: number): Fragment | string {
   const start = position + headerBytes;
   if (start > bytes.length) return 'is incomplete';
@@ -81,13 +81,13 @@ function fragmentAt(bytes: Uint8Array, position: number): Fragment | string {
   return { type, data: bytes.subarray(start, end) };
 }
 
-/** True if nothing comes after the position that could be more than the beginning of one fragment. */
+/** True if only zeros or one partial fragment remain. */
 function isEndAt(bytes: Uint8Array, position: number): boolean {
   if (bytes.subarray(position).every((byte) => byte === 0)) return true;
   return fragmentAt(bytes, position) === 'is incomplete';
 }
 
-/** Looks for the beginning of a whole record after a fault: at any place of the same block, and then from block to block. */
+/** Searches for an intact record after a fault: at every offset of the same block, and then block by block. */
 function hasRecordAfter(bytes: Uint8Array, fault: number): boolean {
   const beginsAt = (position: number): boolean => {
     const type = bytes[position + headerBytes - 1];

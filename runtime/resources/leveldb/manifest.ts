@@ -4,9 +4,9 @@ import { readLog } from './log-file.ts';
 
 /** The files that make up a database, as its MANIFEST lists them. */
 export interface Manifest {
-  /** Logs of writes with lower numbers are not needed any more. */
+  /** Write-ahead logs with lower numbers are obsolete. */
   readonly logNumber: number;
-  /** Number of the last write that the MANIFEST knows of; every put and every delete counts. */
+  /** The last sequence number in the MANIFEST. Every put and delete has one. */
   readonly lastSequence: number;
   /** Sizes in bytes of the tables, by number. */
   readonly tables: ReadonlyMap<number, number>;
@@ -26,7 +26,7 @@ const Tag = {
 /** Reads a MANIFEST: a log of changes to the set of files. */
 export function readManifest(file: string, bytes: Uint8Array): Manifest {
   const { records, fault } = readLog(bytes);
-  // LevelDB adds a record when it has made new files, and deletes old ones afterwards: without the record, the old ones are still there.
+  // A truncated last record is harmless, because LevelDB deletes the old files only after writing it.
   if (fault !== undefined && !fault.isEnd) {
     throw new Damage(file, `is damaged: the record at byte ${fault.offset} ${fault.reason}`);
   }

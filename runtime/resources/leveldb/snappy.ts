@@ -1,10 +1,10 @@
 import { ByteReader } from './byte-reader.ts';
 
-/** What Snappy has compressed. Throws a RangeError for anything else. */
+/** Decompresses a Snappy block. Throws a RangeError if it is invalid. */
 export function decompressSnappy(compressed: Uint8Array): Uint8Array {
   const input = new ByteReader(compressed);
   const length = input.varint();
-  // A copy of 64 bytes takes 3.
+  // At best, 3 bytes of input produce 64 bytes of output.
   if (length > compressed.length * 22 + 64) throw new RangeError('a compressed block announces too much');
   const output = new Uint8Array(length);
   let end = 0;
@@ -23,7 +23,7 @@ export function decompressSnappy(compressed: Uint8Array): Uint8Array {
     const count = kind === 1 ? 4 + ((tag >>> 2) & 7) : 1 + (tag >>> 2);
     const offset = kind === 1 ? (tag >>> 5) * 256 + little(1) : little(kind === 2 ? 2 : 4);
     if (offset === 0 || offset > end || end + count > length) throw new RangeError('a copy is out of range');
-    // The copied bytes may include some that this copy writes.
+    // The source and destination may overlap.
     for (let last = end + count; end < last; end += 1) output[end] = output[end - offset] as number;
   }
   if (end !== length) throw new RangeError('a compressed block is too short');

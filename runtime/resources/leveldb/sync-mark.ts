@@ -2,10 +2,10 @@ import { closeSync, constants, fstatSync, fsyncSync, openSync, readdirSync, writ
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 
-/** LevelDB leaves files alone whose names it does not know. */
+/** LevelDB ignores files with names it does not recognise. */
 export const syncMarkFile = 'SYNCED';
 
-/** How far a log of writes was synced. */
+/** The synced length of a write-ahead log. */
 export interface SyncMark {
   /** Number of the log. */
   readonly log: number;
@@ -19,22 +19,22 @@ function textOf({ log, bytes }: SyncMark): string {
   return `${text} ${crc32(text).toString(16).padStart(8, '0')}\n`;
 }
 
-/** The mark that a file holds; undefined if it is none, as after a crash while it was made. */
+/** Parses a sync mark. Returns undefined if it is invalid, as after a crash during its creation. */
 export function readSyncMark(content: string): SyncMark | undefined {
   const [, log, bytes] = /^(\d{16})\.log (\d{16}) /.exec(content) ?? [];
   const mark = { log: Number(log), bytes: Number(bytes) };
   return log !== undefined && content === textOf(mark) ? mark : undefined;
 }
 
-/** The number of a log of writes; undefined for other files. */
+/** The number of a write-ahead log, or undefined for other files. */
 export function logNumberOf(name: string): number | undefined {
   const digits = /^(\d+)\.log$/.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
 /**
- * Notes after each sync how long the newest log is, so that a log which was cut between two records can be told from a shorter one. The note is not
- * synced itself: after a power failure it may be older than the log, but never newer.
+ * Records the length of the newest log after each sync, so that truncation between two records can be detected. The
+ * mark itself is not synced. After a power failure it may lag behind the log, but is never ahead.
  */
 export class SyncMarkWriter {
   private readonly directory: string;
@@ -49,7 +49,7 @@ export class SyncMarkWriter {
     fsyncSync(this.file);
   }
 
-  /** To be called after each synced write, before anybody is told of it. */
+  /** Call after each synced write, before acknowledging it. */
   update(): void {
     const bytes = this.log === undefined ? 0 : fstatSync(this.log.file).size;
     // Each write makes the log longer, unless LevelDB has begun a new one.

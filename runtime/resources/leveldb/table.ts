@@ -5,7 +5,7 @@ import { decompressSnappy } from './snappy.ts';
 
 const footerBytes = 48;
 const magicNumber = [0x8b80fb57, 0xdb477524] as const;
-/** After each block: how it is compressed, and a checksum. */
+/** Each block is followed by its compression type and a checksum. */
 const trailerBytes = 5;
 const Compression = { None: 0, Snappy: 1 } as const;
 
@@ -39,7 +39,7 @@ function blockAt(handle: ByteReader): Block {
   return { offset: handle.varint(), size: handle.varint() };
 }
 
-/** A block as it is stored, with the byte that says how. */
+/** Verifies a block and returns it as stored, including its compression byte. */
 function checkedBlock(file: string, bytes: Uint8Array, { offset, size }: Block): Uint8Array {
   const end = offset + size + 1;
   if (offset + size + trailerBytes > bytes.length - footerBytes) {
@@ -51,11 +51,11 @@ function checkedBlock(file: string, bytes: Uint8Array, { offset, size }: Block):
   return bytes.subarray(offset, end);
 }
 
-/** The places of the blocks that a list of blocks names. */
+/** Yields the blocks listed in an index block. */
 function* blocksIn(stored: Uint8Array): Generator<Block> {
   const content = stored.subarray(0, -1);
   const list = stored.at(-1) === Compression.Snappy ? decompressSnappy(content) : content;
-  // The entries are followed by the places at which keys are whole, and the number of these places.
+  // The entries are followed by the restart points and their count.
   const wholeKeys = uint32At(list, list.length - 4);
   const entries = new ByteReader(list.subarray(0, list.length - 4 * (wholeKeys + 1)));
   while (!entries.isAtEnd) {
