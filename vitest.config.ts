@@ -15,6 +15,7 @@ export default defineConfig({
     alias: [
       { find: 'mpcal-ts/runtime', replacement: at('./runtime/index.ts') },
       { find: 'mpcal-ts/checker', replacement: at('./checker/index.ts') },
+      { find: 'mpcal-ts/testing', replacement: at('./runtime/testing/index.ts') },
       { find: /^mpcal-ts$/, replacement: at('./compiler/index.ts') },
     ],
   },

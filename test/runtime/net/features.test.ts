@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Hub } from '../../../runtime/net/hub.ts';
-import { codeOf } from '../resources/harness.ts';
+import { codeOf } from '../../../runtime/testing/index.ts';
 import { HubWorld, TextInbox, sendText } from './hub-world.ts';
 import { ReleasedPeer } from './released-peer.ts';
 

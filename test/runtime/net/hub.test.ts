@@ -5,7 +5,7 @@ import { FrameBuilder } from '../../../runtime/net/frames.ts';
 import { buildHello, frameKinds } from '../../../runtime/net/protocol.ts';
 import type { ConnectionHandler } from '../../../runtime/net/transport.ts';
 import { encodeValue } from '../../../runtime/tla/index.ts';
-import { codeOf } from '../resources/harness.ts';
+import { codeOf } from '../../../runtime/testing/index.ts';
 import { HubWorld, TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
 
 const A = 'a:1';

@@ -6,7 +6,7 @@ import { newCounters } from '../../../runtime/net/counters.ts';
 import { Directory } from '../../../runtime/net/directory.ts';
 import { NetworkError } from '../../../runtime/net/errors.ts';
 import { makeTuple } from '../../../runtime/tla/index.ts';
-import { codeOf } from '../resources/harness.ts';
+import { codeOf } from '../../../runtime/testing/index.ts';
 import { TextInbox } from './hub-world.ts';
 import { SimulatedTime } from './simulated-network.ts';
 

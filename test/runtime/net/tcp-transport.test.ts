@@ -5,7 +5,7 @@ import { nodeEnvironment } from '../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../runtime/net/index.ts';
 import type { Hub, HubOptions } from '../../../runtime/net/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
-import { until } from '../resources/harness.ts';
+import { until } from '../../../runtime/testing/index.ts';
 import { TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
 
 const open: { close(): Promise<void> }[] = [];

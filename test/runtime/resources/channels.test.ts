@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { newChannel } from '../../../runtime/resources/channel.ts';
 import { newInputChannel } from '../../../runtime/resources/input-channel.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'an input channel',
   { reads: 'takes', writes: 'none', indexable: false, afterClose: 'error' },
   () => {
@@ -21,6 +21,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'a channel',
   { reads: 'takes', writes: 'sends', bounded: true, indexable: false, afterClose: 'error' },
   () => {

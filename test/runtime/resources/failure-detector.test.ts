@@ -6,8 +6,7 @@ import { newMonitor } from '../../../runtime/resources/monitor.ts';
 import type { Monitor } from '../../../runtime/resources/monitor.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { SimulatedNetwork, SimulatedTime } from '../net/simulated-network.ts';
-import { codeOf, Harness, until } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite, until } from '../../../runtime/testing/index.ts';
 
 const M = 'm:1';
 
@@ -300,6 +299,7 @@ describe('over TCP', () => {
 });
 
 resourceSuite(
+  it,
   'a failure detector',
   { reads: 'value', writes: 'none', indexable: true, afterClose: 'error' },
   () => {

@@ -6,11 +6,11 @@ import { nodeFileAccess } from '../../../runtime/resources/file-access.ts';
 import { newFileSystem } from '../../../runtime/resources/file-system.ts';
 import type { FileSystem } from '../../../runtime/resources/file-system.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness, until } from './harness.ts';
-import type { ParkedSection } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite, until } from '../../../runtime/testing/index.ts';
+import type { ParkedSection } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'a file',
   { reads: 'value', writes: 'updates', indexable: true, suspends: true, afterClose: 'error' },
   async () => {

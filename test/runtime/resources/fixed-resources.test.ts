@@ -3,10 +3,10 @@ import { newDummy } from '../../../runtime/resources/dummy.ts';
 import { newImmutableResource } from '../../../runtime/resources/immutable-resource.ts';
 import { newPlaceholder } from '../../../runtime/resources/placeholder.ts';
 import { defaultInitValue, makeTuple } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'an immutable resource',
   { reads: 'constant', writes: 'none', indexable: true, afterClose: 'unaffected' },
   () => ({
@@ -18,6 +18,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'a dummy',
   { reads: 'constant', writes: 'ignored', indexable: true, afterClose: 'unaffected' },
   () => ({ resource: newDummy(3), harness: new Harness(), samples: [7, 8], validIndex: 'anything' }),

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openLevelStorage } from '../../../runtime/resources/level-storage.ts';
 import { newPersistentLog } from '../../../runtime/resources/persistent-log.ts';
 import { makeRecordFromObject, makeTuple, toTlaString } from '../../../runtime/tla/index.ts';
-import { Harness } from './harness.ts';
+import { Harness } from '../../../runtime/testing/index.ts';
 
 let directory = '';
 

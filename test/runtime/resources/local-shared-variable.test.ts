@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { newLocalSharedVariable } from '../../../runtime/resources/local-shared-variable.ts';
 import { makeRecordFromObject, makeTuple, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'a local shared variable',
   { reads: 'value', writes: 'updates', indexable: true, afterClose: 'unaffected' },
   () => ({
@@ -17,6 +17,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'an element of a local shared variable',
   { reads: 'value', writes: 'updates', indexable: true, afterClose: 'unaffected' },
   () => ({

@@ -15,8 +15,7 @@ import {
   sameValue,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness, TestAttempt, until } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite, TestAttempt, until } from '../../../runtime/testing/index.ts';
 
 const open: { close(): Promise<void> }[] = [];
 
@@ -549,6 +548,7 @@ describe.each([
 ] as const)('%s', (name, make) => {
   /** Mailbox 1 is here and 2 there; what arrives there is taken at once. */
   resourceSuite(
+    it,
     `a set of ${name} mailboxes`,
     { reads: 'takes', writes: 'sends', indexable: true, afterClose: 'error' },
     async () => {
@@ -591,6 +591,7 @@ describe.each([
 
   /** Mailbox 1 read and written by this process. */
   resourceSuite(
+    it,
     `the local mailbox of a set of ${name} mailboxes`,
     {
       reads: 'takes',
@@ -600,7 +601,7 @@ describe.each([
     },
     async () => {
       const own = await hub();
-      const resource = make({ hub: own, local: [1], addressOf: () => '127.0.0.1:1' });
+      const resource = make({ hub: own, local: [1], addressOf: () => own.address });
       const harness = new Harness();
       return {
         resource,
@@ -615,6 +616,7 @@ describe.each([
 });
 
 resourceSuite(
+  it,
   'the length of mailboxes',
   { reads: 'value', writes: 'none', indexable: true, afterClose: 'unaffected' },
   async () => {
@@ -632,6 +634,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'a set of TCP mailboxes that nobody reads',
   { reads: 'takes', writes: 'sends', indexable: true, bounded: true, afterClose: 'error' },
   async () => {

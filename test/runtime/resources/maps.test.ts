@@ -6,10 +6,10 @@ import { newInputChannel } from '../../../runtime/resources/input-channel.ts';
 import { newLocalSharedVariable } from '../../../runtime/resources/local-shared-variable.ts';
 import { interval, makeSet, makeTuple } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'an element of a hash map',
   { reads: 'value', writes: 'updates', indexable: true, afterClose: 'unaffected' },
   () => ({
@@ -25,6 +25,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'an element of an incremental map',
   { reads: 'value', writes: 'updates', indexable: true, afterClose: 'unaffected' },
   () => {
@@ -36,6 +37,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'a channel in a hash map',
   { reads: 'takes', writes: 'none', indexable: true, afterClose: 'error' },
   () => {

@@ -5,12 +5,12 @@ import { newPersistentValue } from '../../../runtime/resources/persistent-value.
 import { newMemoryStorage } from '../../../runtime/resources/memory-storage.ts';
 import { newSingleOutputChannel } from '../../../runtime/resources/single-output-channel.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness, until } from './harness.ts';
-import type { TestAttempt } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite, until } from '../../../runtime/testing/index.ts';
+import type { TestAttempt } from '../../../runtime/testing/index.ts';
 import { makeWorld } from '../kernel/world.ts';
 
 resourceSuite(
+  it,
   'an output channel with a consumer',
   { reads: 'none', writes: 'sends', bounded: true, indexable: false, afterClose: 'error' },
   () => {
@@ -41,6 +41,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'an output channel the host receives from',
   { reads: 'none', writes: 'sends', bounded: true, indexable: false, afterClose: 'error' },
   () => {
@@ -66,6 +67,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'a single output channel',
   { reads: 'none', writes: 'sends', sendsOnce: true, indexable: false, afterClose: 'error' },
   () => {

@@ -7,8 +7,7 @@ import type { PersistentLog } from '../../../runtime/resources/persistent-log.ts
 import { makeRecordFromObject, makeTuple, modelValue } from '../../../runtime/tla/index.ts';
 import { isTuple, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { codeOf, Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 const commands = { concat: modelValue('LogConcat'), pop: 2, drop: 'drop', reset: 'reset' };
 const concat = (...entries: Value[]): Value =>
@@ -23,6 +22,7 @@ function entriesOf(log: Value): readonly Value[] {
 }
 
 resourceSuite(
+  it,
   'a persistent log',
   { reads: 'value', writes: 'updates', indexable: true, durable: true, afterClose: 'unaffected' },
   async () => {

@@ -15,10 +15,10 @@ import {
   TlaCodecError,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'a persistent structure',
   { reads: 'value', writes: 'updates', indexable: true, durable: true, afterClose: 'unaffected' },
   async () => {

@@ -4,10 +4,10 @@ import type { MemoryStorage } from '../../../runtime/resources/memory-storage.ts
 import { newPersistentValue } from '../../../runtime/resources/persistent-value.ts';
 import { interval, makeTuple, powerSet, TlaCodecError, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { Harness } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { Harness, resourceSuite } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'a persistent value',
   { reads: 'value', writes: 'updates', indexable: true, durable: true, afterClose: 'unaffected' },
   async () => {

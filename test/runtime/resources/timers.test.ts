@@ -5,11 +5,11 @@ import { newInputChannel } from '../../../runtime/resources/input-channel.ts';
 import { newTimerResource } from '../../../runtime/resources/timer-resource.ts';
 import type { TimerResource } from '../../../runtime/resources/timer-resource.ts';
 import { setLongTimer } from '../../../runtime/timers.ts';
-import { codeOf, Harness } from './harness.ts';
-import type { ParkedSection } from './harness.ts';
-import { resourceSuite } from './resource-suite.ts';
+import { codeOf, Harness, resourceSuite } from '../../../runtime/testing/index.ts';
+import type { ParkedSection } from '../../../runtime/testing/index.ts';
 
 resourceSuite(
+  it,
   'a timer that is due',
   { reads: 'value', writes: 'updates', indexable: false, afterClose: 'error' },
   () => {
@@ -21,6 +21,7 @@ resourceSuite(
 );
 
 resourceSuite(
+  it,
   'a custom input channel',
   { reads: 'takes', writes: 'none', indexable: false, afterClose: 'error', timersWhileParked: 1 },
   () => {

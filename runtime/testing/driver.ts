@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict';
+import type { Resource } from '../kernel/index.ts';
+import type { Value } from '../tla/index.ts';
+import { until } from './assertions.ts';
+import type { Harness } from './harness.ts';
+import type { ResourceCapabilities, Subject } from './subject.ts';
+import type { TestAttempt } from './test-attempt.ts';
+
+/** Defines one test of the suite. Its body gets a driver for a fresh subject. */
+export type DefineTest = (name: string, body: (driver: Driver) => Promise<void>) => void;
+
+/** Wraps a subject with the operations that the tests share. */
+export class Driver {
+  readonly subject: Subject;
+  readonly resource: Resource;
+  readonly harness: Harness;
+  readonly first: Value;
+  readonly second: Value;
+
+  constructor(subject: Subject) {
+    this.subject = subject;
+    this.resource = subject.resource;
+    this.harness = subject.harness;
+    [this.first, this.second] = subject.samples;
+  }
+
+  attempt(): TestAttempt {
+    return this.harness.attempt();
+  }
+
+  read(attempt: TestAttempt): Value | undefined {
+    const { readIndex } = this.subject;
+    return readIndex === undefined ? this.resource.read(attempt) : this.resource.readAt(attempt, readIndex);
+  }
+
+  write(attempt: TestAttempt, value: Value): boolean {
+    const { writeIndex } = this.subject;
+    return writeIndex === undefined
+      ? this.resource.write(attempt, value)
+      : this.resource.writeAt(attempt, writeIndex, value);
+  }
+
+  get validIndex(): Value {
+    const { validIndex, readIndex, writeIndex } = this.subject;
+    const index = validIndex ?? readIndex ?? writeIndex;
+    if (index === undefined)
+      throw new Error('An indexable subject needs `validIndex`, `readIndex` or `writeIndex`.');
+    return index;
+  }
+
+  after(before: Value, written: Value): Value {
+    return this.subject.after === undefined ? written : this.subject.after(before, written);
+  }
+
+  /** Reads in a separate section, retrying after each wake-up until the read succeeds. */
+  async readValue(): Promise<Value> {
+    for (;;) {
+      const attempt = this.attempt();
+      const value = this.read(attempt);
+      if (value !== undefined) {
+        attempt.abort();
+        return value;
+      }
+      const parked = attempt.park();
+      await until(() => parked.woken);
+    }
+  }
+
+  /** Writes and commits in a separate section. */
+  async commitWrite(value: Value): Promise<void> {
+    const attempt = this.attempt();
+    assert.equal(this.write(attempt, value), true);
+    assert.equal(await attempt.commit(), true);
+  }
+
+  /** Syncs durable changes, and waits until `count` values have been delivered. */
+  async deliveries(count: number): Promise<readonly Value[]> {
+    await this.harness.domain.sync();
+    await until(() => this.delivered().length >= count);
+    return this.delivered();
+  }
+
+  delivered(): readonly Value[] {
+    return this.subject.delivered?.() ?? [];
+  }
+
+  async offer(value: Value): Promise<void> {
+    if (this.subject.offer === undefined) throw new Error("A subject with `reads: 'takes'` needs `offer`.");
+    await this.subject.offer(value);
+  }
+
+  /** Returns an open attempt that has written the resource, or has read it if writes are unsupported. */
+  async touched(capabilities: ResourceCapabilities): Promise<TestAttempt> {
+    if (capabilities.writes !== 'none') {
+      const attempt = this.attempt();
+      assert.equal(this.write(attempt, this.first), true);
+      return attempt;
+    }
+    if (capabilities.reads === 'takes') await this.offer(this.first);
+    if (capabilities.suspends === true) await this.readValue();
+    const attempt = this.attempt();
+    if (capabilities.reads !== 'none') assert.notEqual(this.read(attempt), undefined);
+    else attempt.touch(this.resource);
+    return attempt;
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * `mpcal-ts/testing`: the conformance suite for resources, and a harness that runs sections step by step. Both work
+ * with any test framework. See docs/writing-resources.md.
+ *
+ * A new rule of the resource contract gets a test in lifecycle-tests.ts, read-tests.ts or write-tests.ts.
+ */
+export { resourceSuite } from './resource-suite.ts';
+export type { RegisterTest } from './resource-suite.ts';
+export type { ResourceCapabilities, Subject, SubjectFactory } from './subject.ts';
+export { Harness } from './harness.ts';
+export { ManualClock } from './manual-clock.ts';
+export { TestAttempt } from './test-attempt.ts';
+export type { ParkedSection } from './test-attempt.ts';
+export type { TestDomain } from './test-domain.ts';
+export { codeOf, until } from './assertions.ts';

@@ -1,0 +1,63 @@
+import type { Resource } from '../kernel/index.ts';
+import type { Value } from '../tla/index.ts';
+import type { Harness } from './harness.ts';
+
+/** Describes a resource's behaviour, which selects the tests that apply to it. */
+export interface ResourceCapabilities {
+  /**
+   * - `none`: reads are unsupported.
+   * - `value`: a read returns the current value and does not change it.
+   * - `takes`: a read removes one offered value, and blocks if there is none.
+   * - `constant`: like `value`, but a read never waits for another section's commit.
+   */
+  readonly reads: 'none' | 'value' | 'takes' | 'constant';
+  /**
+   * - `none`: writes are unsupported.
+   * - `updates`: a write changes what later reads return (see `Subject.after`).
+   * - `sends`: the value goes elsewhere, and shows up in `Subject.delivered`.
+   * - `ignored`: a write succeeds and has no effect.
+   */
+  readonly writes: 'none' | 'updates' | 'sends' | 'ignored';
+  /** False if `index` is unsupported. */
+  readonly indexable: boolean;
+  /** Writes block after `Subject.capacity` values, until `Subject.drain` is called. */
+  readonly bounded?: boolean;
+  /** The resource accepts only one value. Further writes fail with RESOURCE_CLOSED. */
+  readonly sendsOnce?: boolean;
+  /** The resource registers durable changes when it commits. */
+  readonly durable?: boolean;
+  /** A read blocks until its I/O completes, and then wakes its section. */
+  readonly suspends?: boolean;
+  /** After `close`, reads and writes either fail with RESOURCE_CLOSED or keep working. */
+  readonly afterClose: 'error' | 'unaffected';
+  /** The most timers the resource may set while a section is parked on it. Default: 0. */
+  readonly timersWhileParked?: number;
+}
+
+/** A fresh resource for one test, with the hooks that the suite needs to drive it. */
+export interface Subject {
+  readonly resource: Resource;
+  readonly harness: Harness;
+  /** The suite reads the element at this index (a mailbox set: a local node id) instead of the resource itself. */
+  readonly readIndex?: Value;
+  /** The same for writes (a mailbox set: a remote node id). */
+  readonly writeIndex?: Value;
+  /** An index at which `index` returns a resource. Default: `readIndex` or `writeIndex`. */
+  readonly validIndex?: Value;
+  /** Two different values to write or offer. Writing the first must change a resource that `updates`. */
+  readonly samples: readonly [Value, Value];
+  /** The expected value after writing `written` to a resource that held `before`. Default: `written`. */
+  after?(before: Value, written: Value): Value;
+  /** Makes a value arrive, for `reads: 'takes'`. Resolves once a read can see it. */
+  offer?(value: Value): Promise<void> | void;
+  /** The values that have reached the other end, in order, for `writes: 'sends'`. */
+  delivered?(): readonly Value[];
+  /** The number of single-write sections that fill a bounded resource. */
+  readonly capacity?: number;
+  /** Consumes the sent values to make room. */
+  drain?(): Promise<void> | void;
+  /** Releases whatever else the factory created. Called after the resource is closed. */
+  dispose?(): Promise<void> | void;
+}
+
+export type SubjectFactory = () => Promise<Subject> | Subject;
