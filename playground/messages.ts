@@ -1,16 +1,16 @@
-/** From the page to the worker. `files` are further modules and logs, by file name. */
+/** A message from the page to the worker. `files` holds extra modules and logs, keyed by file name. */
 export interface CheckRequest {
   readonly spec: string;
   readonly config: string;
   readonly files: Map<string, string>;
 }
 
-/** From the worker to the page. Every status but `running` is the last. */
+/** A message from the worker to the page. Any kind other than `running` is final. */
 export interface CheckStatus {
   readonly kind: 'running' | 'ok' | 'incomplete' | 'failed';
   readonly verdict: string;
   /** Statistics, notes, diagnostics and printed lines. */
   readonly details: readonly string[];
-  /** One text for each state of the trace. */
+  /** The rendered states of the trace. */
   readonly states: readonly string[];
 }

@@ -1,7 +1,7 @@
 import type { Diagnostic, Source } from '../../compiler/internals.ts';
 import { errorAt } from '../../compiler/internals.ts';
 
-/** `---- CONFIG spec ----`, which may stand behind a module, up to `====`. */
+/** A configuration may follow a module in the same file, between `---- CONFIG spec ----` and `====`. */
 const header = /^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+(\w+)[^\S\n]*-{4,}[^\S\n]*$/gm;
 const end = /^[^\S\n]*={4,}/m;
 
@@ -23,14 +23,14 @@ function moduleNameOf({ name }: Source): string {
   return name.replace(/^.*[\\/]/, '').replace(/\.tla$/, '');
 }
 
-/** True if the file of a module has a configuration for it. */
+/** True if a module's file embeds a configuration for that module. */
 export function hasOwnConfig(source: Source): boolean {
   return blocksOf(source.text).some(({ name }) => name === moduleNameOf(source));
 }
 
 /**
- * The text of a configuration, each character where the file has it. Of a module's file that is the block of the module's name, or the only one,
- * with blanks before it.
+ * Returns the text of a configuration. For a .tla file, this is the block named after the module, or the only block.
+ * Everything before it is blanked out, so that offsets still match the file.
  */
 export function configText(source: Source): { readonly text: string; readonly problem?: Diagnostic } {
   const { name, text } = source;

@@ -7,7 +7,7 @@ export type ConfigReplacement = GivenReplacement;
 
 /** A TLC configuration file. */
 export interface Config {
-  /** The text that it was read from; undefined without a file. */
+  /** Undefined if there is no configuration file. */
   readonly source: Source | undefined;
   readonly values: readonly ConfigValue[];
   readonly replacements: readonly ConfigReplacement[];
@@ -22,12 +22,11 @@ export interface Config {
   readonly view: ConfigName | undefined;
   readonly alias: ConfigName | undefined;
   readonly postconditions: readonly ConfigName[];
-  /** Some state must satisfy each. */
+  /** Predicates that must each hold in at least one reachable state. */
   readonly possible: readonly ConfigName[];
   readonly checkDeadlock: boolean | undefined;
 }
 
-/** A configuration that says nothing. */
 export const emptyConfig: Config = {
   source: undefined,
   values: [],

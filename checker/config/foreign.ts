@@ -10,14 +10,14 @@ export interface ForeignText {
 }
 
 /**
- * `// text`, `# text`, `-- text`, `/* text *\/`. The same symbols are operators that a configuration may replace: `# <- Differs`; and people compare
- * with `#`, where a name is wanted: `INVARIANT x # 0`.
+ * Matches `// text`, `# text`, `-- text` and `/* text *\/`. It excludes two uses of these symbols as operators: a
+ * replacement (`# <- Differs`) and a misplaced comparison (`INVARIANT x # 0`).
  */
 const comment = /\/\*[^]*?(?:\*\/|(?![^]))|(?:\/\/+|#+|--+)(?!\s*(?:=|<-|\())(?!\s*-?\d+\s*$)[^\n]*/my;
 const quoted = /'([^'\n]*)'|[‘’]([^‘’\n]*)[‘’]|[“”„]([^“”\n]*)[“”]/y;
 const fraction = /(-?\d+)\.\d+(?![\w.])/y;
 
-/** The foreign text that begins at this place, if there is any. */
+/** Recognises foreign syntax that starts at this offset. */
 export function foreignAt(text: string, at: number): ForeignText | undefined {
   const match = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at;
@@ -55,7 +55,7 @@ export function foreignAt(text: string, at: number): ForeignText | undefined {
   };
 }
 
-/** A hint for a character that no configuration contains. */
+/** A hint for a character that is never valid in a configuration. */
 export function characterHint(character: string): string {
   if (character === ';') return 'Leave it out: nothing ends a statement here.';
   return 'Leave it out; strings stand in double quotes.';

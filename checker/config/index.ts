@@ -1,4 +1,8 @@
-/** TLC configuration files. */
+/**
+ * Parses TLC configuration files into data with source positions. The model resolves the names later.
+ *
+ * A new statement needs a keyword in parse.ts and a field in config.ts. Add hints for common mistakes to foreign.ts.
+ */
 export { emptyConfig } from './config.ts';
 export type { Config, ConfigName, ConfigReplacement, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';

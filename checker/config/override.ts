@@ -3,8 +3,8 @@ import { configText } from './block.ts';
 import { parseConfig, parseConstant } from './parse.ts';
 
 /**
- * The text of a configuration in which constants are what `constants` say (`N = 3`, `N <- M`) instead of what the file says of them, in the
- * same places; those it does not mention come at the end. Of texts that give the same constant the last one counts. All must be well-formed.
+ * Returns the text of a configuration with `constants` (`N = 3`, `N <- M`) applied. Existing assignments are replaced
+ * in place, and new ones are appended. If a constant is given twice, the last one wins. All inputs must be well-formed.
  */
 export function withConstants(config: Source, constants: readonly string[]): string {
   const given = new Map(constants.map((text) => [constantOf(text), text.trim()] as const));

@@ -17,7 +17,10 @@ import { nameHint, sequenceHint, truthHint } from './foreign.ts';
 import type { ConfigToken } from './tokens.ts';
 import { configTokens } from './tokens.ts';
 
-/** Reads a TLC configuration file. All problems are reported together; the value has what could be read. */
+/**
+ * Parses a TLC configuration file. It recovers from errors, so it reports all of them and returns the statements that
+ * parsed.
+ */
 export function parseConfig(source: Source): PhaseResult<Config> {
   const { tokens, diagnostics } = configTokens(source);
   const parser = new ConfigParser(tokens);
@@ -40,10 +43,10 @@ const keywords = [
 ] as const; // prettier-ignore
 type Keyword = (typeof keywords)[number];
 
-/** Those that a misspelt word may mean. */
+/** The keywords that may be suggested for a misspelt word. */
 const offered = keywords.filter((keyword) => !keyword.startsWith('TYPE'));
 
-/** Statements of TLC that have no effect on what a check finds. */
+/** TLC statements that do not affect the result of a check. */
 const withoutEffect: ReadonlyMap<Keyword, string> = new Map([
   ['_PERIODIC', 'TLC evaluates it now and then while it searches'],
   ['_RL_REWARD', 'TLC guides its simulation by it'],
@@ -222,7 +225,7 @@ class ConfigParser {
     }
   }
 
-  /** `N = true` gives N a value of its own, called true, as for TLC. */
+  /** As in TLC, `N = true` assigns a model value named true. */
   private warnOfTruth(name: ConfigName): void {
     const { kind, text, span } = this.present;
     if (kind !== 'name' || !/^(?:true|false)$/i.test(text) || /^(?:TRUE|FALSE)$/.test(text)) return;
@@ -261,7 +264,7 @@ class ConfigParser {
 
   // --- values ---
 
-  /** A value as TLC's configuration files write them; a bare name is a model value. */
+  /** Parses a value. A bare name is a model value. */
   private value(): Value {
     let value = this.joined();
     while (this.accept('@@')) {
@@ -341,7 +344,7 @@ class ConfigParser {
     return elements;
   }
 
-  /** The result of combining values, which may not fit together. */
+  /** Combines values, and reports an evaluation error as a diagnostic. */
   private evaluated<T>(compute: () => T): T {
     try {
       return compute();
@@ -388,7 +391,7 @@ class ConfigParser {
     return { text, span };
   }
 
-  /** Whether a statement begins here, or the file ends. */
+  /** True at the start of a statement or at the end of the file. */
   private atStatement(): boolean {
     const { kind, text } = this.present;
     return kind === 'end' || (kind === 'name' && isKeyword(text));
@@ -433,8 +436,8 @@ class ConfigParser {
 }
 
 /**
- * The statement that a name which the spec does not define most likely is a misspelling of: `Invariant` and `INVARIENT`, but not `Invarient`, which looks
- * like a definition.
+ * Returns the keyword that an undefined name probably misspells. It matches `Invariant` and `INVARIENT`, but not
+ * `Invarient`, which looks like a definition.
  */
 export function misspeltKeyword(text: string): string | undefined {
   const upper = text.toUpperCase();
@@ -450,7 +453,7 @@ function meantKeyword(text: string): string | undefined {
   return isKeyword(upper) ? upper : closest(upper, offered);
 }
 
-/** A hint where a word may be a misspelt statement. */
+/** Suggests the keyword that a word may misspell. */
 function keywordHint(text: string): string | undefined {
   const near = meantKeyword(text);
   return near === undefined ? undefined : `Did you mean ${near}?`;

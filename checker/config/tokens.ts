@@ -6,21 +6,21 @@ import { characterHint, foreignAt } from './foreign.ts';
 
 export interface ConfigToken {
   readonly kind: 'number' | 'string' | 'name' | 'symbol' | 'operator' | 'end';
-  /** Of a string, what stands between its quotes. As for TLC a backslash stands for itself: `"C:\temp"` has 7 characters. */
+  /** For a string, the text between the quotes. As in TLC, backslashes are literal: `"C:\temp"` has 7 characters. */
   readonly text: string;
   readonly span: Span;
 }
 
 const blank = /\s+|\\\*[^\n\r]*/y;
 const number = /-?\d+(?![\w!])/y;
-// A quote behind a backslash belongs to the string if another one follows in the line.
+// A quote after a backslash is part of the string if another quote follows on the line.
 const string = /"((?:[^"\\\n]|\\.)*)"|"([^"\n]*)"/y;
 const name = /[A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*(?:![A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)*/y;
 const symbol = /<-|<<|>>|\|->|:>|@@|->|\.\.|=(?!=)|[[\]{}(),]/y;
-/** An infix operator that the spec declares as a constant or defines; also what people write for `=`. */
+/** An infix operator that the spec declares or defines. Also matches common mistakes for `=`. */
 const operator = /\\[A-Za-z]+|==|[-+*/^&|<>#%$~?!:]+=?/y;
 
-/** The tokens of a configuration file, an `end` last; comments (`\*` to the end of the line, nested `(* *)`) are left out. */
+/** Splits a configuration into tokens, ending with an `end` token. Skips `\*` line comments and nested `(* *)` comments. */
 export function configTokens(source: Source): {
   readonly tokens: readonly ConfigToken[];
   readonly diagnostics: readonly Diagnostic[];

@@ -3,8 +3,9 @@ import type { BoundEvent } from './bound-event.ts';
 import type { StepRunner } from './step-runner.ts';
 
 /**
- * Optional steps after the end of logs: a killed program may have taken one more step than it logged. If the logs have clocks, that step only
- * consumes. A process that had seen one of its writes would have it in its clock.
+ * Adds an optional step after the end of each log, because a killed program may have taken one more step than it
+ * logged. If the logs have clocks, that step may only read: any process that saw one of its writes would have it in its
+ * clock.
  */
 export function assumedSteps(
   { events, timeline, parts, lastLives }: BoundLogs,

@@ -16,7 +16,7 @@ export interface KnownDifference {
 
 /** The effect of a restart on the variables that only the restarted processes use. By default they return to their initial values. */
 export interface RestartRules {
-  /** Global variables that survive, except for writes that no other node had heard of. */
+  /** Global variables that survive a restart. Writes that no other node has observed may still be lost. */
   readonly durable?: readonly string[];
   /** A TLA+ expression: a record with the global variables that a node computes from its durable ones at every start. */
   readonly recovery?: string;

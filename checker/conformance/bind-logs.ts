@@ -19,13 +19,13 @@ import { withoutUnjudged } from './unjudged.ts';
 
 /** The events of all logs, resolved in a spec. */
 export interface BoundLogs {
-  /** By process of the spec. */
+  /** The events of each process of the spec. */
   readonly events: readonly (readonly BoundEvent[])[];
   /** The same events, causes first. */
   readonly timeline: readonly BoundEvent[];
   readonly unjudged: readonly Unjudged[];
   readonly parts: Parts;
-  /** By process, its last judged life. */
+  /** The last judged life of each process. */
   readonly lastLives: ReadonlyMap<number, History>;
   /** The names of the processes without a log. */
   readonly absent: readonly string[];
@@ -55,7 +55,7 @@ class Binder {
   private readonly exemptions: Exemptions;
   private readonly parts = new Parts();
   private readonly processes: readonly { readonly archetype: string; readonly self: Value }[];
-  /** By process, the variable that each reference parameter of a procedure currently stands for. */
+  /** For each process, the variable that each reference parameter of a procedure is currently bound to. */
   private readonly handed: readonly Map<string, string>[];
   /** Inputs by digest: the recorder writes a long input in full only once. */
   private readonly inputs = new Map<string, Value>();

@@ -24,7 +24,7 @@ export interface PrivateAccess extends LoggedAccess {
 /** The parts that an event reads or changes, each once. */
 export type Touched = readonly { readonly part: number; readonly isWritten: boolean }[];
 
-/** An event whose names have been resolved in the spec. `process` is a place in the spec's population. */
+/** An event whose names have been resolved in the spec. `process` is an index into the spec's population. */
 export interface BoundEvent extends TimelineEvent {
   /** Undefined if the process has no such label. */
   readonly step: number | undefined;

@@ -5,7 +5,7 @@ import type { Order } from './order.ts';
 import type { Parts } from './parts.ts';
 import type { StepRunner } from './step-runner.ts';
 
-/** Dead ends that the same parts decided. */
+/** Dead ends that blame the same parts. */
 interface Group {
   readonly parts: ReadonlySet<number>;
   readonly known: Set<string>;
@@ -17,8 +17,8 @@ interface Group {
 const reach = 200;
 
 /**
- * Remembers dead ends by their cause: the contents of some parts of the state, and the events to come that touch these parts. Wherever both are
- * the same again, the rest cannot be explained either.
+ * Caches dead ends by their cause: the contents of the blamed parts, and the remaining events that touch them. If both
+ * recur, the search would fail again.
  */
 export class DeadEnds {
   private readonly order: Order;
@@ -27,7 +27,7 @@ export class DeadEnds {
   private readonly freedom: ReadonlySet<number>;
   private readonly groups = new Map<string, Group>();
 
-  /** `freedom` has the processes whose own variables the logs do not determine. */
+  /** `undetermined` holds the processes whose local variables the logs do not determine. */
   constructor(order: Order, parts: Parts, runner: StepRunner, freedom: ReadonlySet<number>) {
     this.order = order;
     this.parts = parts;

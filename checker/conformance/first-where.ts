@@ -1,4 +1,4 @@
-/** Binary search: the first place in [low, high) where a monotonic condition holds, or `high`. */
+/** Binary search: the first index in [low, high) at which a monotonic condition holds, or `high`. */
 export function firstWhere(low: number, high: number, holds: (place: number) => boolean): number {
   let from = low;
   let to = high;

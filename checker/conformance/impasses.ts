@@ -3,7 +3,7 @@ import { sameValue } from '../../runtime/tla/index.ts';
 
 /** A point that a search reached and could not leave. */
 export interface Impasse {
-  /** By process, the number of explained events. */
+  /** The number of explained events of each process. */
   readonly explained: Int32Array;
   readonly count: number;
   readonly state: readonly Value[];

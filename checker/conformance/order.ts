@@ -8,16 +8,16 @@ interface Touches {
 }
 
 /**
- * The order that logs leave open. Two events of different processes are in conflict if they touch the same part, one of them changes it, and no
- * clock says which came first. All other events can be taken in any order that the clocks allow, with the same result.
+ * Tracks which events may come next. Two events of different processes conflict if they touch the same part, one of
+ * them changes it, and the clocks do not order them. Such events are called rivals. All other events commute.
  */
 export class Order {
-  /** By process, how many of its events have been explained. */
+  /** The number of explained events of each process. */
   readonly explained: Int32Array;
   private readonly events: readonly (readonly BoundEvent[])[];
-  /** By part, then by process. */
+  /** Indexed by part, then by process. */
   private readonly touches: Map<number, Touches>[] = [];
-  /** By process, a rival of its event at a position. */
+  /** For each process, the last rival found, and the position of the event that it conflicts with. */
   private readonly lastRivals: ({ readonly position: number; readonly rival: BoundEvent } | undefined)[] = [];
 
   constructor(events: readonly (readonly BoundEvent[])[]) {
@@ -90,7 +90,10 @@ export class Order {
     return position === undefined ? undefined : this.events[process]?.[position];
   }
 
-  /** By process, the position of its next event that touches one of the parts; for processes that do. */
+  /**
+   * Flattened pairs of a process and the position of its next event that touches one of the parts, or -1 if none is
+   * left.
+   */
   nextTouches(parts: readonly number[]): readonly number[] {
     const next = new Map<number, number>();
     for (const part of parts)
@@ -126,7 +129,7 @@ export class Order {
   }
 }
 
-/** The place of the first position that is at least `least`. */
+/** The index of the first position that is at least `least`. */
 function firstFrom(positions: readonly number[], least: number): number {
   return firstWhere(0, positions.length, (place) => (positions[place] as number) >= least);
 }

@@ -16,7 +16,7 @@ import type { StepRunner } from './step-runner.ts';
 const longestValue = 100;
 const mostDifferences = 4;
 
-/** Puts the mismatch that a runner with a detailed program has just reported into words. */
+/** Describes the mismatch that the runner has just reported. The runner must use a detailed program. */
 export function reasonOf(
   event: BoundEvent,
   mismatch: Mismatch,
@@ -149,7 +149,7 @@ function nameOf(read: object): string {
   return 'hint' in read && typeof read.hint === 'string' ? read.hint : '';
 }
 
-/** Names that are evaluated on demand are functions. */
+/** Forces a lazy binding, which is stored as a function. */
 function evaluated(value: unknown): Value | undefined {
   if (typeof value !== 'function') return value as Value | undefined;
   try {

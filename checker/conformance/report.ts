@@ -25,7 +25,7 @@ export interface Condition {
 /** The reason why one alternative of a step does not match an event. */
 export interface Reason {
   readonly message: string;
-  /** In the spec. */
+  /** The position in the spec. */
   readonly place: Place | undefined;
   readonly condition: Condition | undefined;
   /** The choices of this alternative: `x = 3`, `branch 2 of either (line 7)`. */
@@ -57,7 +57,7 @@ export interface KnownDifferenceUse extends KnownDifference {
   readonly first: LogPlace | undefined;
 }
 
-/** The answer of a validation. */
+/** The result of a validation. */
 export interface ConformanceReport {
   readonly spec: string;
   readonly result: ConformanceResult;

@@ -17,7 +17,10 @@ interface Plan {
   readonly losable: readonly BoundEvent[];
 }
 
-/** Computes the shared state after a restart. A disk may lose its latest writes, but none that another node has heard of. */
+/**
+ * Computes the shared state after a restart. A disk may lose its latest writes, but none that another node has
+ * observed.
+ */
 export class Restarts {
   private readonly spec: CompiledSpec;
   private readonly parts: Parts;

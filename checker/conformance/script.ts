@@ -19,7 +19,10 @@ interface Run {
   blamed: number | undefined;
 }
 
-/** Holds a section to the accesses of an event. Different variables and different elements may be accessed in any order. */
+/**
+ * Forces a section to make exactly the accesses of an event. Different variables and elements may be accessed in any
+ * order.
+ */
 export class Script {
   mismatch: Mismatch | undefined = undefined;
   /** The known differences that the current run has used. */
@@ -185,7 +188,7 @@ export class Script {
     return false;
   }
 
-  /** The place of the next logged access to an element; -1 if there is none. */
+  /** The index of the next logged access to an element, or -1 if there is none. */
   private find(variable: string, indices: readonly Value[]): number {
     return this.accesses.findIndex(
       (access, place) =>

@@ -36,7 +36,7 @@ class ScriptedReference implements Reference {
 /** A machine whose references and choices follow a script. */
 export class ScriptedMachine extends Machine {
   readonly script: Script;
-  /** The names that logs have for variables, by number. */
+  /** Maps the index of a variable to its name in the logs. */
   private readonly names = new Map<number, string>();
   /** The archetype whose section runs. */
   archetype = '';
@@ -44,7 +44,7 @@ export class ScriptedMachine extends Machine {
   readonly changedByReads = new Set<Reference>();
   /** The condition that blocked the current run, with the values that it read. Set by detailed programs only. */
   wait: { readonly number: number; readonly values: readonly unknown[] } | undefined;
-  /** The read or write that did not get through in the present run. */
+  /** The read or write that blocked the current run. */
   refusal: number | undefined;
 
   constructor(layout: ModelLayout, constants: readonly Value[], script: Script) {
@@ -101,10 +101,10 @@ export class ScriptedMachine extends Machine {
 /** Runs single sections of processes on a scripted machine. */
 export class ScriptedSections extends SectionRunner {
   private readonly scripted: ScriptedMachine;
-  /** By process declaration, its archetype. */
+  /** The archetype of each process declaration. */
   private readonly bodies: readonly ModelDeclaration['body'][];
   private readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
-  /** By process, once it has run. */
+  /** The scripted references of each process, created on first use. */
   private readonly references: (readonly (Reference | undefined)[])[] = [];
 
   constructor(

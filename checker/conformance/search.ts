@@ -26,7 +26,7 @@ export type SearchResult =
 
 /** A point on the current path, with its alternatives. */
 interface Node {
-  /** If the logs can be explained from here, then they can with one of these events next. */
+  /** If any order explains the rest of the logs, then one that starts with a candidate does. */
   readonly candidates: BoundEvent[];
   place: number;
   /** The outcomes of the current candidate. */
@@ -55,7 +55,7 @@ export class Search {
   /** The parts that decided the last dead end. */
   private focus: ReadonlySet<number> | undefined;
   private readonly parts: Parts;
-  /** Processes whose own variables the logs do not determine. */
+  /** Processes whose local variables the logs do not determine. */
   private readonly freedom = new Set<number>();
 
   constructor(
@@ -146,7 +146,7 @@ export class Search {
     return outcomes.filter(({ slots }) => slots.some((slot) => this.parts.isPart(slot)));
   }
 
-  /** Goes back to the last node where something else may help; false if there is none. */
+  /** Backtracks to the last node with an alternative that may help. Returns false if there is none. */
   private retreat(path: Node[], reasons: ReadonlySet<number>): boolean {
     for (let node = path.at(-1); node !== undefined; node = path.at(-1)) {
       const event = node.candidates[node.place] as BoundEvent;

@@ -14,10 +14,10 @@ import { ScriptedSections, ScriptedMachine } from './scripted-machine.ts';
 
 /** Holds a state of the spec and computes the successors that match an event. */
 export class StepRunner {
-  /** By process, the variables it can name. */
+  /** The variables that each process can name. */
   readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
   readonly sections: ScriptedSections;
-  /** The present state. */
+  /** The current state. */
   readonly state: Value[] = [];
   /** A copy of `state` that sections write to. */
   private readonly next: Value[] = [];

@@ -7,11 +7,11 @@ import { LogProblem, placeText } from './log.ts';
 export interface TimelineEvent {
   readonly logged: LoggedEvent;
   readonly process: number;
-  /** The place among the events of the process, from 0, across its lives. */
+  /** The zero-based index among the events of the process, across all its lives. */
   readonly position: number;
   /** The events of other contexts that this one directly follows. */
   readonly causes: TimelineEvent[];
-  /** The vector clock: by process, the number of its events that came before this one. */
+  /** The vector clock: for each process, the number of its events that precede this one. */
   readonly needs: Int32Array;
   /** Set if this is a restart and not an attempt: the processes of the new life. */
   readonly restarted: readonly number[] | undefined;

@@ -5,7 +5,7 @@ export interface Diagram {
   readonly notes: readonly string[];
   /** The names of the processes. */
   readonly lanes: readonly string[];
-  /** By lane, the first lane of the same node. Omitted if the run does not identify nodes. */
+  /** For each lane, the first lane of the same node. Omitted if the run does not identify nodes. */
   readonly nodes?: readonly number[];
   /** From top to bottom. */
   readonly boxes: readonly Box[];
@@ -19,7 +19,7 @@ export interface Box {
   readonly lane: number;
   readonly label: string;
   readonly kind: 'step' | 'aborted' | 'marker';
-  /** In the log or in the spec. */
+  /** The position in the log or in the spec. */
   readonly place: string;
   readonly details: readonly (readonly [name: string, value: string])[];
   /** The explanation of a failure at this box. */

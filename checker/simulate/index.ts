@@ -1,4 +1,8 @@
-/** Random walks through a model. Pure: seeds come from the caller. */
+/**
+ * Random walks through a model, on one thread. The caller supplies the seed, so every walk can be reproduced.
+ *
+ * To change how steps are chosen, see `#moveFrom` in simulation.ts. checker/parallel divides walks among threads.
+ */
 export type { SimulationOptions, SimulationOutcome, SimulationStatistics } from './simulation.ts';
 export { Random } from '../model/index.ts';
 export { Simulation, simulate } from './simulation.ts';

@@ -13,51 +13,54 @@ import type { SafetyChecks, StateCheck, StepCoverage, Verdict } from '../search/
 import { allHold, safetyChecksOf } from '../search/index.ts';
 
 export interface SimulationOptions {
-  /** How many walks; Infinity: until a violation or a stop. */
+  /** The number of walks. With Infinity, the simulation runs until it finds a violation or is stopped. */
   readonly walks: number;
-  /** The most states of a walk, the initial one included. At least 1. */
+  /** The maximum number of states in a walk, including the initial state. At least 1. */
   readonly depth: number;
   /** 32 bits. The same seed gives the same walks. */
   readonly seed: number;
-  /** Of several simulations that share the walks of one seed: this one makes those that leave `remainder` when divided by `divisor`. */
+  /** Runs only the walks whose index modulo `divisor` is `remainder`, so that threads can divide the walks of one seed. */
   readonly share?: { readonly remainder: number; readonly divisor: number };
 }
 
 export interface SimulationStatistics {
-  /** Walks that came to an end: the bound, termination, no way on inside the constraints, or the violation. */
+  /**
+   * The number of finished walks. A walk ends at the depth limit, at a violation, or when no step stays inside the
+   * constraints.
+   */
   readonly walks: number;
   /** States visited, initial ones included. */
   readonly states: number;
   /** The longest walk, in states. */
   readonly longest: number;
-  /** By place in `Model.steps`; `newStates` is 0, since nobody remembers the states. */
+  /** Indexed like `Model.steps`. `newStates` is always 0, because states are not stored. */
   readonly coverage: readonly StepCoverage[];
-  /** Places in `Model.possible` that some state has satisfied. */
+  /** Indices of the predicates in `Model.possible` that some state has satisfied. */
   readonly reached: readonly number[];
 }
 
 export interface SimulationOutcome {
   /** `ok`: no walk found a violation, which proves nothing. */
   readonly verdict: Verdict;
-  /** The walk that found it, counted from 0. */
+  /** The zero-based index of the walk that found the violation. */
   readonly violatingWalk: number | undefined;
   readonly seed: number;
   readonly statistics: SimulationStatistics;
 }
 
-/** Ends a walk: what it violates, with the states and steps of the walk so far put in later. */
+/** A verdict without its path, which is added when the walk ends. */
 type Violation = Verdict extends infer V ? (V extends { path: unknown } ? Omit<V, 'path'> : never) : never;
 
-/** Where a walk goes on, or what it violates; neither where it ends. */
+/** The next state of a walk, or a violation. With neither, the walk ends normally. */
 interface Move {
   readonly state?: State | undefined;
   readonly violation?: Violation | undefined;
 }
 
 /**
- * Random walks through a model from random initial states. In every state the steps are tried in a random order; one of the successors by the
- * first that has any inside the constraints is taken, each equally likely. So a step with many outcomes is not taken more often than others.
- * Successors outside the constraints are checked too. A walk ends where no step leads to a state inside.
+ * Random walks from random initial states. In each state, the steps are tried in random order until one has a successor
+ * inside the constraints. One such successor is chosen uniformly, so a step with many outcomes is not favoured.
+ * Successors outside the constraints are checked but not entered. A walk ends if no step stays inside.
  */
 export class Simulation {
   readonly #model: Model;
@@ -72,14 +75,14 @@ export class Simulation {
   #walks = 0;
   #states = 0;
   #longest = 0;
-  /** Of the state that the walk is about to leave. */
+  /** The depth of the current state. */
   #level = 0;
   #verdict: Verdict | undefined;
   #violatingWalk: number | undefined;
   #isFinished = false;
   #evaluating: string | undefined;
   readonly #isConstrained: boolean;
-  /** Of the state that was looked at last: whether it is inside the constraints. */
+  /** True if the state last passed to `#violationOutside` satisfies the constraints. */
   #isAdmitted = true;
   readonly #noteEvaluating = (name: string): void => {
     this.#evaluating = name;
@@ -103,7 +106,7 @@ export class Simulation {
     if (assumption !== undefined) this.#end({ kind: 'assumption', ...assumption });
   }
 
-  /** The walk that comes next, counted from 0. */
+  /** The zero-based index of the next walk. */
   get nextWalk(): number {
     return this.#nextWalk;
   }
@@ -118,7 +121,7 @@ export class Simulation {
     };
   }
 
-  /** Makes up to `count` walks. True when the simulation is finished. */
+  /** Runs up to `count` walks. Returns true when the simulation is finished. */
   advance(count: number): boolean {
     for (let i = 0; i < count && !this.#isFinished; i++) {
       if (this.#nextWalk >= this.#options.walks || isExitRequested()) this.#end({ kind: 'ok' });
@@ -155,7 +158,7 @@ export class Simulation {
     this.#walkSteps = [];
     this.#level = 0;
     let violation: Violation | undefined;
-    // What a specification draws at random is part of the walk: the same seed draws the same.
+    // The spec's random operators use the walk's generator, so the seed determines them too.
     const draw = (): number => this.#random.fraction();
     setRandomSource(draw);
     setStatisticsSource((name) => figureOf(this.#model, this.#figures(), name));
@@ -174,7 +177,7 @@ export class Simulation {
     this.#end({ ...violation, path: { states: this.#walkStates, steps: this.#walkSteps } });
   }
 
-  /** What TLCGet tells; of walks by other threads nothing is known. */
+  /** The statistics for TLCGet. They cover only this thread's walks. */
   #figures(): Figures {
     return {
       mode: 'simulate',
@@ -219,11 +222,11 @@ export class Simulation {
     }
   }
 
-  /** One step on: the state it leads to, or what it violates, or neither where the walk ends. */
+  /** Takes one random step. */
   #moveFrom(before: State): Move {
     const order = this.#order;
     this.#level = this.#walkStates.length;
-    // Equal seeds must give equal walks, whatever was walked before.
+    // Reset the order, so that a walk does not depend on earlier walks.
     for (let place = 0; place < order.length; place++) order[place] = place;
     let isStuck = true;
     for (let left = order.length; left > 0; left--) {
@@ -286,7 +289,7 @@ export class Simulation {
     return { kind, cause, step, evaluating: step === undefined ? this.#evaluating : undefined };
   }
 
-  /** One of the initial states inside the constraints, each equally likely; one pass, and no list of them. */
+  /** Chooses uniformly among the initial states inside the constraints, by reservoir sampling. */
   #randomInitialState(draw: () => number): Move {
     let chosen: State | undefined;
     let violation: Violation | undefined;
@@ -306,7 +309,7 @@ export class Simulation {
     return {};
   }
 
-  /** One of the successors by a step that are inside the constraints, each equally likely. */
+  /** Chooses uniformly among a step's successors inside the constraints. */
   #randomSuccessor(before: State, step: number): Move & { readonly isEnabled: boolean } {
     let chosen: State | undefined;
     let violation: Violation | undefined;
@@ -324,8 +327,8 @@ export class Simulation {
   }
 
   /**
-   * Notes whether a state is inside the constraints. One outside is checked, as a search does, although no walk goes on there; if it violates
-   * something it is put at the end of the walk.
+   * Evaluates the constraints and sets `#isAdmitted`. As in a search, an excluded state is still checked. If it has a
+   * violation, it is appended to the walk.
    */
   #violationOutside(
     next: State,
@@ -353,7 +356,7 @@ export class Simulation {
   }
 }
 
-/** All the walks at once. */
+/** Runs a simulation to completion without pausing. */
 export function simulate(model: Model, options: SimulationOptions): SimulationOutcome {
   const simulation = new Simulation(model, options);
   while (!simulation.advance(Infinity));

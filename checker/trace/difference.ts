@@ -10,8 +10,8 @@ import {
 import type { Value } from '../../runtime/tla/index.ts';
 
 /**
- * One place in a variable that a step changed. `path` is the place as TLA+ writes it (`log[1].term`); `before` is undefined where
- * there was nothing before, `after` where there is nothing any more (an argument outside the domain).
+ * A part of a variable that a step changed. `path` names it in TLA+ notation (`log[1].term`). `before` is undefined if
+ * the step added it to the domain, and `after` if the step removed it.
  */
 export interface Change {
   readonly path: string;
@@ -19,7 +19,7 @@ export interface Change {
   readonly after: Value | undefined;
 }
 
-/** What differs between two states, going into functions, records and sequences as far as they have something in common. */
+/** Lists the differences between two states. It descends into functions, records and sequences that are similar enough. */
 export function differences(
   before: ReadonlyMap<string, Value>,
   after: ReadonlyMap<string, Value>,
@@ -46,10 +46,10 @@ function collect(path: string, before: Value | undefined, after: Value | undefin
   changes.push({ path, before, after });
 }
 
-/** Whether two functions are better compared argument by argument than as wholes. */
+/** True if two functions should be compared key by key. */
 function comparable(f: TlaFunctionLike, g: TlaFunctionLike): boolean {
   if (!Number.isFinite(f.size) || !Number.isFinite(g.size)) return false;
-  // A sequence that grew or shrank has moved: only one that keeps its length has elements to compare.
+  // Elements may have shifted in a sequence that changed length, so it is shown whole.
   if (f instanceof TlaTuple || g instanceof TlaTuple) {
     return f instanceof TlaTuple && g instanceof TlaTuple && f.length === g.length;
   }
@@ -77,13 +77,13 @@ function argument(key: Value, isRecord: boolean): string {
   return isRecord && typeof key === 'string' && fieldName.test(key) ? `.${key}` : `[${argumentText(key)}]`;
 }
 
-/** Several arguments are one tuple: `f[a, b]`. */
+/** Writes a tuple key as several arguments: `f[a, b]`. */
 function argumentText(key: Value): string {
   if (key instanceof TlaTuple && key.length >= 2) return key.toArray().map(toTlaString).join(', ');
   return toTlaString(key);
 }
 
-/** What a set lost and gained; undefined if it is no finite set before and after, or if nothing stayed. */
+/** The elements that a set lost and gained. Undefined unless both values are finite sets with a common element. */
 export function setChange(
   change: Change,
 ): { readonly removed: readonly Value[]; readonly added: readonly Value[] } | undefined {

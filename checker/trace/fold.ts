@@ -1,4 +1,4 @@
-/** Lines are folded to the width that every terminal has. */
+/** Lines are wrapped to the standard terminal width. */
 export const columns = 80;
 
 const brackets: readonly (readonly [opening: string, closing: string])[] = [
@@ -9,8 +9,8 @@ const brackets: readonly (readonly [opening: string, closing: string])[] = [
 ];
 
 /**
- * The text of a value, an element to a line where it is too long for one. `before` is how many columns of the first line are taken; what follows is
- * indented as far.
+ * Wraps the text of a long value between its elements. `before` is the number of columns already used on the first
+ * line, and later lines are indented to match.
  *
  *   log = << [term |-> 1, command |-> "put"],
  *            [term |-> 2, command |-> "get"] >>
@@ -42,7 +42,7 @@ function packed(elements: readonly string[], room: number): readonly string[] {
   return lines;
 }
 
-/** An element with the separator behind it; of `key |-> value` and `key :> value` the value is folded. */
+/** Wraps an element, including its trailing separator. In `key |-> value` and `key :> value`, it wraps the value. */
 function foldedElement(element: string, before: number): string {
   if (before + element.length <= columns) return element;
   const [, separator = ''] = /(,| @@)$/.exec(element) ?? [];
@@ -54,7 +54,7 @@ function foldedElement(element: string, before: number): string {
   return key + folded(bare.slice(key.length), before + key.length) + separator;
 }
 
-/** The parts between the commas, or `@@`, that stand in no further brackets. */
+/** Splits the text after each top-level comma or `@@`. */
 function elementsOf(text: string): readonly string[] {
   const elements: string[] = [];
   let depth = 0;

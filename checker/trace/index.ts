@@ -1,4 +1,9 @@
-/** Counterexamples as data: made from what the searches find, written as text, JSON and ITF, read back, followed again, and shortened. */
+/**
+ * Counterexamples: building, printing, reading, replaying and shortening them.
+ *
+ * trace.ts turns a search's `Path` into a `Trace`. Each output format is one file that converts a `Trace` (text.ts,
+ * json.ts, itf.ts, module.ts). To make a format replayable, also add its reader to read.ts.
+ */
 export type {
   ExpressionOutcome,
   Path,

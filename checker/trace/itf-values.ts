@@ -25,12 +25,12 @@ export type ItfValue =
   | { readonly '#unserializable': string }
   | { readonly [field: string]: ItfValue };
 
-/** Larger sets are given by their construction, as what the format calls unserializable. */
+/** Larger sets and functions are written in TLA+ notation, as `#unserializable`. */
 const mostElements = 100_000;
 
 /**
- * Sequences, being tuples in TLA+, are `#tup`; every integer is a `#bigint`, which the format prefers. Model values and sets that cannot be
- * listed are `#unserializable` with TLA+'s notation.
+ * Converts a value to ITF. Sequences become `#tup`, and all integers `#bigint`, as the format recommends. Model values
+ * and sets that cannot be enumerated become `#unserializable`, in TLA+ notation.
  */
 export function toItf(value: Value): ItfValue {
   switch (typeof value) {
@@ -56,13 +56,13 @@ function functionToItf(f: TlaFunctionLike): ItfValue {
   return { '#map': entries };
 }
 
-/** Reads any value of the format, integers as plain JSON numbers included. Throws TraceFormatError. */
+/** Reads any ITF value, including integers written as plain JSON numbers. Throws TraceFormatError. */
 export function fromItf(reader: JsonReader): Value {
   try {
     return decoded(reader);
   } catch (error) {
     if (!(error instanceof TlaEvaluationError)) throw error;
-    // Elements that no set can hold together, for instance.
+    // For example, a set with incomparable elements.
     return reader.fail(`a TLA+ value; ${error.message}`);
   }
 }

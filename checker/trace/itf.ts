@@ -8,11 +8,11 @@ import type { RecordedState, RecordedTrace } from './recorded.ts';
 import type { Trace, TraceState, TraceStep } from './trace.ts';
 import { violationKinds } from './trace.ts';
 
-/** A trace in Apalache's Informal Trace Format (ADR 015). What the format has no word for stands in the `#meta` fields, which it leaves free. */
+/** A trace in Apalache's Informal Trace Format (ADR 015). Our extra data goes in the free-form `#meta` fields. */
 export interface ItfTrace {
   readonly '#meta': Readonly<Record<string, unknown>>;
   readonly vars: readonly string[];
-  /** The state (from 0) that the last one goes back to. */
+  /** The zero-based index of the state at which the loop starts. */
   readonly loop?: number;
   readonly states: readonly Readonly<Record<string, unknown>>[];
 }
@@ -37,7 +37,7 @@ export function traceToItf(trace: Trace): ItfTrace {
     states: trace.states.map((state, index) => {
       const alias = aliasValues(state);
       const step = metaOf(state.step);
-      // Whoever follows the trace again needs the variables.
+      // Replay needs the real variables.
       if (isAliased && alias !== undefined)
         return { '#meta': { index, step, variables: itfValues(state.values) }, ...itfValues(alias) };
       const besides = alias === undefined ? {} : { alias: itfValues(alias) };
@@ -59,7 +59,10 @@ function aliasNames(state: TraceState | undefined): readonly string[] {
   return alias === undefined ? [] : [...alias.keys()];
 }
 
-/** Every state of a file has the same variables: the alias stands for them only if it has a value, of the same fields, in all states. */
+/**
+ * ITF requires the same variables in every state. The alias can replace them only if it always evaluates to the same
+ * fields.
+ */
 function hasAliasThroughout({ states }: Trace): boolean {
   const names = aliasNames(states[0]).join();
   return names !== '' && states.every((state) => aliasNames(state).join() === names);
@@ -71,7 +74,10 @@ function metaOf(step: TraceStep | undefined): Readonly<Record<string, unknown>> 
   return { process, self: self === undefined ? null : toTlaString(self), label, place };
 }
 
-/** Reads what traceToItf writes. Traces of other programs have no steps and no violation to check, and are refused. Throws TraceFormatError. */
+/**
+ * The inverse of traceToItf. Traces from other tools are rejected, because they name no steps and no violation. Throws
+ * TraceFormatError.
+ */
 export function traceFromItf(root: JsonReader): RecordedTrace {
   const meta = root.field('#meta');
   const variables = root

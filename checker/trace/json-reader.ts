@@ -1,6 +1,6 @@
 import { TraceFormatError } from './recorded.ts';
 
-/** Reads parsed JSON with the place of whatever is not as expected: `states[3].step.label: expected a string`. */
+/** Reads parsed JSON, and reports errors with their path: `states[3].step.label: expected a string`. */
 export class JsonReader {
   readonly value: unknown;
   readonly path: string;
@@ -30,7 +30,7 @@ export class JsonReader {
     return allowed.find((value) => value === this.value) ?? this.fail(`one of ${allowed.join(', ')}`);
   }
 
-  /** An integer from 0 to below `end`. */
+  /** An integer in [0, end). */
   index(end: number): number {
     const { value } = this;
     const fits = typeof value === 'number' && Number.isInteger(value) && value >= 0 && value < end;
@@ -42,7 +42,7 @@ export class JsonReader {
     return this.value.map((item, i) => new JsonReader(item, `${this.path}[${i}]`));
   }
 
-  /** All fields by name. */
+  /** The entries of an object. */
   fields(): readonly (readonly [string, JsonReader])[] {
     const { value } = this;
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return this.fail('an object');
@@ -60,7 +60,7 @@ export class JsonReader {
   }
 }
 
-/** The JSON in a text. */
+/** Parses JSON. Throws TraceFormatError. */
 export function readJson(text: string): JsonReader {
   try {
     return new JsonReader(JSON.parse(text));

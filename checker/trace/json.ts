@@ -7,8 +7,8 @@ import type { ExpressionOutcome, Place, Trace, TraceEnd, TraceStep } from './tra
 import { violationKinds } from './trace.ts';
 
 /**
- * A trace as JSON. Values are texts in TLA+'s notation, which `parseTlaValue` of the runtime reads back; states count from 0 in
- * `backTo`. Fields may be added; those here keep their meaning.
+ * A trace as JSON. Values are strings in TLA+ notation, which the runtime's `parseTlaValue` can read. `backTo` is
+ * zero-based. Fields may be added, but existing ones keep their meaning.
  */
 export interface JsonTrace {
   readonly format: 'mpcal-ts-trace';
@@ -22,18 +22,18 @@ export interface JsonTrace {
 }
 
 export interface JsonTraceState {
-  /** What led here; null in the initial state. */
+  /** The step that led here, or null in the initial state. */
   readonly step: JsonTraceStep | null;
   readonly values: Readonly<Record<string, string>>;
-  /** null for `before`: there was nothing; for `after`: there is nothing any more. */
+  /** `before` is null for an added element, and `after` for a removed one. */
   readonly changes: readonly {
     readonly path: string;
     readonly before: string | null;
     readonly after: string | null;
   }[];
-  /** Of --trace-expr; null where an expression has no value. */
+  /** The values of --trace-expr. An expression that fails to evaluate is null. */
   readonly expressions: Readonly<Record<string, string | null>>;
-  /** What the configuration's ALIAS shows instead of `values` (which it takes to follow the trace again); null where there is none, or it has no value. */
+  /** The fields of the configuration's ALIAS, or null if it is absent or fails to evaluate. Replay always uses `values`. */
   readonly alias: Readonly<Record<string, string>> | null;
 }
 
@@ -125,7 +125,7 @@ function jsonEnd(end: TraceEnd): JsonTraceEnd {
   }
 }
 
-/** Reads what traceToJson writes. Throws TraceFormatError. */
+/** The inverse of traceToJson. Throws TraceFormatError. */
 export function traceFromJson(root: JsonReader): RecordedTrace {
   root.field('format').oneOf([traceFormat]);
   if (root.field('version').value !== traceVersion) root.field('version').fail(`version ${traceVersion}`);
@@ -151,7 +151,7 @@ function readState(state: JsonReader): RecordedState {
   };
 }
 
-/** A step, or nothing. */
+/** Returns undefined if the step is null or missing. */
 export function readStep(step: JsonReader): RecordedStep | undefined {
   if (step.isAbsent) return undefined;
   const self = step.field('self');

@@ -3,18 +3,18 @@ import type { Formula, Model, State, StepFairness } from '../model/index.ts';
 import { movesBy } from './moves.ts';
 import { sameState } from './states.ts';
 
-/** A behaviour that goes round for ever: after the last state comes `states[backTo]`. */
+/** An infinite behaviour in which `states[backTo]` follows the last state. */
 export interface Lasso {
   readonly states: readonly State[];
   readonly backTo: number;
 }
 
-/** Whether a temporal formula holds of the behaviour from its first state on. The leaves may throw TlaEvaluationError. */
+/** Evaluates a temporal formula on the behaviour. Its leaves may throw TlaEvaluationError. */
 export function holdsOn(formula: Formula, lasso: Lasso): boolean {
   return truths(formula, lasso)[0] === true;
 }
 
-/** Where in the behaviour a formula holds, position by position. */
+/** The truth value of a formula at each position of the behaviour. */
 function truths(formula: Formula, lasso: Lasso): readonly boolean[] {
   const { states, backTo } = lasso;
   const after = (i: number): number => (i + 1 < states.length ? i + 1 : backTo);
@@ -61,7 +61,7 @@ function binary(
   );
 }
 
-/** From each position on, for ever: positions in the loop see all of it. */
+/** Evaluates [] at each position. The future of a position inside the loop is the whole loop. */
 function throughout(truth: readonly boolean[], backTo: number): readonly boolean[] {
   return truth.map((_, i) => truth.slice(Math.min(i, backTo)).every(Boolean));
 }
@@ -70,7 +70,7 @@ function eventually(truth: readonly boolean[], backTo: number): readonly boolean
   return truth.map((_, i) => truth.slice(Math.min(i, backTo)).some(Boolean));
 }
 
-/** Whether going round the loop for ever respects what the model says of fairness. */
+/** True if repeating the loop for ever satisfies the fairness condition. */
 export function isFair(model: Model, fairness: StepFairness, lasso: Lasso): boolean {
   const loop = lasso.states.slice(lasso.backTo);
   const enabled = loop.map((state) => changingSuccessors(model, fairness, state));
@@ -83,7 +83,7 @@ export function isFair(model: Model, fairness: StepFairness, lasso: Lasso): bool
   return fairness.strong ? !enabled.some(isEnabled) : !enabled.every(isEnabled);
 }
 
-/** What the steps lead to that is not the state itself: a step that changes nothing is not taken. */
+/** The successors that differ from the state. A step that changes nothing does not count as taken. */
 function changingSuccessors(model: Model, fairness: StepFairness, state: State): readonly State[] {
   const found: State[] = [];
   for (const step of fairness.steps) {

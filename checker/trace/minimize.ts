@@ -6,29 +6,29 @@ import { initialStatesOf, movesBy, movesFrom } from './moves.ts';
 import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
-/** What a shorter behaviour must show as well, at its end. */
+/** The violation with which a shortened behaviour must still end. */
 export type Target =
-  /** Its last state. */
+  /** A bad last state. */
   | { readonly kind: 'state'; isBad(state: State): boolean }
-  /** Its last step. */
+  /** A bad last step. */
   | { readonly kind: 'action'; isBad(before: State, after: State): boolean }
-  /** A step that cannot be evaluated in its last state: the same label of the same process. */
+  /** The same label of the same process fails in the last state. */
   | { readonly kind: 'failure'; readonly step: number }
   | { readonly kind: 'deadlock' };
 
 export interface Minimized {
   readonly path: Path;
-  /** Whether no shorter behaviour shows it; otherwise the search for one was given up. */
+  /** True if no shorter counterexample exists. False if the search reached its state limit. */
   readonly isShortest: boolean;
 }
 
-/** How many states the search for a shortest behaviour may look at, unless said otherwise. */
+/** The default limit on states in the search for a shortest behaviour. */
 const defaultStateLimit = 200_000;
 
 /**
- * A behaviour no longer than `path` with the same violation at its end. First leaves out what the path can do without (in ever smaller
- * pieces, the remaining steps being taken as far as they are possible), then looks for a shortest one breadth first, no deeper than that. Both
- * keep within the model's constraints.
+ * Returns a behaviour, no longer than `path`, that ends in the same violation. It first deletes ever smaller runs of
+ * steps and replays the rest. Then it searches breadth-first for anything shorter. Both phases respect the model's
+ * constraints.
  */
 export function minimize(
   model: Model,
@@ -51,7 +51,7 @@ class Minimizer {
     this.#target = target;
   }
 
-  /** Goes straight on where the path comes back to a state. */
+  /** Removes the cycles from a path. */
   withoutLoops(path: Path): Path {
     const states: State[] = [];
     const steps: number[] = [];
@@ -70,7 +70,7 @@ class Minimizer {
     return { states, steps, end: path.end };
   }
 
-  /** Leaves out halves, quarters, ... single steps, as long as what remains shows the violation. */
+  /** Deletes halves, quarters and so on, down to single steps, as long as the violation remains. */
   withoutPieces(path: Path): Path {
     let best = path;
     for (
@@ -87,7 +87,7 @@ class Minimizer {
     return best;
   }
 
-  /** Takes the steps of a path but for those from `from` to before `to`, skipping those that are not possible, until the violation shows. */
+  /** Replays a path without the steps in [from, to), skipping disabled steps, until the violation occurs. */
   #follow(path: Path, from: number, to: number): Path | undefined {
     const states: State[] = [path.states[0] as State];
     const steps: number[] = [];
@@ -105,7 +105,7 @@ class Minimizer {
     return undefined;
   }
 
-  /** The successor of `before` by the path's i-th step, by the same choices if there are several. */
+  /** Applies the path's i-th step to `before`. Among several successors, it picks the one with the original choices. */
   #sameMove(path: Path, i: number, before: State): State | undefined {
     const step = path.steps[i] as number;
     let successors: readonly State[];
@@ -133,7 +133,7 @@ class Minimizer {
     return this.#model.constraints.every((constraint) => constraint.holds(state));
   }
 
-  /** What shows in `after`, reached from `before` (undefined if it is initial). */
+  /** Tests for the target violation in `after`. `before` is undefined for an initial state. */
   #showsViolation(before: State | undefined, after: State): { readonly end: Path['end'] } | undefined {
     const target = this.#target;
     const found = (holds: boolean): { readonly end: undefined } | undefined =>
@@ -171,8 +171,8 @@ class Minimizer {
   }
 
   /**
-   * Breadth first through the states with fewer than `bound` steps before them. `path` is undefined if there is none or too much to look
-   * at; `isComplete` says that nothing shorter than the path, or than the bound, exists.
+   * Searches breadth-first for a counterexample with fewer than `bound` steps. `path` is undefined if none was found.
+   * `isComplete` is false if the search gave up at `stateLimit`.
    */
   shortest(
     bound: number,
@@ -227,7 +227,7 @@ class Minimizer {
 interface Node {
   readonly parent: number;
   readonly move: Move;
-  /** Steps before it. */
+  /** The number of steps from an initial state. */
   readonly depth: number;
 }
 

@@ -3,23 +3,25 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { stepName } from './text.ts';
 import type { Trace, TraceStep } from './trace.ts';
 
-/** A trace as a TLA+ module, with a configuration that gives its constants values. */
+/** A trace as a TLA+ module, with a configuration that assigns its constants. */
 export interface TraceModule {
   readonly module: string;
   readonly config: string;
 }
 
-/** What the module calls what it defines. */
+/** The names of the module's definitions. */
 type Names = Readonly<Record<'trace' | 'loop' | 'position' | 'init' | 'next' | 'spec', string>>;
 
-/** A state as texts of its variables' values. */
+/** The variables of a state, with their values in TLA+ notation. */
 type StateTexts = readonly (readonly [variable: string, text: string])[];
 
 /**
- * A module of this name that defines `Trace`, the states as a sequence of records with a field for each variable, and, if the trace goes on for ever,
- * `Loop`, the state (from 1) that the last one goes back to. Its `Spec` goes through them by itself, for TLC to evaluate invariants and expressions
- * on the way. Model values are its constants. Where the spec has one of these names already it gets an underscore at its end. Values that have no
- * text in TLA+ (functions on infinite sets) are strings that describe them.
+ * Writes a trace as a module. `Trace` is a sequence of records, one per state. For an infinite trace, `Loop` is the
+ * one-based index at which the loop starts. `Spec` steps through the states, so that TLC can evaluate invariants and
+ * expressions on them. A name that clashes with one in the spec gets a trailing underscore.
+ *
+ * Model values become constants. Values without a TLA+ literal, such as functions on infinite sets, become descriptive
+ * strings.
  */
 export function traceToModule(trace: Trace, name: string): TraceModule {
   const states = trace.states.map(({ values }): StateTexts =>
@@ -77,7 +79,7 @@ function walk({ states, variables, ...trace }: Trace, names: Names): readonly st
   ];
 }
 
-/** The modules that define what values are written with. */
+/** The standard modules that the values need. */
 function modulesFor(texts: readonly string[]): readonly string[] {
   const uses = (pattern: RegExp): boolean => texts.some((text) => pattern.test(text));
   return [
@@ -88,7 +90,7 @@ function modulesFor(texts: readonly string[]): readonly string[] {
   ];
 }
 
-/** What both texts say in their first lines: such files may be written anew. */
+/** A marker at the top of both files. It identifies files that may be overwritten. */
 export const writtenBy = 'A trace that mpcal-ts wrote';
 
 function titleOf({ spec, result, violated }: Trace): string {
@@ -106,7 +108,7 @@ function stateText(step: TraceStep | undefined, index: number, fields: StateText
   return `  \\* ${index + 1}: ${oneLine(what)}\n  [ ${shown} ]`;
 }
 
-/** Comments that end with their line. */
+/** Makes a text safe for a line comment. */
 function oneLine(text: string): string {
   return text.replace(/\s+/g, ' ');
 }
@@ -130,13 +132,13 @@ const words: ReadonlySet<string> = new Set([
   'TRUE', 'FALSE', 'SUBSET', 'UNION', 'BOOLEAN', 'STRING', 'Nat', 'Int', 'Real', 'Seq',
 ]); // prettier-ignore
 
-/** Names in the text of a value, without its strings, that are no fields of records or of sets of records. */
+/** Finds the model values in the text of a value, skipping field names. Strings must already have been removed. */
 function modelValuesIn(text: string): readonly string[] {
   const names = text.matchAll(/(?<![\\\w])(\w*[A-Za-z_]\w*)(?!\w|\s*\|->|\s*:(?!>))/g);
   return [...names].map((match) => match[1] ?? '').filter((name) => !words.has(name));
 }
 
-/** The usual names, or, where one is taken, that with underscores at its end. */
+/** The default names, with underscores appended to avoid clashes. */
 function namesBeside(taken: readonly string[]): Names {
   const all = new Set(taken);
   const free = (wanted: string): string => {

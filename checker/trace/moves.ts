@@ -13,21 +13,21 @@ export function initialStatesOf(model: Model): readonly State[] {
   return states;
 }
 
-/** Every successor by every step. Throws StepFailure. */
+/** The successors of all steps. Throws StepFailure. */
 export function movesFrom(model: Model, state: State): readonly Move[] {
   const moves: Move[] = [];
   model.successors(state, (next, step) => moves.push({ step, state: [...next] }));
   return moves;
 }
 
-/** Every successor by one step. Throws StepFailure. */
+/** The successors of one step. Throws StepFailure. */
 export function movesBy(model: Model, state: State, step: number): readonly State[] {
   const states: State[] = [];
   model.successorsOf(state, step, (next) => states.push([...next]));
   return states;
 }
 
-/** The successors by all steps that do not fail: a failing step ends the behaviours that take it, and no others. */
+/** The successors of all steps that do not fail. A failure ends only the behaviours that take that step. */
 export function possibleMoves(model: Model, state: State): readonly Move[] {
   const moves: Move[] = [];
   for (const step of model.steps.keys()) {

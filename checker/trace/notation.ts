@@ -2,7 +2,7 @@ import { TlaParseError, parseTlaValue } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { JsonReader } from './json-reader.ts';
 
-/** A value that a text gives in TLA+'s notation. */
+/** Parses a JSON string as a value in TLA+ notation. */
 export function readNotation(reader: JsonReader): Value {
   try {
     return parseTlaValue(reader.text());

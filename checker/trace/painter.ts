@@ -1,4 +1,4 @@
-/** Marks parts of a text for the eye. Colours are the business of whoever knows the terminal. */
+/** Highlights parts of a trace. The caller, which knows the terminal, chooses the colours. */
 export interface Painter {
   readonly heading: (text: string) => string;
   readonly label: (text: string) => string;

@@ -3,10 +3,7 @@ import { traceFromJson } from './json.ts';
 import { readJson } from './json-reader.ts';
 import type { RecordedTrace } from './recorded.ts';
 
-/**
- * A trace in either of our formats, or the report of `check --json` that holds one in its field `trace`. Throws TraceFormatError, whose message
- * says where the text is not as expected.
- */
+/** Reads a JSON trace, an ITF trace, or the `trace` field of a `check --json` report. Throws TraceFormatError. */
 export function readTrace(text: string): RecordedTrace {
   const root = readJson(text);
   const meta = root.field('#meta');

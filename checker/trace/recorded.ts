@@ -1,16 +1,16 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import type { ViolationKind } from './trace.ts';
 
-/** A trace read from a file: what it takes to follow it on a model. */
+/** A trace read from a file, with only the data that replay needs. */
 export interface RecordedTrace {
   readonly result: ViolationKind;
   readonly violated: string | undefined;
-  /** At least one. */
+  /** Never empty. */
   readonly states: readonly RecordedState[];
   readonly end: RecordedEnd | undefined;
 }
 
-/** Who took a step at which label. */
+/** The process and label of a step. */
 export interface RecordedStep {
   readonly process: string;
   readonly self: Value | undefined;
@@ -18,18 +18,18 @@ export interface RecordedStep {
 }
 
 export interface RecordedState {
-  /** What led here; undefined in the initial state. */
+  /** The step that led here; undefined in the initial state. */
   readonly step: RecordedStep | undefined;
   readonly values: ReadonlyMap<string, Value>;
 }
 
 export type RecordedEnd =
-  /** Without a step, any that leads back will do. */
+  /** If `step` is undefined, any step that closes the loop is accepted. */
   | { readonly kind: 'lasso'; readonly backTo: number; readonly step: RecordedStep | undefined }
   | { readonly kind: 'stuttering' }
   | { readonly kind: 'failure'; readonly step: RecordedStep | undefined };
 
-/** A file is no trace. The message says where in it. */
+/** A file is not a valid trace. The message gives the path of the bad field. */
 export class TraceFormatError extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);

@@ -8,19 +8,19 @@ import { sameState } from './states.ts';
 import type { Path, PathEnd } from './trace.ts';
 
 export type ReplayOutcome =
-  /** The trace is a behaviour of the model and shows what it says. */
+  /** The trace is a behaviour of the model and has the recorded violation. */
   | { readonly kind: 'reproduced'; readonly path: Path }
-  /** It is a behaviour, but shows no violation, or not this one. */
+  /** The trace is a behaviour, but does not have the recorded violation. */
   | { readonly kind: 'harmless'; readonly path: Path; readonly reason: string }
-  /** `state` (from 0) is where it leaves the behaviours of the model. */
+  /** `state` is the zero-based index of the first state that the model does not allow. */
   | { readonly kind: 'notABehaviour'; readonly state: number; readonly reason: string };
 
-/** True if a state of a model is a recorded one. */
+/** True if a state of the model matches a recorded state. */
 export type Agreement = (model: Model, state: State, recorded: RecordedState) => boolean;
 
 /**
- * Follows a recorded trace on a model, and checks at its end what it claims to show. A trace that knows the variables by other names needs an
- * `agrees` of its own.
+ * Replays a recorded trace on a model and checks that it ends in the recorded violation. Pass `agrees` if the trace
+ * uses different variable names.
  */
 export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = hasAllValues): ReplayOutcome {
   if (agrees === hasAllValues) {
@@ -29,7 +29,7 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
       if (reason !== undefined) return { kind: 'notABehaviour', state, reason };
     }
   }
-  // Several states may agree with one that does not say all.
+  // A partial recorded state may match several states of the model.
   let candidates: readonly Path[] = retracing(model, 0, () => initialStatesOf(model))
     .filter((state) => agrees(model, state, trace.states[0] as RecordedState))
     .map((state) => ({ states: [state], steps: [], end: undefined }));
@@ -47,7 +47,7 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
     }
     candidates = withoutRepetitions(next);
   }
-  // An invariant is evaluated while its state is being reached.
+  // The search checks an invariant while it expands the previous state, one level up.
   const level = trace.states.length - (trace.result === 'invariant' ? 1 : 0);
   const outcomes = candidates.map((path) => retracing(model, level, () => conclusion(model, path, trace)));
   return outcomes.find(({ kind }) => kind === 'reproduced') ?? (outcomes[0] as ReplayOutcome);
@@ -61,7 +61,7 @@ function namesOffModel(model: Model, state: RecordedState): string | undefined {
   return undefined;
 }
 
-/** The agreement of traces that name every variable as the model does. */
+/** The default agreement, for traces that use the model's variable names. */
 function hasAllValues(model: Model, state: State, recorded: RecordedState): boolean {
   return model.variables.every((variable) => {
     const value = recorded.values.get(variable);
@@ -98,7 +98,7 @@ function withoutRepetitions(paths: readonly Path[]): readonly Path[] {
   return kept;
 }
 
-/** The first variable for which no move agrees with the trace, or what the step is. */
+/** Explains a mismatch: the step is disabled, or no successor has the recorded value of some variable. */
 function whyNot(model: Model, candidates: readonly Path[], recorded: RecordedState): string {
   const { step } = recorded;
   const name = step === undefined ? 'a step' : stepText(step);
@@ -191,7 +191,10 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
   return { kind: 'reproduced', path: { ...path, end: ended } };
 }
 
-/** How the path goes on for ever; undefined if it just ends, a text if it cannot go on as recorded. */
+/**
+ * Replays the loop or stuttering at the end of a trace. Returns undefined for a finite trace, and a message if the loop
+ * does not close.
+ */
 function endOf(model: Model, path: Path, trace: RecordedTrace): PathEnd | undefined | string {
   const { end } = trace;
   if (end === undefined || end.kind === 'failure') return undefined;
@@ -205,7 +208,7 @@ function endOf(model: Model, path: Path, trace: RecordedTrace): PathEnd | undefi
   return { kind: 'lasso', backTo: end.backTo, step: move.step };
 }
 
-/** Whether a finite behaviour can show the formula false: nothing in it is asked to happen some time. */
+/** True if the formula has no eventualities, so that a finite behaviour can violate it. */
 export function isSafety(formula: Formula): boolean {
   switch (formula.kind) {
     case 'constant':

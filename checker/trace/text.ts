@@ -7,7 +7,7 @@ import type { Painter } from './painter.ts';
 import { plainPainter } from './painter.ts';
 import type { Trace, TraceChoice, TraceEnd, TraceState, TraceStep } from './trace.ts';
 
-/** A trace as a person reads it: every state by what led to it and what that changed; only the first one in full. */
+/** Formats a trace for people. The first state is shown in full, and later ones as a step and its changes. */
 export function renderTrace(trace: Trace, painter: Painter = plainPainter): string {
   const blocks = trace.states.map((state, i) => stateBlock(trace, state, i, painter));
   if (trace.end !== undefined) blocks.push(endBlock(trace.end, trace.states.length, painter));
@@ -36,7 +36,7 @@ function stateBlock(trace: Trace, state: TraceState, index: number, painter: Pai
   return lines.join('\n');
 }
 
-/** The variables, or what stands for them: in full at first, then what has changed. */
+/** The variables or alias fields of a state: all of them at first, then only the changes. */
 function shownLines(
   { values, changes, alias }: TraceState,
   before: TraceState | undefined,
@@ -53,11 +53,11 @@ function shownLines(
   return isFirst ? inFull(alias.values) : changeLines(alias.changes, painter);
 }
 
-/** `Client(2) at enterCriticalSection` and where that is; `before` is how many columns of the line are taken. */
+/** `Client(2) at enterCriticalSection`, with its source position. `before` is the number of columns already used. */
 function stepLine(step: TraceStep, painter: Painter, before: number): string {
   const { file, line, column } = step.place;
   const place = `${file}:${line}:${column}`;
-  // An action of the specification's own is nobody's.
+  // A plain TLA+ action belongs to no process.
   const isOwn = step.self === undefined && step.label === step.process;
   const who = isOwn ? '' : `${stepName(step)} at `;
   const owner = isOwn || step.owner === step.process ? '' : ` of ${step.owner}`;
@@ -66,7 +66,7 @@ function stepLine(step: TraceStep, painter: Painter, before: number): string {
   return `${who}${painter.label(step.label)}${owner}${gap}${painter.faint(place)}`;
 }
 
-/** Who takes a step: `Client(2)`, or the algorithm's name. */
+/** The process that takes a step: `Client(2)`, or the algorithm's name. */
 export function stepName(step: TraceStep): string {
   return step.self === undefined ? step.process : `${step.process}(${toTlaString(step.self)})`;
 }
@@ -97,7 +97,7 @@ function changeLines(changes: readonly Change[], painter: Painter): readonly str
   return changes.map((change) => `  ${changeText(change, painter)}`);
 }
 
-/** Sets of this size or less are shown as wholes. */
+/** Sets up to this size are shown in full. */
 const smallSet = 3;
 
 function changeText(change: Change, painter: Painter): string {

@@ -6,7 +6,7 @@ import { retracing } from '../model/index.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
 
-/** A place in the spec. Lines and columns count from 1. */
+/** A position in the spec. Lines and columns count from 1. */
 export interface Place {
   readonly file: string;
   readonly line: number;
@@ -21,7 +21,7 @@ export interface TraceChoice {
   readonly place: Place;
 }
 
-/** What leads from one state to the next. */
+/** A transition between two states of a trace. */
 export interface TraceStep {
   /** The process's name in the spec. */
   readonly process: string;
@@ -31,39 +31,42 @@ export interface TraceStep {
   /** The archetype, procedure or process that the label belongs to. */
   readonly owner: string;
   readonly place: Place;
-  /** The line of the spec from the label on, with the next ones if that says little. */
+  /** The source line, starting at the label. Later lines are appended if it has no informative statement. */
   readonly source?: string;
   readonly choices: readonly TraceChoice[];
 }
 
-/** What an extra expression is in a state, or why it has no value there. */
+/** The value of a trace expression in a state, or its evaluation error. */
 export type ExpressionOutcome =
   { readonly name: string; readonly value: Value } | { readonly name: string; readonly error: string };
 
 export interface TraceState {
   /** The step that led here; undefined in the initial state. */
   readonly step: TraceStep | undefined;
-  /** By variable, in the order of `Trace.variables`. */
+  /** The value of each variable, in the order of `Trace.variables`. */
   readonly values: ReadonlyMap<string, Value>;
-  /** What the step changed, variable by variable; empty in the initial state. */
+  /** The changes that the step made; empty in the initial state. */
   readonly changes: readonly Change[];
   readonly expressions: readonly ExpressionOutcome[];
-  /** What is shown to people instead of the variables; undefined without an alias. */
+  /** Shown instead of the variables; undefined without an ALIAS. */
   readonly alias: AliasOutcome | undefined;
 }
 
-/** The fields of an alias's record (its name and value, if it is none) with what changed, or why it has no value. */
+/**
+ * The fields of an alias and their changes, or its evaluation error. A value that is not a record becomes one field,
+ * named after the alias.
+ */
 export type AliasOutcome =
   | { readonly values: ReadonlyMap<string, Value>; readonly changes: readonly Change[] }
   | { readonly error: string };
 
-/** How a trace goes on after its last state; undefined if it just ends there. */
+/** The continuation of a trace after its last state. */
 export type TraceEnd =
-  /** For ever round the states from `backTo` (from 0); `step` leads from the last state to it. */
+  /** The states from the zero-based index `backTo` repeat for ever. `step` closes the loop. */
   | { readonly kind: 'lasso'; readonly backTo: number; readonly step: TraceStep }
-  /** Nothing happens any more. */
+  /** The behaviour stays in the last state for ever. */
   | { readonly kind: 'stuttering' }
-  /** The step could not be taken, or (without one) the last state itself could not be evaluated. */
+  /** The step failed. Without a step, a formula failed to evaluate in the last state. */
   | { readonly kind: 'failure'; readonly step: TraceStep | undefined; readonly message: string };
 
 export type ViolationKind = 'deadlock' | 'invariant' | 'property' | 'assert' | 'error';
@@ -75,22 +78,22 @@ export const violationKinds: readonly ViolationKind[] = [
   'error',
 ];
 
-/** A behaviour of the spec that shows something, as data. */
+/** A counterexample, independent of the model that produced it. */
 export interface Trace {
   /** The spec's name. */
   readonly spec: string;
   readonly result: ViolationKind;
-  /** The invariant or property. */
+  /** The name of the violated invariant or property. */
   readonly violated: string | undefined;
   readonly variables: readonly string[];
-  /** At least one. */
+  /** Never empty. */
   readonly states: readonly TraceState[];
   readonly end: TraceEnd | undefined;
 }
 
-/** A behaviour as the searches find it. */
+/** A behaviour in terms of a model's states and step indices. */
 export interface Path {
-  /** At least one; `states[0]` is initial. */
+  /** Never empty. `states[0]` is an initial state. */
   readonly states: readonly State[];
   /** `steps[i]` leads from `states[i]` to `states[i + 1]`. */
   readonly steps: readonly number[];
@@ -101,10 +104,13 @@ export type PathEnd =
   | { readonly kind: 'stuttering' }
   | { readonly kind: 'failure'; readonly step: number | undefined; readonly message: string };
 
-/** An expression to be shown in every state. May throw TlaEvaluationError; `after` is the next state, or the same at the end. */
+/**
+ * An expression to show in every state. `after` is the next state, or the same one at the end of the trace. May throw
+ * TlaEvaluationError.
+ */
 export interface TraceExpression {
   readonly name: string;
-  /** Shown instead of the variables; of the first such. */
+  /** Shows the expression instead of the variables. Only the first alias counts. */
   readonly isAlias?: boolean;
   evaluate(before: State, after: State): Value;
 }
@@ -113,7 +119,7 @@ export function placeOf(span: Span): Place {
   return { file: span.source.name, ...span.source.positionAt(span.start) };
 }
 
-/** A label alone, or with a loop that begins: what follows says more. */
+/** Matches a label that stands alone or only opens a `while (TRUE)`. */
 const saysLittle = /^\w+:[+-]?\s*(?:while\s*\(?\s*TRUE\s*\)?\s*(?:\{|do)\s*)?$/;
 
 function sourceFrom({ source, start }: Span): string {
@@ -126,7 +132,7 @@ function sourceFrom({ source, start }: Span): string {
   return text;
 }
 
-/** A path with everything a reader asks about it: who did what where, by which choices, and what it changed. */
+/** Builds a trace from a path, adding each step's process, source position, choices and changes. */
 export function traceOf(
   model: Model,
   path: Path,
@@ -169,7 +175,7 @@ function loopedBack(path: Path): State | undefined {
   return path.end?.kind === 'lasso' ? path.states[path.end.backTo] : undefined;
 }
 
-/** `level` is the place of the state in its path, from 1, which is what `TLCGet("level")` means here. */
+/** `level` is the one-based index of the state in its path, which `TLCGet("level")` returns here. */
 function outcomeOf(
   { name, evaluate }: TraceExpression,
   level: number,

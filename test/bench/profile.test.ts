@@ -17,8 +17,8 @@ function reportOn(functionName: string, url: string, lineNumber: number, columnN
   return topOfProfiles(folder, 10);
 }
 
-describe('the profile', () => {
-  it('names the source of a function in a bundle', () => {
+describe('the profile report', () => {
+  it('a bundled function is attributed to its source file', () => {
     const source = 'type T = number;\n\nexport function busy(x: T): T {\n  return x;\n}\n';
     const options = { loader: 'ts', sourcemap: true, sourcefile: '../../checker/search/busy.ts' } as const;
     const { code, map } = transformSync(source, options);
@@ -30,12 +30,12 @@ describe('the profile', () => {
     expect(report).toContain('busy  checker/search/busy.ts:3');
   });
 
-  it('names the file itself where there is no source map', () => {
+  it('a function without a source map is attributed to its own file', () => {
     const url = pathToFileURL(join(folder, 'unmapped.js')).href;
     expect(reportOn('busy', url, 6, 0)).toMatch(/busy {2}\S*unmapped\.js:7/u);
   });
 
-  it('names what is in no file', () => {
+  it('a function without a file is still named', () => {
     expect(reportOn('(garbage collector)', '', -1, -1)).toMatch(/\(garbage collector\)\s*$/u);
   });
 });

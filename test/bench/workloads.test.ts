@@ -14,7 +14,7 @@ function shareOf(kind: string, steps: readonly { kind: string }[]): number {
 }
 
 describe('zipfian ranks', () => {
-  it('follow the law: rank r in proportion to 1 / (r + 1) ^ 0.99', () => {
+  it('rank r is drawn in proportion to 1 / (r + 1) ^ 0.99', () => {
     const rank = zipfianRanks(100, randomNumbers(1));
     const counts = new Array<number>(100).fill(0);
     const draws = 200_000;
@@ -31,7 +31,7 @@ describe('zipfian ranks', () => {
     }
   });
 
-  it('stay within the range, however small', () => {
+  it('ranks stay in range, even for tiny ranges', () => {
     for (const count of [1, 2, 3, 10]) {
       const rank = zipfianRanks(count, randomNumbers(count));
       for (let draw = 0; draw < 1000; draw += 1) {
@@ -53,19 +53,19 @@ describe('workloads', () => {
     ['F', 'readModifyWrite', 0.5],
     ['put', 'put', 1],
     ['get', 'get', 1],
-  ])('%s has its share of %ss', (name, kind, share) => {
+  ])('workload %s has the right share of %ss', (name, kind, share) => {
     expect(shareOf(kind, take(name, 20_000))).toBeCloseTo(share, 1);
   });
 
-  it('give the same steps every time', () => {
+  it('workloads are deterministic', () => {
     for (const { name } of workloads) expect(take(name, 100)).toEqual(take(name, 100));
   });
 
-  it('give each client steps of its own', () => {
+  it('each client gets different steps', () => {
     for (const { name } of workloads) expect(take(name, 100, 1)).not.toEqual(take(name, 100, 2));
   });
 
-  it('A has popular keys that are not the first ones', () => {
+  it('workload A scatters its popular keys', () => {
     const counts = new Map<number, number>();
     for (const { key } of take('A', 20_000)) counts.set(key, (counts.get(key) ?? 0) + 1);
     const [popular, count] = [...counts].sort((a, b) => b[1] - a[1])[0] ?? [0, 0];
@@ -73,7 +73,7 @@ describe('workloads', () => {
     expect(popular).toBeGreaterThan(10);
   });
 
-  it.each(['D', 'E'])('%s reads only what has been put', (name) => {
+  it.each(['D', 'E'])('workload %s reads only keys that were put', (name) => {
     const steps = workloadNamed(name).start(keyCount);
     const clients = [0, 1, 2].map(steps);
     const present = new Set(Array.from({ length: keyCount }, (_, key) => key));
@@ -90,7 +90,7 @@ describe('workloads', () => {
     expect(present.size).toBeGreaterThan(keyCount + 1000);
   });
 
-  it('says which there are when asked for one that is not there', () => {
+  it('an unknown workload is rejected with the list of valid ones', () => {
     expect(() => workloadNamed('G')).toThrow(
       'there is no workload G: it is one of put, get, A, B, C, D, E, F',
     );

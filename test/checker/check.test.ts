@@ -10,9 +10,9 @@ import {
 import { Source } from '../../compiler/index.ts';
 import { checked } from './checked.ts';
 
-// The example of the README: a spec as a unit test.
+// The documented example of a spec as a unit test.
 describe('the lock service', () => {
-  it('keeps its promises', async () => {
+  it('the lock service satisfies its properties', async () => {
     const report = await check({ spec: 'specs/locksvc/locksvc.tla', config: 'specs/locksvc/models/MC.cfg' });
     expect(report.trace && renderTrace(report.trace)).toBeUndefined();
     expect(report.result).toBe('ok');
@@ -20,7 +20,7 @@ describe('the lock service', () => {
 });
 
 describe('check', () => {
-  it('takes constants and properties besides those of the configuration', async () => {
+  it('options add constants and properties to the configuration', async () => {
     const report = await check({
       spec: 'specs/locksvc/locksvc.tla',
       config: 'specs/locksvc/models/MC.cfg',
@@ -31,7 +31,7 @@ describe('check', () => {
     expect(report.trace?.states).toHaveLength(report.depth);
   });
 
-  it('knows the level of each state of a trace in the expressions shown with it', async () => {
+  it('trace expressions can read the level of each state', async () => {
     const { trace } = await check({
       spec: 'test/checker/corpus/AwaitMid.tla',
       config: 'test/checker/corpus/AwaitMid.cfg',
@@ -42,14 +42,14 @@ describe('check', () => {
     );
   });
 
-  it('throws what is wrong with a spec, with its places', async () => {
+  it('an invalid spec throws an error with source positions', async () => {
     const problem = check({ spec: 'specs/locksvc/locksvc.tla' });
     await expect(problem).rejects.toThrow(SpecProblem);
     await expect(problem).rejects.toThrow('NumClients');
   });
 });
 
-describe('an assignment to what is not there', () => {
+describe('an assignment outside the domain of a function', () => {
   const text = `---- MODULE Spec ----
 EXTENDS Naturals
 Bump(r) == [r EXCEPT !.hits = @ + 1]
@@ -85,11 +85,11 @@ Bump(r) == [r EXCEPT !.hits = @ + 1]
     return warnings.sort();
   };
 
-  it('is warned of once by a check, with its place, however many processes and states there are', async () => {
+  it('a check warns once, with the position, for any number of processes and states', async () => {
     expect(await warningsOf(() => checked(text, ''))).toEqual(wanted);
   });
 
-  it('is warned of by a simulation in several threads', async () => {
+  it('a parallel simulation gives the warning too', async () => {
     const { value } = prepareModel({
       source: new Source('Spec.tla', text),
       findModule: () => undefined,

@@ -2,7 +2,10 @@ import { checkModel, prepareModel } from '../../checker/index.ts';
 import type { CheckOptions, CheckReport, SpecTexts } from '../../checker/index.ts';
 import { Source, hasErrors } from '../../compiler/index.ts';
 
-/** Checks a spec given as text; modules it extends are in `modules`. Throws what is wrong with it, one problem a line. */
+/**
+ * Checks a spec given as text, with the modules it extends in `modules`. If it is invalid, throws an error with one
+ * problem per line.
+ */
 export async function checked(
   spec: string,
   config: string,

@@ -6,13 +6,14 @@ import { expectedReport, reported } from './oracle-entries.ts';
 import type { OracleEntry } from './oracle-entries.ts';
 
 /**
- * Small specs of our own as users of TLC write them. What must be found was worked out without the checker: the counts and the lengths of
- * traces by programs that explore a translation by hand of every label, the verdicts on behaviours by thinking. Traces are shortest.
+ * Small specs in the style of TLC users. The expected results do not come from the checker. Counts and shortest trace
+ * lengths come from separate programs that reimplement every label, and liveness verdicts from reasoning about each
+ * spec.
  */
 const root = fileURLToPath(new URL('corpus/', import.meta.url));
 const entries = JSON.parse(readFileSync(`${root}expected.json`, 'utf8')) as readonly OracleEntry[];
 const named = entries.map((entry) => [entry.cfg, entry] as const);
-/** What is said about whole behaviours does not depend on the order of the search. */
+/** Liveness verdicts do not depend on the search order. */
 const inOrder = named.filter(
   ([cfg, { counterexample }]) => counterexample === undefined && !/HandFair/.test(cfg),
 );
@@ -24,17 +25,17 @@ const filesOf = ({ spec, cfg }: OracleEntry): { readonly spec: string; readonly 
 });
 
 describe('the corpus', () => {
-  it.each(named)('is judged right breadth-first: %s', async (_, entry) => {
+  it.each(named)('a breadth-first search gets the expected result: %s', async (_, entry) => {
     const report = await check(filesOf(entry));
     expect(reported(entry, report, true)).toEqual(expectedReport(entry, true));
   });
 
-  it.each(inOrder)('is judged right depth-first: %s', async (_, entry) => {
+  it.each(inOrder)('a depth-first search gets the expected result: %s', async (_, entry) => {
     const report = await check({ ...filesOf(entry), order: 'depth-first' });
     expect(reported(entry, report, false)).toEqual(expectedReport(entry, false));
   });
 
-  it.each(withWorkers)('is judged right by two workers: %s', async (_, entry) => {
+  it.each(withWorkers)('two workers get the expected result: %s', async (_, entry) => {
     const report = await check({ ...filesOf(entry), workers: 2 });
     expect(reported(entry, report, true)).toEqual(expectedReport(entry, true));
   });

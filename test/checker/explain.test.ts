@@ -35,26 +35,26 @@ Ordered == \\A <<i, j>> \\in {<<1, 2>>, <<2, 3>>} : f[i] <= f[j]
 
   it.each([
     ['the conjunct', '/\\ x >= 0 /\\ x < 2 /\\ queue = <<>>', 'x < 2: x = 3'],
-    ['the consequence', 'x > 0 => queue = <<>>', 'queue = <<>>: queue = <<1, 2>>'],
+    ['the consequent', 'x > 0 => queue = <<>>', 'queue = <<>>: queue = <<1, 2>>'],
     ['the first element', '\\A i \\in 1..3 : f[i] < 4', 'f[i] < 4: i = 2, f[i] = 5'],
     ['elements of tuples, in a definition', 'Ordered', 'f[i] <= f[j]: i = 2, j = 3, f[i] = 5, f[j] = 0'],
     ['a definition with an argument', '\\A k \\in 1..2 : Small(k)', 'f[i] <= 2: k = 2, f[i] = 5, i = 2'],
     ['the branch', 'IF x = 3 THEN Len(queue) = 0 ELSE TRUE', 'Len(queue) = 0: Len(queue) = 2'],
     ['the case', 'CASE x = 0 -> TRUE [] x = 3 -> x = 4', 'x = 4: x = 3'],
     ['names of a LET', 'LET n == Len(queue) IN n < 2', 'n < 2: n = 2'],
-    ['what must not be TRUE', '~ \\E i \\in 1..3 : f[i] = 5', 'f[i] = 5 is TRUE: i = 2, f[i] = 5'],
-    ['all of a disjunction', 'x = 1 \\/ x = 0', 'x = 1 \\/ x = 0: x = 3'],
+    ['a negated formula', '~ \\E i \\in 1..3 : f[i] = 5', 'f[i] = 5 is TRUE: i = 2, f[i] = 5'],
+    ['a whole disjunction', 'x = 1 \\/ x = 0', 'x = 1 \\/ x = 0: x = 3'],
     [
-      'with names of its own',
+      'a formula that binds names',
       'LET two == {i \\in 1..3 : \\E j \\in {i} : f[j] = x} IN x = 0 \\/ (LET n == x IN n = 1)',
       'x = 0 \\/ (LET n == x IN n = 1): x = 3',
     ],
     [
-      'what no element has',
+      'a quantifier without a witness',
       '\\E i \\in 1..3 : f[i] = x',
       '\\E i \\in 1..3 : f[i] = x: f = <<0, 5, 0>>, x = 3',
     ],
-  ])('%s', async (_, invariant, expected) => {
+  ])('the explanation shows %s', async (_, invariant, expected) => {
     const part = (await explained(algorithm, invariant))?.falsePart;
     expect(part && shown(part)).toBe(expected);
   });
@@ -62,8 +62,8 @@ Ordered == \\A <<i, j>> \\in {<<1, 2>>, <<2, 3>>} : f[i] <= f[j]
 
 it.each([
   ['an assumption', 'ASSUME 1 < 2 /\\ \\A i \\in 1..3 : i < 3', undefined, 'i < 3: i = 3'],
-  ['a property about states', 'Safe == TRUE /\\ [](x >= 0 /\\ x < 1)', 'Safe', 'x < 1: x = 1'],
-  ['a property about steps', "Same == [][x' = x]_x", 'Same', "x' = x: x' = 1, x = 0"],
+  ['a state property', 'Safe == TRUE /\\ [](x >= 0 /\\ x < 1)', 'Safe', 'x < 1: x = 1'],
+  ['an action property', "Same == [][x' = x]_x", 'Same', "x' = x: x' = 1, x = 0"],
   ['a part of a step', "Up == [][x' > x /\\ x' < 1]_x", 'Up', "x' < 1: x' = 1"],
   [
     'a step of a definition',
@@ -71,8 +71,8 @@ it.each([
     'Same',
     "x' = x: x' = 1, x = 0",
   ],
-  ['a property about behaviours', 'Ends == <>(x = 2)', 'Ends', undefined],
-])('%s is explained as far as a single state or step shows it', async (_, definition, property, expected) => {
+  ['a liveness property', 'Ends == <>(x = 2)', 'Ends', undefined],
+])('%s is explained if a single state or step violates it', async (_, definition, property, expected) => {
   const text = `(* --algorithm A { variables x = 0; { a: x := 1 } } *)\n${definition}`;
   const part = (await explained(text, undefined, property))?.falsePart;
   expect(part && shown(part)).toBe(expected);
@@ -96,14 +96,14 @@ describe('a deadlock is explained by what each process waits for', () => {
       ['A() wait: await bus: bus = FALSE'],
     ],
     [
-      'of several processes, and not of those that have ended',
+      'in several processes, omitting finished ones',
       `(* --algorithm A { variables x = 0;
   process (P \\in 1..2) variable y = self; { p: await x = y; skip }
   process (Q = 3) { q: x := 0 } } *)`,
       ['P(1) p: await x = y: x = 0, y = 1', 'P(2) p: await x = y: x = 0, y = 2'],
     ],
     [
-      'after what the step has done before',
+      'after earlier statements of the step',
       '(* --algorithm A { variables x = 0; { a: x := 1; await x = 0 } } *)',
       ['A() a: await x = 0: x = 1'],
     ],
@@ -152,7 +152,7 @@ describe('a deadlock is explained by what each process waits for', () => {
         'W(2) w: await $variable = 0: store[3] = 1, $variable = 1',
       ],
     ],
-  ])('%s', async (_, text, expected) => {
+  ])('blocking conditions are shown %s', async (_, text, expected) => {
     expect(await waits(text)).toEqual(expected);
   });
 });

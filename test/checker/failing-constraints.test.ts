@@ -32,20 +32,20 @@ const ways: readonly (readonly [string, (config: string) => Promise<CheckReport>
 ];
 
 describe.each(ways)('%s', (_, reportOf) => {
-  it('names the constraint that has no value, among several', async () => {
+  it('names the one constraint among several that fails to evaluate', async () => {
     const report = await reportOf('SPECIFICATION Spec\nCONSTRAINTS Fine Partial');
     expect(report.result).toBe('error');
     expect(report.message).toMatch(/^The evaluation failed in Partial: /);
     expect(report.trace?.states).toHaveLength(3);
   });
 
-  it('names the constraint that has no value in an initial state', async () => {
+  it('names a constraint that fails to evaluate in an initial state', async () => {
     const report = await reportOf('SPECIFICATION Spec\nCONSTRAINTS Fine Never');
     expect(report.message).toMatch(/^The evaluation failed in Never: /);
     expect(report.trace?.states).toHaveLength(1);
   });
 
-  it('names the action constraint that has no value', async () => {
+  it('names an action constraint that fails to evaluate', async () => {
     const report = await reportOf('SPECIFICATION Spec\nCONSTRAINT Fine\nACTION_CONSTRAINT Steps');
     expect(report.message).toMatch(/^The evaluation failed in Steps: /);
   });

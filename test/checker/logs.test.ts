@@ -10,7 +10,7 @@ import { ndjson, raftEvents } from './raft-log/events.ts';
 
 const tla = String.raw;
 
-describe('a log of Raft', () => {
+describe('a Raft log', () => {
   const textOf = (name: string): string => readFileSync(new URL(`raft-log/${name}`, import.meta.url), 'utf8');
   const validate = (events: readonly unknown[]): Promise<CheckReport> =>
     checked(textOf('ReplicasLog.tla'), textOf('ReplicasLog.cfg'), {
@@ -20,7 +20,7 @@ describe('a log of Raft', () => {
       surroundings: memorySurroundings(new Map([['raft.ndjson', ndjson(events)]])),
     });
 
-  it('is accepted, and a constant that prints is evaluated once', async () => {
+  it('a correct log is accepted, and a constant that prints is evaluated once', async () => {
     const printed: string[] = [];
     setOutputHook((line) => printed.push(line));
     onTestFinished(() => setOutputHook(undefined));
@@ -28,7 +28,7 @@ describe('a log of Raft', () => {
     expect(printed).toHaveLength(1);
   });
 
-  it('is rejected with a trace that ends before the wrong line', async () => {
+  it('a wrong log is rejected with a trace that ends before the bad line', async () => {
     const { violated, trace } = await validate(
       raftEvents(30).map((event, index) => (index === 21 ? { ...event, commit: 7 } : event)),
     );
@@ -60,7 +60,7 @@ Accepted == TLCGet("stats").diameter = Len(Log)
   };
   const counts = (...values: number[]): string => ndjson(values.map((now) => ({ now })));
 
-  it('accepts a log that Windows wrote', async () => {
+  it('accepts a log written on Windows', async () => {
     const text = `\ufeff${counts(0, 2, 3).replaceAll('\n', '\r\n\r\n')}`;
     expect(await validate(Buffer.from(text, 'utf16le'))).toMatchObject({ result: 'ok', distinct: 3 });
   });
@@ -110,11 +110,11 @@ ASSUME ${formula}
     tla`Add(Half(One), Half(One)) = One /\ PrettyPrint(Add(Half(Half(One)), Half(One))) = "3/4"`,
     tla`\A k \in 0..3, s \in [1..3 -> 1..2] : (SubSeq(s, 1, k) = SubSeq(<<1, 1, 1>>, 1, k)) <=> \A i \in 1..k : s[i] = 1`,
     tla`{k \in 0..3 : SubSeq(<<1, 2, 3>>, 1, k) = SubSeq(<<1, 0, 3>>, 1, k)} = 0..1`,
-  ])('satisfy %s', async (formula) => {
+  ])('the modules satisfy %s', async (formula) => {
     expect((await assuming(formula)).message).toMatch(/^All assumptions hold/);
   });
 
-  it('name a missing environment variable without showing the others', async () => {
+  it('a missing environment variable is named without revealing the others', async () => {
     const { message } = await assuming('IOEnv.LOG = ""');
     expect(message).toContain('The environment variable LOG is not set');
     expect(message).not.toContain('hidden');

@@ -9,14 +9,14 @@ import { ModuleRecorder, specRecipe } from '../../checker/parallel/index.ts';
 import type { ModelRecipe } from '../../checker/parallel/index.ts';
 import type { SearchOutcome } from '../../checker/search/index.ts';
 
-/** What TLC says of a spec and a configuration (test/oracle/expected.json). */
+/** TLC's result for a spec and a configuration (test/oracle/expected.json). */
 export interface OracleEntry {
   readonly spec: string;
   readonly cfg: string;
   readonly result: string;
   readonly violated?: string;
   readonly exhaustive: boolean;
-  /** Of a violation of a liveness property. */
+  /** Liveness violations only. */
   readonly counterexample?: 'lasso' | 'stuttering';
   readonly distinct?: number;
   readonly depth?: number;
@@ -30,10 +30,10 @@ const textOf = (name: string): string => readFileSync(new URL(name, root), 'utf8
 
 export const oracleEntries = JSON.parse(textOf('expected.json')) as readonly OracleEntry[];
 
-/** Whether the violation is one of a finite behaviour, which ends TLC's search; if not, the search alone says `ok`. */
+/** False for a liveness violation, which does not stop TLC's search. Our search alone then reports `ok`. */
 const isSafety = ({ result, exhaustive }: OracleEntry): boolean => result !== 'property' || !exhaustive;
 
-/** Not among the tests of every day. TLC's time is in proportion to ours. */
+/** Too slow for the default test run. Our time is roughly proportional to TLC's. */
 export const isLarge = ({ distinct, seconds }: OracleEntry): boolean =>
   (distinct ?? 0) > 15_000 || seconds > 10;
 
@@ -53,7 +53,7 @@ export function modelOfEntry({ spec, cfg }: OracleEntry): {
   return { model, recipe: specRecipe({ source, modules: recorder.found, config }) };
 }
 
-/** The same as whoever runs the checker has it. */
+/** Prepares an entry through the checker's public interface. */
 export function preparedEntry({ spec, cfg }: OracleEntry): PreparedModel {
   const { value, diagnostics } = prepareModel({
     source: new Source(spec, textOf(spec)),
@@ -64,7 +64,7 @@ export function preparedEntry({ spec, cfg }: OracleEntry): PreparedModel {
   return value;
 }
 
-/** What a search must have in common with TLC's: counts and verdict, and the length of the counterexample if it is a shortest one. */
+/** The results that must match TLC's: the counts, the verdict, and the length of a shortest counterexample. */
 export function expectedOf(entry: OracleEntry, isBreadthFirst: boolean): Record<string, unknown> {
   const result = isSafety(entry) ? entry.result : 'ok';
   const { distinct, depth, initial, traceLength, violated } = entry;
@@ -78,7 +78,7 @@ export function expectedOf(entry: OracleEntry, isBreadthFirst: boolean): Record<
   };
 }
 
-/** The same of an outcome. */
+/** The fields of an outcome to compare with `expectedOf`. */
 export function foundBy(
   entry: OracleEntry,
   { verdict, statistics }: SearchOutcome,
@@ -96,7 +96,10 @@ export function foundBy(
   };
 }
 
-/** What a whole check must report, liveness included: there, TLC's counterexamples are no shortest ones. */
+/**
+ * The expected report of a full check. TLC's liveness counterexamples are not shortest, so their length is not
+ * compared.
+ */
 export function expectedReport(entry: OracleEntry, isBreadthFirst: boolean): Record<string, unknown> {
   const { result, violated, exhaustive, distinct, initial, depth, traceLength, counterexample } = entry;
   return {
@@ -110,7 +113,7 @@ export function expectedReport(entry: OracleEntry, isBreadthFirst: boolean): Rec
   };
 }
 
-/** The same of a report. */
+/** The fields of a report to compare with `expectedReport`. */
 export function reported(
   entry: OracleEntry,
   { result, violated, isLiveness, path, distinct, initial, depth }: CheckReport,

@@ -14,7 +14,7 @@ import {
   reported,
 } from './oracle-entries.ts';
 
-/** The large specs, all of them with two workers, and whole checks in every order are for `make oracle`. */
+/** `make oracle` adds the large specs, two workers on every spec, and full checks in every order. */
 const isLong = process.env['ORACLE'] === 'all';
 const named = oracleEntries
   .filter((entry) => isLong || !isLarge(entry))
@@ -22,22 +22,22 @@ const named = oracleEntries
 const withWorkers = named.filter(([cfg]) => isLong || /RiverP\.cfg|LockService/.test(cfg));
 
 describe('the oracle', () => {
-  it('has more than forty entries that are searched here', () => {
+  it('more than forty oracle entries are searched', () => {
     expect(named.length).toBeGreaterThan(40);
     expect(withWorkers.length).toBeGreaterThan(1);
   });
 
-  it.each(named)('says what a breadth-first search says: %s', (_, entry) => {
+  it.each(named)('a breadth-first search matches TLC: %s', (_, entry) => {
     expect(foundBy(entry, search(modelOfEntry(entry).model), true)).toEqual(expectedOf(entry, true));
   });
 
-  it.each(named)('says what a depth-first search says: %s', (_, entry) => {
+  it.each(named)('a depth-first search matches TLC: %s', (_, entry) => {
     const outcome = search(modelOfEntry(entry).model, { order: 'depth-first' });
     expect(foundBy(entry, outcome, false)).toEqual(expectedOf(entry, false));
   });
 
   it.each(withWorkers)(
-    'says what two workers say: %s',
+    'a search with two workers matches TLC: %s',
     async (_, entry) => {
       const { model, recipe } = modelOfEntry(entry);
       const supervision = { now: () => performance.now(), pause: () => sleep(5) };
@@ -52,8 +52,8 @@ describe('the oracle', () => {
   );
   const wholeChecks = isLong ? ways : ways.filter(({ workers }) => workers === 1);
 
-  describe.each(wholeChecks)('a whole check, $order, asked for $workers workers', ({ workers, order }) => {
-    it.each(isLong ? named : withWorkers)('reports what TLC reports: %s', async (_, entry) => {
+  describe.each(wholeChecks)('a full check, $order, with $workers workers', ({ workers, order }) => {
+    it.each(isLong ? named : withWorkers)('the report matches TLC: %s', async (_, entry) => {
       const { report } = await checkModel(preparedEntry(entry), { workers, order });
       const isBreadthFirst = order === 'breadth-first';
       expect(reported(entry, report, isBreadthFirst)).toEqual(expectedReport(entry, isBreadthFirst));

@@ -49,7 +49,7 @@ Next == ${next}
 const zero = tla`x = 0 /\ y = 0`;
 const shown = (model: Model, state: State): string => model.valuesOf(state).map(toTlaString).join();
 
-describe('the successors of x = 0, y = 0 come in the order of TLC', () => {
+describe("the successors of x = 0, y = 0 come in TLC's order", () => {
   it.each([
     [tla`x' = x + 1 /\ y' = x' + 1`, '1,2'],
     [tla`x' \in {1, 2} /\ y' = 0`, '1,0 2,0'],
@@ -114,7 +114,7 @@ describe('an initial predicate is enumerated like an action', () => {
   });
 });
 
-describe('a formula that cannot be enumerated gets place, cause and remedy', () => {
+describe('a formula that cannot be enumerated is reported with its position, cause and fix', () => {
   it.each([
     [zero, tla`y' = x' /\ x' = 1`, /x' is read before it has a value.*earlier conjunct.*at x' \(Actions/s],
     [zero, tla`x' = 1`, /does not say what y' is.*UNCHANGED y.*at x' = 1 \(Actions/s],

@@ -27,7 +27,7 @@ const named = entries
   .filter((entry) => isLong || small.find(({ spec }) => spec === entry.spec) === entry)
   .map((entry) => [entry.cfg, entry] as const);
 
-/** The paths of logs are given from the folder of the specification. */
+/** Log paths are relative to the folder of the specification. */
 function constantsOf({ cfg }: PlainEntry): readonly string[] {
   const file = /File = "(.*)"/.exec(readFileSync(root + cfg, 'utf8'))?.[1];
   return file === undefined ? [] : [`File = ${JSON.stringify(`${dirname(root + cfg)}/${file}`)}`];
@@ -41,7 +41,7 @@ function observed(entry: PlainEntry, { result, violated, distinct, depth, path }
 }
 
 describe('plain specifications', () => {
-  it.each(named)('get the result of TLC: %s', async (_, entry) => {
+  it.each(named)('the result matches TLC: %s', async (_, entry) => {
     const report = await check({
       spec: root + entry.spec,
       config: root + entry.cfg,

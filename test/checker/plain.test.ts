@@ -15,12 +15,12 @@ Small == count < 5
 ====`;
 
 describe('a specification without an algorithm', () => {
-  it('is explored by INIT and NEXT', async () => {
+  it('a plain spec is explored through INIT and NEXT', async () => {
     const { result, distinct, initial } = await checked(lamps, 'INIT Init NEXT Next CONSTRAINT Small');
     expect([result, initial, distinct]).toEqual(['ok', 1, 28]);
   });
 
-  it('has counterexamples with the names of its actions', async () => {
+  it('counterexamples name the actions of a plain spec', async () => {
     const { result, trace } = await checked(lamps, 'SPECIFICATION Spec INVARIANT Few');
     expect(result).toBe('invariant');
     expect(trace && renderTrace(trace)).toContain('Light');

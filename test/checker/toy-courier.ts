@@ -2,7 +2,7 @@ import type { Model } from '../../checker/model/index.ts';
 import { RowLayout } from '../../checker/model/rows/row-layout.ts';
 import { RowReceiver, RowSender } from '../../checker/model/rows/index.ts';
 
-/** How models by hand, whose states are the values of so many slots, send states to other threads. */
+/** Sends states between threads for toy models, whose states are plain slot values. */
 export function toyCourier(slotCount: number): Pick<Model, 'newSender' | 'newReceiver'> {
   const rows = new RowLayout(slotCount, new Map());
   return {

@@ -15,7 +15,7 @@ import { toyCourier } from './toy-courier.ts';
 
 const nowhere: ModelStep['span'] = { source: { name: 'toy.tla', text: '' }, start: 0, end: 0 } as never;
 
-/** A model by hand. States are arrays of values, one per variable, all shared by all processes. */
+/** A model written directly in TypeScript. A state holds one value per variable, and all variables are shared. */
 export interface Toy {
   readonly variables: readonly string[];
   readonly initial: readonly State[];
@@ -130,7 +130,7 @@ export const counter = (limit: number): Toy => ({
   terminated: ([x]: readonly number[]) => x === limit,
 });
 
-/** From the first state so many others, and from each of these as many, one of them new. */
+/** The first state has `width` successors. Each of those has as many, of which one is new. */
 export const wide = (width: number): Toy => ({
   variables: ['x'],
   initial: [[0]],
@@ -200,7 +200,7 @@ export function dining(philosophers: number): Toy {
   };
 }
 
-/** All points of a cube of this side, reached coordinate by coordinate: many paths to every state. */
+/** The points of a cube, reached one coordinate at a time, so that many paths lead to each state. */
 export const lattice = (dimensions: number, side: number): Toy => ({
   variables: Array.from({ length: dimensions }, (_, i) => `x${i}`),
   initial: [Array.from({ length: dimensions }, () => 0)],
@@ -236,11 +236,11 @@ export const failing = (at: number): Toy => ({
   ],
 });
 
-/** A random graph: what a search of it must do is obvious from the lists. */
+/** A random graph, stored explicitly so that the expected outcome is easy to compute. */
 export interface RandomGraph {
   readonly nodes: number;
   readonly initial: readonly number[];
-  /** By node and step: the targets. */
+  /** The targets, indexed by node and then by step. */
   readonly edges: readonly (readonly (readonly number[])[])[];
   readonly bad: ReadonlySet<number>;
   readonly outside: ReadonlySet<number>;
@@ -249,7 +249,7 @@ export interface RandomGraph {
   readonly terminated: ReadonlySet<number>;
 }
 
-/** `share` is how many of the nodes are bad, and so on: from 0 to 1. */
+/** `share`, from 0 to 1, is the fraction of nodes with each special role, such as being bad. */
 export function randomGraph(seed: number, nodes: number, stepCount: number, share: number): RandomGraph {
   const random = seededRandom(seed);
   const below = (n: number): number => Math.floor(random() * n);
@@ -306,7 +306,7 @@ export const graphToy = (graph: RandomGraph): Toy => ({
   terminated: ([node = 0]: readonly number[]) => graph.terminated.has(node),
 });
 
-/** What worker threads call to make a toy by its name. */
+/** Builds a toy by name. Worker threads call this. */
 export function namedToyModel(argument: unknown): Model {
   const [name, ...numbers] = argument as [string, ...number[]];
   const [a = 0, b = 0, c = 0, d = 0] = numbers;
@@ -336,7 +336,7 @@ export function namedToyModel(argument: unknown): Model {
         steps: [{ label: 'take', next: () => [[new ArrayBuffer(2 ** 50).byteLength]] }],
       });
     case 'broken':
-      // In a state as large as those that it is sent.
+      // Use as many variables as the states that this worker receives.
       return toyModel({
         ...counter(a),
         variables: lattice(b, 1).variables,

@@ -25,7 +25,7 @@ const mover = (rounds: number): ReturnType<typeof archetypeOf> =>
   );
 
 describe('disruption', () => {
-  it.each([1, 2, 3, 4, 5])('keeps sections atomic and lets them get on (seed %i)', async (seed) => {
+  it.each([1, 2, 3, 4, 5])('disrupted sections stay atomic and make progress (seed %i)', async (seed) => {
     const { environment, scheduler } = makeWorld(seed);
     const x = new Shared(100);
     const y = new Shared(0);

@@ -6,20 +6,20 @@ export interface DisruptionOptions {
   readonly clock: Clock;
   /** Uniform in [0, 1); seeded, so that a run can be repeated. */
   readonly random: () => number;
-  /** How likely each read, write, preCommit and commit is to be disturbed. */
+  /** The probability of disrupting each read, write, preCommit and commit. */
   readonly probability: number;
   readonly longestDelayMilliseconds: number;
 }
 
 /**
- * Stands before a resource and disturbs the schedule around it: reads and writes are blocked for a while, commits are vetoed or take
- * their time. It changes no value and loses nothing, so whatever goes wrong under it can go wrong without it.
+ * Wraps a resource and perturbs its timing: it delays reads and writes, and vetoes or delays commits. It never changes
+ * or loses a value, so any failure that it exposes is also possible without it.
  */
 export class DisruptedResource extends Resource {
   private readonly inner: Resource;
   private readonly options: DisruptionOptions;
   private delayed = false;
-  /** The access that was held up goes through when its time has come, so that every section gets on in the end. */
+  /** A delayed access succeeds once its delay ends, so every section eventually makes progress. */
   private passes = 0;
 
   constructor(inner: Resource, options: DisruptionOptions) {
@@ -40,7 +40,7 @@ export class DisruptedResource extends Resource {
     this.options.clock.setTimer(this.options.random() * this.options.longestDelayMilliseconds, action);
   }
 
-  /** True if the access is to be blocked now; wakes the section when the delay is over. */
+  /** Returns true to block the access, and wakes the section after the delay. */
   private holdsUp(attempt: Attempt): boolean {
     attempt.touch(this);
     if (this.delayed) return true;
@@ -94,7 +94,7 @@ export class DisruptedResource extends Resource {
   }
 
   override abort(): void {
-    // What was touched inside is aborted by the kernel; there is nothing of our own to undo.
+    // The kernel aborts the wrapped resource, and the wrapper has nothing to undo.
   }
 
   override close(): Promise<void> {

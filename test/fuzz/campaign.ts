@@ -6,17 +6,17 @@ import { below, mutated, oneOf } from './mutate.ts';
 import { subjects } from './subjects.ts';
 import type { SubjectName } from './subjects.ts';
 
-/** A mutated or combined text, and what is done with it. */
+/** A mutated or generated text, and the subject that processes it. */
 export interface Input {
   readonly subject: SubjectName;
-  /** The files that it is made of. */
+  /** The files from which it was derived. */
   readonly from: readonly string[];
   readonly text: string;
-  /** What goes with a spec that is checked. */
+  /** The configuration, if the text is a spec to check. */
   readonly config?: string;
 }
 
-/** The input of a number: the same on every machine as long as the corpus is the same. */
+/** The input for a seed. It is the same on every machine, given the same corpus. */
 export function inputOf(seed: number, corpus: Corpus): Input {
   const random = seededRandom(seed);
   if (below(8, random) === 0) {
@@ -28,7 +28,7 @@ export function inputOf(seed: number, corpus: Corpus): Input {
   return { subject, from: [one.path, other.path], text: mutated(one.words, other.words, random) };
 }
 
-/** Long specs are drawn seldom, since each takes as long as a hundred short ones. */
+/** Long specs are drawn rarely, since each takes as long as a hundred short ones. */
 function drawn(
   { specs, longSpecs, expressions, configs, traces }: Corpus,
   random: Random,
@@ -44,7 +44,7 @@ function drawn(
   return { subject: 'trace', seeds: traces };
 }
 
-/** What is wrong with how an input is dealt with: an exception. Undefined if all is well. */
+/** Processes an input and describes the exception that it causes, if any. */
 export async function problemOf({ subject, text, config }: Input): Promise<string | undefined> {
   try {
     await subjects[subject](text, config);

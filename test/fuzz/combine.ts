@@ -7,19 +7,19 @@ export interface Combined {
   readonly config: string;
 }
 
-/** What an expression is mostly meant to be; now and then it is something else. */
+/** The intended type of an expression. The generator occasionally ignores it. */
 type Sort = 'number' | 'truth' | 'set' | 'function' | 'action' | 'formula';
 
 const sorts: readonly Sort[] = ['number', 'truth', 'set', 'function', 'action', 'formula'];
-/** Names of forms that something has to define first. */
+/** Names that must be defined before a form can use them. */
 const givenNames =
   /\b(?:[xyfr]|Op|Small|Range|Twice|Step|Apply|Rec|Later|Named|Thm|[IJ]|View|Live|g|l|pc|stack|vars|Next|Spec|Termination|ProcSet|self)\b|m\(|call p|return|yield|\?\?/g;
 const locals = ['x', 'y', 'f', 'r'] as const;
 const headers = ['--algorithm', '--fair algorithm'] as const;
 
 /**
- * Texts that mostly make sense, so that they reach what lies behind the parser: names refer to what there is, and every part may stand wherever
- * one of its sort may. `#e` stands for an expression of sort e, as the letters below say.
+ * Templates for mostly valid text, so that inputs get past the parser. Names are defined, and parts of the same sort
+ * are interchangeable. `#e` is a placeholder for an expression of sort e; the letters are listed below.
  */
 const forms: Readonly<Record<Sort, readonly string[]>> = {
   number: [
@@ -242,7 +242,7 @@ const definitions = [
     'Live == #l',
   ],
 ] as const;
-/** Those that a step may have anywhere. */
+/** Statements that may appear anywhere in a step. */
 const simple = [
   ...[
     'x := #n;',
@@ -263,7 +263,7 @@ const simple = [
     'with (B = #n) { #S };',
   ],
 ] as const;
-/** Those that need a label behind them, or have one. */
+/** Statements that contain a label or need one after them. */
 const others = [
   ...[
     'goto l;',
@@ -353,7 +353,7 @@ ${after.join('\n')}
     return { spec, config: `${config}\n` };
   }
 
-  /** A text with its `#` filled in; `depth` is how deep what stands there may still be. */
+  /** Fills in the `#` placeholders, nesting at most `depth` levels. */
   filled(text: string, depth = 4): string {
     const names = ['B', 'C'].filter((name) => new RegExp(`\\b${name}\\b`).test(text));
     const fresh = new Map(names.map((name) => [name, `b${(this.binders += 1)}`]));
@@ -380,7 +380,7 @@ ${after.join('\n')}
     return /^\w+$/.test(text) ? text : `(${text})`;
   }
 
-  /** Whether all names in a form are defined by now; seldom that does not matter. */
+  /** True if all names in a form are defined. Occasionally it lets an undefined name through. */
   private isKnown(form: string): boolean {
     const used = form.match(givenNames) ?? [];
     return used.every((name) => this.known.has(name)) || below(300, this.random) === 0;

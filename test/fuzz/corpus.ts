@@ -10,7 +10,7 @@ function read(path: string): string {
   return readFileSync(new URL(path, root), 'utf8');
 }
 
-/** The texts of a folder by their paths in the repository; without the mutants of specs, which are much the same texts. */
+/** The repository paths of a folder's files. Spec mutants are skipped, because they are near-duplicates. */
 function texts(folder: string, ending: string): readonly string[] {
   return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
     .map((file) => `${folder}/${file}`)
@@ -18,13 +18,13 @@ function texts(folder: string, ending: string): readonly string[] {
     .sort();
 }
 
-/** A text as words, from a file of the repository, or what one is made of. */
+/** A text from the repository, split into words. */
 export interface Seed {
   readonly path: string;
   readonly words: readonly string[];
 }
 
-/** What texts are mutated, by what they are. Long texts take long, and stand apart to be drawn less often. */
+/** The seed texts, grouped by kind. Long texts are slow, so they are kept separate and drawn less often. */
 export interface Corpus {
   readonly specs: readonly Seed[];
   readonly longSpecs: readonly Seed[];
@@ -44,7 +44,7 @@ const violated = [
   { spec: 'test/oracle/pluscal/HeadErrorC.tla', config: 'test/oracle/pluscal/HeadErrorC.cfg' },
 ] as const;
 
-/** The spec whose model configurations are read for and traces followed on. */
+/** The spec against which mutated configurations and traces are tested. */
 export const modelled = violated[0];
 
 export async function corpus(): Promise<Corpus> {
@@ -66,12 +66,12 @@ export async function corpus(): Promise<Corpus> {
   };
 }
 
-/** A source of the repository. */
+/** Reads a file from the repository. */
 export function sourceOf(path: string): Source {
   return new Source(path, read(path));
 }
 
-/** What checking finds wrong, in both formats. */
+/** The counterexample of a spec, as JSON and as ITF. */
 async function tracesOf({ spec, config }: (typeof violated)[number]): Promise<readonly Seed[]> {
   const at = (path: string): string => fileURLToPath(new URL(path, root));
   const report = await check({ spec: at(spec), config: at(config) });

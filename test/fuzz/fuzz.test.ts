@@ -5,7 +5,7 @@ import { corpus } from './corpus.ts';
 import { mutated, mutatedBy, mutationNames, wordsOf } from './mutate.ts';
 import { subjects } from './subjects.ts';
 
-/** A quick share of `make fuzz`; without a clock, since how long a test takes depends on what else the machine does. */
+/** A short run of `make fuzz`. It has no time limit per input, since timing depends on the machine's load. */
 const count = 400;
 
 const seeds = await corpus();
@@ -19,11 +19,11 @@ describe('a mutated input', () => {
     expect(problems.filter(({ what }) => what !== undefined)).toEqual([]);
   });
 
-  it('is of every kind that there is', () => {
+  it('the inputs cover every subject', () => {
     expect(new Set(inputs.map(({ subject }) => subject))).toEqual(new Set(Object.keys(subjects)));
   });
 
-  it('is the same for the same seed', () => {
+  it('the same seed gives the same input', () => {
     expect(inputOf(7, seeds)).toEqual(inputOf(7, seeds));
   });
 });
@@ -39,13 +39,13 @@ describe('a mutation', () => {
     expect(changed.filter((text) => text !== words.join('')).length).toBeGreaterThan(10);
   });
 
-  it('takes texts that are empty', () => {
+  it('accepts empty texts', () => {
     for (const name of mutationNames)
       for (let seed = 0; seed < 5; seed++)
         expect(typeof mutatedBy(name, [], [], seededRandom(seed))).toBe('string');
   });
 
-  it('leaves the words it is given as they are', () => {
+  it('does not modify its input', () => {
     const before = [...words];
     mutated(words, other, seededRandom(3));
     expect(words).toEqual(before);

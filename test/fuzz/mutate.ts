@@ -1,6 +1,6 @@
 import type { Random } from '../seeded-random.ts';
 
-/** What is put into texts: what opens, closes, separates and begins things. */
+/** Tokens to insert: brackets, separators and keywords. */
 export const symbols = [
   ...['(', ')', '{', '}', '[', ']', '<<', '>>', ']_', '>>_', '/\\', '\\/', '==', '=', ':', '::', ';', ',', '.'],
   ...['"', '(*', '*)', '\\*', '----', '====', '@', '!', '$', '$variable', '_', '\\', '|->', '->', '<-', ':=', '||'],
@@ -11,7 +11,10 @@ export const symbols = [
   ...['\n\\* BEGIN TRANSLATION\n', '\n\\* END TRANSLATION\n', '\n---- MODULE M ----\n', '\n====\n', ' CONSTANT '],
 ] as const; // prettier-ignore
 
-/** What no spec has but in strings and comments, if at all: control characters, half surrogates, wide and combining characters. */
+/**
+ * Characters that are valid at most in strings and comments: control characters, lone surrogates, wide and combining
+ * characters.
+ */
 const junk = [
   ...['\0', '\u0007', '\u001b[31m', '\u007f', '\u0085', '\u00a0', '\u200b', '\u2028', '\u2029', '\ufeff', '\ufffd'],
   ...['\ud800', '\udc00', '😀', 'e\u0301', 'İ', 'ß', '９', 'א', '≜', '∈', '∀', '∃', '⟨', '⟩', '□', '◇', '′', '“'],
@@ -19,12 +22,12 @@ const junk = [
 
 const brackets = ['(', ')', '{', '}', '[', ']', '<', '>', '(*', '*)', ''] as const;
 
-/** Words of a text with what separates them, so that joining them gives the text back. */
+/** Splits a text into words and separators. Joining them restores the text. */
 export function wordsOf(text: string): string[] {
   return text.match(/\w+|\s+|[^\w\s]/g) ?? [];
 }
 
-/** A number from 0 to below `end`. */
+/** An integer in [0, end). */
 export function below(end: number, random: Random): number {
   return Math.floor(random() * end);
 }
@@ -35,13 +38,13 @@ export function oneOf<T>(items: readonly T[], random: Random): T {
   return item;
 }
 
-/** Changes the words in their place. */
+/** Modifies `words` in place. */
 type Mutation = (words: string[], other: readonly string[], random: Random) => void;
 
 const aPlace = (words: readonly string[], random: Random): number => below(words.length + 1, random);
 const aLength = (random: Random): number => 1 + below(below(4, random) === 0 ? 200 : 6, random);
 
-/** A place of a word that is as the test says, searched from a random one on; undefined if there is none. */
+/** The index of a word that passes the test, searching from a random start. Undefined if there is none. */
 function placeWhere(
   words: readonly string[],
   random: Random,
@@ -116,7 +119,7 @@ const mutations = {
 
 export type MutationName = keyof typeof mutations;
 
-/** How often each is used; what leaves most of the text as it is comes often, so that later phases are reached. */
+/** Relative frequencies. Small mutations are favoured, so that inputs reach the later phases. */
 const weights: Readonly<Record<MutationName, number>> = {
   ...{ delete: 4, double: 2, swap: 3, replace: 4, insert: 4, splice: 2, cross: 1 },
   ...{ truncate: 1, misspell: 2, bracket: 2, indent: 2, number: 2, junk: 1 },
@@ -126,7 +129,7 @@ const drawn = (Object.keys(mutations) as MutationName[]).flatMap((name) =>
   Array.from({ length: weights[name] }, () => name),
 );
 
-/** A text with one thing wrong with it. */
+/** Applies one mutation. */
 export function mutatedBy(
   name: MutationName,
   words: readonly string[],
@@ -138,7 +141,7 @@ export function mutatedBy(
   return result.join('');
 }
 
-/** A text with one to four things wrong with it; `other` is where pieces come from. */
+/** Applies one to four mutations. Spliced pieces come from `other`. */
 export function mutated(words: readonly string[], other: readonly string[], random: Random): string {
   const result = [...words];
   for (let changes = 1 + below(4, random); changes > 0; changes--)

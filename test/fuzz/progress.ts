@@ -1,14 +1,14 @@
-/** The cell of shared memory in which the thread that works tells the one that watches which seed is under way. */
+/** The index in shared memory at which the worker publishes its current seed for the watchdog. */
 export const currentSeed = 0;
 
-/** What a thread is to do: the seeds from `first` to before `end`. */
+/** A worker's range of seeds: [first, end). */
 export interface Task {
   readonly first: number;
   readonly end: number;
   readonly memory: SharedArrayBuffer;
 }
 
-/** A failure, told as it is found. When all is done, the thread says null. */
+/** A failure, posted as soon as it is found. The worker posts null when it is done. */
 export interface Found {
   readonly seed: number;
   readonly what: string;

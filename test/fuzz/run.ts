@@ -1,9 +1,10 @@
 /**
- * `make fuzz`: COUNT mutated inputs from SEED on, on one core. Prints each failure with its seed as it comes, and how far it is; ends with 1 if
- * anything failed. `npx tsx test/fuzz/run.ts --seed N` shows the input of one seed and what is wrong with it.
+ * `make fuzz` tests COUNT mutated inputs, starting at SEED, on one core. It prints its progress and each failure with
+ * its seed, and exits with 1 if any failed. `npx tsx test/fuzz/run.ts --seed N` shows the input and the failure of one
+ * seed.
  *
- * One thread works and this one watches it: an input that takes too long or too much memory ends the thread, is a failure, and another
- * thread goes on behind it.
+ * This thread is the watchdog of a worker thread. An input that takes too much time or memory counts as a failure, and
+ * a new worker continues with the next seed.
  */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
@@ -14,7 +15,7 @@ import { currentSeed } from './progress.ts';
 import type { Found, Task } from './progress.ts';
 
 const memoryLimitBytes = 512 * 1024 * 1024;
-/** Time of the processor, so that a busy machine makes no hangs. */
+/** Measured in CPU time, so that a busy machine does not look like a hang. */
 const patienceMilliseconds = 5000;
 const watchMilliseconds = 500;
 const reportInputs = 10_000;
@@ -33,7 +34,7 @@ if (option === '--seed') {
   process.exitCode = (await campaign(first, first + count)) > 0 ? 1 : 0;
 }
 
-/** Tries the inputs from `first` to before `end`; answers how many failed. */
+/** Tests the seeds in [first, end) and returns the number of failures. */
 async function campaign(first: number, end: number): Promise<number> {
   const began = performance.now();
   let failures = 0;
@@ -62,7 +63,7 @@ async function campaign(first: number, end: number): Promise<number> {
 
 interface Ended {
   readonly reached: number;
-  /** Why the thread was ended before it was done. */
+  /** The reason that the worker ended early. */
   readonly problem: string | undefined;
 }
 
@@ -117,7 +118,7 @@ function newWorker(workerData: Task): Worker {
   const entry = new URL('./worker.ts', import.meta.url);
   const script = `import(${JSON.stringify(pathToFileURL(loader).href)})
     .then(({ register }) => (register(), import(${JSON.stringify(entry.href)})));`;
-  // The stack is that of a main thread, which is smaller than that of other threads.
+  // Use the main thread's stack size, which is smaller than a worker's default.
   return new Worker(script, {
     eval: true,
     workerData,

@@ -25,10 +25,10 @@ import type { Diagnostic, PhaseResult } from '../../compiler/index.ts';
 import * as runtime from '../../runtime/index.ts';
 import { modelled, sourceOf } from './corpus.ts';
 
-/** Does with a text what the commands do. Throws if anything but a result or diagnostics comes of it. */
+/** Processes a text as the commands do. Throws unless the outcome is a result or diagnostics. */
 export type Subject = (text: string, config?: string) => void | Promise<void>;
 
-/** What a phase answers has to be whole: a value or an error, and diagnostics that can be shown. */
+/** Checks that a phase returned a value or an error, and that its diagnostics can be rendered. */
 function taken<T>({ value, diagnostics }: PhaseResult<T | undefined>): T | undefined {
   if (value === undefined && !hasErrors(diagnostics)) throw new Error('neither result nor error');
   shown(diagnostics);
@@ -47,7 +47,7 @@ const findModuleIn =
   (name: string): Source | undefined =>
     name === 'M' ? new Source('M.tla', text) : undefined;
 
-/** The commands compile and parse. */
+/** The `compile` and `parse` commands. */
 function compileSpec(text: string): void {
   const source = new Source('Fuzz.tla', text);
   const options = { fileName: 'Fuzz.ts', multipleWrites: text.length % 2 === 0 };
@@ -67,13 +67,13 @@ function pluscal(text: string): void {
   taken(pluscalOf(new Source('Fuzz.tla', text), { findModule: findModuleIn(text) }));
 }
 
-/** What the commands check and simulate do before they search. */
+/** The `check` and `simulate` commands, up to the start of the search. */
 function modelOf(text: string): void {
   const source = new Source('Fuzz.tla', text);
   taken(prepareModel({ source, findModule: findModuleIn(text), config: undefined }));
 }
 
-/** The command eval. Sets that are large on purpose take long to be enumerated: only what has small numbers is evaluated. */
+/** The `eval` command. Only expressions with small numbers are evaluated, because huge sets are legitimately slow. */
 function expression(text: string): void {
   const compiled = taken(compileExpression(new Source('expression', text), { findModule: () => undefined }));
   if (compiled === undefined || /\d\d|[\^*\\]|Nat|Int|Seq|SUBSET|Permutations|STRING|->/.test(text)) return;
@@ -95,7 +95,7 @@ function expression(text: string): void {
 
 const modelledSpec = sourceOf(modelled.spec);
 
-/** A configuration, read and given to a spec. */
+/** Parses a configuration and applies it to a spec. */
 function config(text: string): void {
   const source = new Source('Fuzz.cfg', text);
   taken(prepareModel({ source: modelledSpec, config: source, findModule: () => undefined }));
@@ -118,7 +118,7 @@ function trace(text: string): void {
   }
 }
 
-/** A spec with its configuration: all that the commands do with it, a search of a few steps and a few walks included. */
+/** Runs every command on a spec and its configuration, including a shallow search and a few walks. */
 async function combined(text: string, config = ''): Promise<void> {
   compileSpec(text);
   format(text);

@@ -3,7 +3,7 @@ import type { Diagnostic } from '../../compiler/diagnostics/index.ts';
 import { problemsOf } from '../compiler/analyze/helpers.ts';
 import { mpcal, moduleOf, resolve } from '../compiler/resolve/helpers.ts';
 
-/** A rule: what breaks it, with `«...»` around the place that is told, and what does not. */
+/** A rule with a wrong and a right example. `«...»` marks the span of the expected diagnostic. */
 interface Rule {
   readonly rule: string;
   readonly code: string;
@@ -18,17 +18,17 @@ const rule = (text: string, code: string, wrong: string, right: string): Rule =>
   right,
 });
 
-/** Rules with their names before them. */
+/** Pairs each rule with its name, for `it.each`. */
 const named = (...rules: readonly Rule[]): readonly (readonly [name: string, rule: Rule])[] =>
   rules.map((one) => [one.rule, one]);
 
 interface Marked {
   readonly text: string;
-  /** Where the marked places are. */
+  /** The marked spans. */
   readonly places: readonly string[];
 }
 
-/** Takes the marks out of a text. */
+/** Removes the marks from a text. */
 function unmarked(marked: string): Marked {
   let text = '';
   const starts: number[] = [];
@@ -47,7 +47,7 @@ const listed = (diagnostics: readonly Diagnostic[], severity: Diagnostic['severi
     .filter((one) => one.severity === severity)
     .map(({ code, span }) => `${code} ${span.start}-${span.end}`);
 
-/** The rule is broken at the marked places and nowhere else, and kept where it is kept. */
+/** Asserts that the wrong example is reported at exactly the marked spans, and that the right one passes. */
 function verify(
   { code, wrong, right }: Rule,
   around: (text: string) => string,
@@ -115,13 +115,13 @@ describe('labels', () => {
       rule('follow a goto', 'MP301', 'a: goto b; «u := 2»; b: skip;', 'a: goto b; c: u := 2; b: skip;'),
       rule('follow a call', 'MP301', 'a: call P(1); «u := 2»;', 'a: call P(1); b: u := 2;'),
       rule(
-        'need not stand between call and goto',
+        'are optional between call and goto',
         'MP301',
         'a: call P(1); «skip»; goto a;',
         'a: call P(1); goto a;',
       ),
       rule(
-        'do not stand in with',
+        'are forbidden inside with',
         'MP302',
         'a: with (i \\in {1}) { «b»: u := i };',
         'a: with (i \\in {1}) { u := i };',
@@ -131,7 +131,7 @@ describe('labels', () => {
       rule('are where gotos lead', 'MP304', 'a: goto «p»;', 'a: goto a;'),
       rule('occur once in a body', 'MP303', 'a: skip; b: skip; «a»: skip;', 'a: skip; b: skip; c: skip;'),
     ),
-  )('%s', (_, one) => {
+  )('labels %s', (_, one) => {
     verify(one, inArchetype);
   });
 
@@ -150,31 +150,31 @@ describe('labels', () => {
         'procedure Q() { a: if (N = 1) { return }; b: return; }',
       ),
       rule(
-        'need not stand between call and return',
+        'are optional between call and return',
         'MP301',
         'procedure Q() { a: call Q(); «skip»; return; }',
         'procedure Q() { a: call Q(); return; }',
       ),
       rule(
-        'do not stand in a macro',
+        'are forbidden in a macro',
         'MP302',
         'macro m() { «b»: skip }\narchetype A() { a: m() }',
         'macro m() { skip }\narchetype A() { a: m() }',
       ),
       rule(
-        'do not stand in a mapping macro',
+        'are forbidden in a mapping macro',
         'MP302',
         'mapping macro M { read { «a»: yield 1 } write { yield $value } }',
         'mapping macro M { read { yield 1 } write { yield $value } }',
       ),
       rule(
-        'of another body are no place to go to',
+        'cannot be reached by goto from another body',
         'MP304',
         'archetype A() { a: goto «b» }\narchetype B() { b: skip }',
         'archetype A() { a: goto b; b: skip }\narchetype B() { b: skip }',
       ),
     ),
-  )('%s', (_, one) => {
+  )('labels %s', (_, one) => {
     verify(one, inBlock);
   });
 });
@@ -186,7 +186,7 @@ describe('macros', () => {
       rule('do not assign to an argument that is no variable', 'MP404', 'a: set(«1 + 2»);', 'a: set(u);'),
       rule('take as many arguments as they have parameters', 'MP402', 'a: «set(u, v)»;', 'a: set(u);'),
     ),
-  )('%s', (_, one) => {
+  )('macros %s', (_, one) => {
     verify(one, (body) =>
       inBlock(`macro set(target) { target := 1 }
         archetype A() variables u = 1, v = 1; { ${body} }`),
@@ -196,7 +196,7 @@ describe('macros', () => {
   it.each(
     named(
       rule(
-        'use free names of the place where they are used',
+        'resolve free names at the call site',
         'MP201',
         'macro m(e) { await e = «nearby» }\narchetype A() { a: m(1) }',
         'macro m(e) { await e = nearby }\narchetype A() { a: with (nearby = 1) { m(1) } }',
@@ -208,13 +208,13 @@ describe('macros', () => {
         'macro m(e) { await e = 1 }\narchetype A() { a: skip }',
       ),
       rule(
-        'keep the names they bind away from their arguments',
+        'do not capture names in their arguments',
         'MP501',
         'macro m(e) { with (i \\in {1}) { «i» := e } }\narchetype A() variables i = 1; { a: m(i) }',
         'macro m(e) { with (i \\in {1}) { e := i } }\narchetype A() variables i = 1; { a: m(i) }',
       ),
     ),
-  )('%s', (_, one) => {
+  )('macros %s', (_, one) => {
     verify(one, inBlock);
   });
 });
@@ -238,11 +238,11 @@ describe('assignments', () => {
         'a: u := 1 || v := 2;',
       ),
     ),
-  )('%s', (_, one) => {
+  )('assignments %s', (_, one) => {
     verify(one, inArchetype);
   });
 
-  it('change a variable once in a label, where several writes are not allowed', () => {
+  it('a second assignment in a label is an error if multiple writes are disallowed', () => {
     const strict = (body: string): readonly string[] =>
       listed(problemsOf(unmarked(inArchetype(body)).text, false), 'error');
     const { places } = unmarked(inArchetype('a: u := 1; «u» := 2;'));
@@ -260,13 +260,13 @@ describe('references', () => {
       rule('are written with as many indices as they have', 'MP601', 'a: «f» := 1;', 'a: f[1] := 1;'),
       rule('may be read with more', 'MP601', 'a: u := «f» + f[1][2];', 'a: u := f[1][2] + x[1];'),
       rule(
-        'are not written with more',
+        'cannot be written with extra indices',
         'MP602',
         'a: «f[1][2]» := 1;',
         'a: with (old = f[1]) { f[1] := [old EXCEPT ![2] = 1] };',
       ),
     ),
-  )('%s', (_, one) => {
+  )('references %s', (_, one) => {
     verify(one, inArchetype);
   });
 
@@ -279,7 +279,7 @@ describe('references', () => {
       rule('are given references', 'MP604', 'a: call R(«u»);', 'a: call R(ref u);'),
       rule('are not given to values', 'MP604', 'a: call V(«ref u»);', 'a: call V(u);'),
     ),
-  )('%s', (_, one) => {
+  )('references %s', (_, one) => {
     verify(one, (body) =>
       inBlock(`${procedures}\narchetype A(ref x, ref f[_]) variables u = 1; { ${body} }`),
     );
@@ -303,19 +303,19 @@ describe('instances', () => {
         'instance A(ref g, ref h[_], 1)',
       ),
       rule(
-        'give values to values',
+        'pass values to value parameters',
         'MP604',
         'instance A(ref g, ref h[_], «ref g»)',
         'instance A(ref g, ref h[_], g)',
       ),
       rule(
-        'give references the indices they have',
+        'pass references with the declared number of indices',
         'MP603',
         'instance A(ref g, «ref h», 1)',
         'instance A(ref g, ref h[_], 1)',
       ),
       rule(
-        'map by a mapping macro',
+        'map only via a mapping macro',
         'MP702',
         'instance A(ref g, ref h[_], 1) mapping g via «Z»',
         'instance A(ref g, ref h[_], 1) mapping g via M',
@@ -327,7 +327,7 @@ describe('instances', () => {
         'instance A(ref g, ref h[_], 1) mapping h[_] via M',
       ),
       rule(
-        'map positions that there are',
+        'map only existing positions',
         'MP605',
         'instance A(ref g, ref h[_], 1) mapping «@4» via M',
         'instance A(ref g, ref h[_], 1) mapping @2[_] via M',
@@ -351,7 +351,7 @@ describe('instances', () => {
         'instance A(ref g, ref h[_], 1)',
       ),
     ),
-  )('%s', (_, one) => {
+  )('instances %s', (_, one) => {
     verify(one, around);
   });
 });
@@ -375,7 +375,7 @@ describe('mapping macros', () => {
       rule('do not return', 'MP306', '«return»; yield 1', 'with (i \\in {1}) { yield i }'),
       rule('have no labels', 'MP302', '«a»: yield 1', 'either { yield 1 } or { yield 2 }'),
     ),
-  )('%s, in read and in write', (_, one) => {
+  )('mapping macros %s, in read and in write', (_, one) => {
     verify(one, read);
     verify(one, write);
   });
@@ -383,7 +383,7 @@ describe('mapping macros', () => {
   it.each([
     ['read', read, ['MP608']],
     ['write', write, []],
-  ] as const)('yield on each path in read, and where they want to in write: %s', (_, around, missing) => {
+  ] as const)('yield is required on every path of read, and optional in write: %s', (_, around, missing) => {
     const codes = (body: string): readonly string[] =>
       problemsOf(around(body)).flatMap(({ code, severity }) => (severity === 'error' ? [code] : []));
     expect(codes('skip')).toEqual(missing);
@@ -404,43 +404,43 @@ describe('names', () => {
         'archetype A(ref x) { a: x := N }',
       ),
       rule(
-        'of operators take their arguments',
+        'an operator call needs the right number of arguments',
         'MP202',
         'define { F(x) == x }\narchetype A(ref x) { a: x := «F»(1, 2) }',
         'define { F(x) == x }\narchetype A(ref x) { a: x := F(1) }',
       ),
       rule(
-        'of procedures take their arguments',
+        'a procedure call needs the right number of arguments',
         'MP202',
         'procedure P(k) { p: await k = 1; return }\narchetype A() { a: «call P()» }',
         'procedure P(k) { p: await k = 1; return }\narchetype A() { a: call P(1) }',
       ),
       rule(
-        'of procedures are known',
+        'a called procedure must exist',
         'MP703',
         'archetype A() { a: call «P»() }',
         'procedure P() { p: return }\narchetype A() { a: call P() }',
       ),
       rule(
-        'of parameters are different',
+        'parameter names must be unique',
         'MP203',
         'archetype A(n, «n») { a: await n = 1 }',
         'archetype A(n, m) { a: await n = m }',
       ),
       rule(
-        'of locals are different',
+        'local variable names must be unique',
         'MP203',
         'archetype A() variables u = 1, «u» = 2; { a: await u = 1 }',
         'archetype A() variables u = 1, v = 2; { a: await u = v }',
       ),
       rule(
-        'of archetypes are different',
+        'archetype names must be unique',
         'MP203',
         'archetype A() { a: skip }\narchetype «A»() { a: skip }',
         'archetype A() { a: skip }\narchetype B() { a: skip }',
       ),
       rule(
-        'of shared variables are different',
+        'shared variable names must be unique',
         'MP203',
         'variables g = 1, «g» = 2;',
         'variables g = 1, h = 2;',
@@ -452,7 +452,7 @@ describe('names', () => {
 
   it.each(
     named(
-      rule('of definitions are different', 'MP203', 'F == 1\n«F» == 2', 'F == 1\nG == 2'),
+      rule('definition names must be unique', 'MP203', 'F == 1\n«F» == 2', 'F == 1\nG == 2'),
       rule(
         'announced by RECURSIVE are defined',
         'MP206',
@@ -464,7 +464,7 @@ describe('names', () => {
     verify(one, moduleOf);
   });
 
-  it('of modules are those of modules that can be found', () => {
+  it('a referenced module must exist', () => {
     const codes = (extending: string, modules: Readonly<Record<string, string>> = {}): readonly string[] =>
       resolve(`---- MODULE Test ----\nEXTENDS ${extending}\n====\n`, modules).diagnostics.map(
         ({ code, span }) => `${code} ${span.source.name}`,
@@ -480,7 +480,7 @@ describe('names', () => {
 });
 
 describe('return', () => {
-  it('stands in procedures only', () => {
+  it('return is allowed only in procedures', () => {
     verify(rule('', 'MP306', 'archetype A() { a: «return» }', 'procedure P() { a: return }'), inBlock);
   });
 });
@@ -489,13 +489,13 @@ describe('warnings', () => {
   it.each(
     named(
       rule(
-        'tell unused parameters',
+        'an unused parameter gets a warning',
         'MP901',
         'archetype A(«n») { a: skip }',
         'archetype A(n) { a: print n }',
       ),
       rule(
-        'tell labels that cannot be reached',
+        'an unreachable label gets a warning',
         'MP902',
         'archetype A() { a: goto c; «b»: skip; c: skip }',
         'archetype A() { a: goto c; b: skip; c: goto b }',
@@ -506,8 +506,8 @@ describe('warnings', () => {
   });
 });
 
-describe('all problems', () => {
-  it('of a spec are told together, in the order of the text', () => {
+describe('multiple problems', () => {
+  it('all problems are reported together, in source order', () => {
     const { text, places } = unmarked(
       inBlock(
         'archetype A(ref f[_]) { «f»[1] := 2; a: f[2] := «unknown»; b: goto «nowhere»; c: «return»; d: call «P»(); }'.replace(

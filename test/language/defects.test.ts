@@ -6,7 +6,7 @@ import { finalValuesOf, modelOf } from '../checker/model/specs.ts';
 import type { Meaning, Program } from './worlds.ts';
 import { everywhere, meaningOf, pluscalTextOf, textOf } from './worlds.ts';
 
-/** Defects known from an earlier implementation of the language: what is right, and what would show the defect. */
+/** Regression tests for the known bugs of an earlier implementation of the language. */
 
 const run = (statements: string, more = ''): Promise<Meaning> =>
   meaningOf({ sections: `${more}\narchetype A(ref out) variables x = 1; y = 2; { ${statements} }` });
@@ -28,12 +28,12 @@ describe('values', () => {
       '<<8, TRUE, TRUE, FALSE>>',
     ],
     [
-      'UNION ends, and joins elements',
+      'UNION terminates and merges its elements',
       ['UNION {{1}, {2}}', 'UNION {}', '3 \\in UNION {{1}, {2}}'],
       '<<{1, 2}, {}, FALSE>>',
     ],
     [
-      'a tuple is the function on its positions',
+      'a tuple equals the function on its indices',
       [
         '<<1, 2>> = [i \\in 1..2 |-> i]',
         '<<1, 2>> = [i \\in 0..1 |-> i + 1]',
@@ -42,15 +42,11 @@ describe('values', () => {
       '<<TRUE, FALSE, FALSE>>',
     ],
     [
-      'the domain of a tuple is that of its positions',
+      'the domain of a tuple is its set of indices',
       ['DOMAIN <<1, 2>> = 1..2', 'DOMAIN <<1, 2>> = 0..1', 'DOMAIN <<>>'],
       '<<TRUE, FALSE, {}>>',
     ],
-    [
-      'Len is that of functions on 1..n too',
-      ['Len([i \\in 1..2 |-> i])', 'Len([i \\in {} |-> i])'],
-      '<<2, 0>>',
-    ],
+    ['Len accepts a function on 1..n', ['Len([i \\in 1..2 |-> i])', 'Len([i \\in {} |-> i])'], '<<2, 0>>'],
     [
       'the left operand of @@ wins',
       ['(1 :> "left" @@ 1 :> "right")[1]', '(1 :> "right" @@ 1 :> "left")[1]', '(1 :> "a" @@ 2 :> "b")[2]'],
@@ -80,16 +76,16 @@ describe('values', () => {
   });
 });
 
-describe('assignments made at once', () => {
-  it('swap', async () => {
+describe('simultaneous assignments', () => {
+  it('simultaneous assignments swap variables', async () => {
     expect(await run('l: x := y || y := x; m: out := <<x, y>>;')).toEqual(everywhere('<<2, 1>>'));
   });
 
-  it('are not those made one after the other', async () => {
+  it('sequential assignments do not swap', async () => {
     expect(await run('l: x := y; y := x; m: out := <<x, y>>;')).toEqual(everywhere('<<2, 2>>'));
   });
 
-  it('swap what references denote', async () => {
+  it('simultaneous assignments swap through references', async () => {
     const program: Program = {
       sections: 'archetype A(ref a, ref b) { l: a := b || b := a; }',
       shared: { a: '1', b: '2' },
@@ -103,7 +99,7 @@ describe('call followed by return', () => {
     procedure Inner(ref r, k) { i: r := Append(r, k); return; }
     procedure Outer(ref r, k) { o: k := k + 1; call Inner(ref r, k); ${last} }`;
 
-  it('returns to the caller of the caller', async () => {
+  it("a tail call returns to the caller's caller", async () => {
     expect(
       await run(
         'l: out := <<>>; m: call Outer(ref out, 1); n: out := Append(out, "n");',
@@ -112,7 +108,7 @@ describe('call followed by return', () => {
     ).toEqual(everywhere('<<2, "n">>'));
   });
 
-  it('leaves out what would follow only if it follows', async () => {
+  it('a call that is not directly before return runs the statements after it', async () => {
     expect(
       await run(
         'l: out := <<>>; m: call Outer(ref out, 1); n: out := Append(out, "n");',
@@ -122,10 +118,10 @@ describe('call followed by return', () => {
   });
 });
 
-describe('a procedure that is given different references', () => {
+describe('a procedure called with different references', () => {
   const move = 'procedure Move(ref from, ref to, n) { p: to := to + n; from := from - n; return; }';
 
-  it('keeps its parameters apart', async () => {
+  it('each call has its own reference parameters', async () => {
     const program: Program = {
       sections: `${move} archetype A(ref a, ref b) { l: call Move(ref a, ref b, 1); m: call Move(ref b, ref a, 10); n: skip; }`,
       shared: { a: '100', b: '200' },
@@ -133,7 +129,7 @@ describe('a procedure that is given different references', () => {
     expect(await meaningOf(program)).toEqual(everywhere('a = 109, b = 191'));
   });
 
-  it('keeps values apart too, when one use calls the other', async () => {
+  it('nested calls have their own values', async () => {
     const program: Program = {
       sections: `procedure Twice(ref up, ref down, n) {
           p: up := up + n;
@@ -149,7 +145,7 @@ describe('a procedure that is given different references', () => {
 });
 
 describe('a second instance of an archetype', () => {
-  it('has locals of its own, with initial values of its own', async () => {
+  it('each instance has its own locals and initial values', async () => {
     const program: Program = {
       sections:
         'archetype A(ref out, n) variables mine = n + self, list = <<mine>>; { l: mine := mine * 2; m: out := out \\cup {<<list, mine>>}; }',
@@ -166,12 +162,12 @@ describe('fairness of labels', () => {
     processes: 'fair process (P = 1) == instance A(ref out);',
   });
 
-  it('stays with compiled sections', () => {
+  it('compiled sections keep label fairness', () => {
     const { jumpTable } = archetypeOf(load(text), 'A');
     expect(jumpTable.map(({ fairness }) => fairness)).toEqual(['strong', 'unfair', 'none']);
   });
 
-  it('stays in the PlusCal form, and is none where none was written', () => {
+  it('the PlusCal form keeps label fairness and adds none', () => {
     const labels = (form: string): readonly string[] =>
       form.match(/^ *\w+:[+-]?(?= *$)/gm)?.map((label) => label.trim()) ?? [];
     expect(labels(pluscalTextOf(text))).toEqual(['a:+', 'b:-', 'c:']);
@@ -179,8 +175,8 @@ describe('fairness of labels', () => {
   });
 });
 
-describe('a process given by =', () => {
-  it('can be passed to its archetype', async () => {
+describe('a process declared with =', () => {
+  it('the process id can be passed to the archetype', async () => {
     const program: Program = {
       sections: 'archetype A(ref out, me) { l: out := <<me, self>>; }',
       processes: 'process (P = 7) == instance A(ref out, P);',
@@ -188,7 +184,7 @@ describe('a process given by =', () => {
     expect(await meaningOf(program)).toEqual(everywhere('<<7, 7>>'));
   });
 
-  it('is not what its name means elsewhere', async () => {
+  it('the process name is not confused with other uses of the name', async () => {
     const program: Program = {
       sections: 'archetype A(ref out, me) variables P = 3; { l: out := <<me, P>>; }',
       processes: 'process (Q = 7) == instance A(ref out, Q);',
@@ -197,8 +193,8 @@ describe('a process given by =', () => {
   });
 });
 
-describe('names that are bound in macros', () => {
-  it('are not those of arguments', async () => {
+describe('macro hygiene', () => {
+  it('bound names do not capture arguments', async () => {
     const macros = `macro Store(target, e) { with (x = 50) { target := <<e, x>>; } }
       macro Map(target, e) { target := {e + x : x \\in {100}}; }
       macro Nested(target, e) { with (x = e + 1) { Store(target, <<e, x>>); } }`;
@@ -207,12 +203,12 @@ describe('names that are bound in macros', () => {
     expect(await run('l: Nested(out, x);', macros)).toEqual(everywhere('<<<<1, 2>>, 50>>'));
   });
 
-  it('that are free are those of the place of the call', async () => {
+  it('free names resolve at the call site', async () => {
     const macros = 'macro Use(target) { target := x + nearby; }';
     expect(await run('l: with (nearby = 10) { Use(out); }', macros)).toEqual(everywhere('11'));
   });
 
-  it('of a mapping are not those of the access or of the archetype', () => {
+  it('a mapping macro does not capture names of the access or the archetype', () => {
     const text = textOf({
       sections: `mapping macro M {
           read { with (i = 10) { with (v = $variable) { yield v + i; } } }
@@ -248,17 +244,17 @@ describe('two parameters mapped to one variable', () => {
       finalValuesOf(modelOf({ spec: form }), 'out'),
     );
 
-  it('keep their own mappings', () => {
+  it('each parameter keeps its own mapping', () => {
     const expected = ['<<<<<<10, 1>>, 30, 3>>, 90, 9>>'];
     expect(outcome('mapping @1 via Tenfold mapping @2 via Odd')).toEqual([expected, expected]);
   });
 
-  it('and none where there is none', () => {
+  it('an unmapped parameter stays unmapped', () => {
     const expected = ['<<<<<<1, 10>>, 3, 30>>, 4, 40>>'];
     expect(outcome('mapping @2 via Tenfold')).toEqual([expected, expected]);
   });
 
-  it('see each other under the kernel', async () => {
+  it("the parameters see each other's writes under the kernel", async () => {
     const program: Program = {
       sections: 'archetype A(ref a, ref b) { l: a := 5; m: b := a + b; }',
       shared: { out: '1' },
@@ -269,7 +265,7 @@ describe('two parameters mapped to one variable', () => {
 });
 
 describe('choices', () => {
-  /** What 32 rounds of a section with two choices come to under a chooser. */
+  /** The combinations that a chooser picks in 32 rounds of a section with two choices. */
   const combinations = async (chooser: Chooser): Promise<string> => {
     const text = textOf({
       sections: `archetype A(ref out) variables x = 0; n = 0; {
@@ -285,13 +281,13 @@ describe('choices', () => {
     return show(refs['out'] ?? 0);
   };
 
-  it('of a section are each fair', async () => {
+  it('every choice in a section is fair', async () => {
     expect(await combinations(new FairChooser(() => 0))).toBe(
       '{<<0, "a">>, <<0, "b">>, <<1, "a">>, <<1, "b">>}',
     );
   });
 
-  it('would miss combinations in lock step', async () => {
+  it('a lock-step chooser would miss combinations', async () => {
     class LockStep extends FairChooser {
       private round = 0;
       override choose(_site: number, ceiling: number): number {
@@ -305,14 +301,14 @@ describe('choices', () => {
   });
 });
 
-describe('names that mean something in TypeScript or JavaScript', () => {
+describe('names that are special in TypeScript or JavaScript', () => {
   const names =
     'nil error string class constructor undefined arguments toString hasOwnProperty prototype function default null'.split(
       ' ',
     );
   const each = (text: (name: string) => string, between = ' '): string => names.map(text).join(between);
 
-  it('may be those of variables and fields', async () => {
+  it('special names work as variables and fields', async () => {
     const program: Program = {
       sections: `archetype A(ref out) variables ${each((name) => `${name} = 1;`)} {
         l: ${each((name) => `${name} := [${name} |-> ${name}];`)}
@@ -321,7 +317,7 @@ describe('names that mean something in TypeScript or JavaScript', () => {
     expect(await meaningOf(program)).toEqual(everywhere(String(names.length)));
   });
 
-  it('may be those of bound names, labels, operators and their parameters', async () => {
+  it('special names work as bound names, labels, operators and parameters', async () => {
     const program: Program = {
       before: each((name) => `Of_${name}(${name}) == {${name} + ${name}_ : ${name}_ \\in {1}}`, '\n'),
       sections: `archetype A(ref out) {
@@ -330,7 +326,7 @@ describe('names that mean something in TypeScript or JavaScript', () => {
     expect(await meaningOf(program)).toEqual(everywhere(String(names.length)));
   });
 
-  it('may be those of procedures with their parameters', async () => {
+  it('special names work as procedures and their parameters', async () => {
     const program: Program = {
       sections: `${each((name) => `procedure ${name}(ref ${name}r, ${name}v) { ${name}l: ${name}r := ${name}r + ${name}v; return; }`)}
         archetype A(ref out) { ${each((name) => `call_${name}: call ${name}(ref out, 2);`)} }`,
@@ -338,7 +334,7 @@ describe('names that mean something in TypeScript or JavaScript', () => {
     expect(await meaningOf(program)).toEqual(everywhere(String(2 * names.length)));
   });
 
-  it('are words of statements where those stand, and names elsewhere', async () => {
+  it('statement keywords are ordinary names in other positions', async () => {
     const program: Program = {
       before: 'Of(await, with) == [await |-> with].await + await',
       sections: 'archetype A(ref out) { l: await Of(1, 2) = 3; out := Of(3, 4); }',

@@ -6,7 +6,7 @@ import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import { errorsOf, evaluate, outcome, show, spec } from '../compiler/emit/harness.ts';
 import { explore, modelOf } from '../checker/model/specs.ts';
 
-/** What comes of an expression: its value, `!parse` if it is none, `!error` if it has no value. */
+/** Evaluates an expression. Returns `!parse` for a syntax error and `!error` for an evaluation error. */
 function value(text: string, modules?: readonly string[]): string {
   try {
     const found = evaluate(text, modules);
@@ -28,7 +28,7 @@ const inSpec = async (units: string, expression: string, extending?: string): Pr
     }),
   );
 
-/** Code and place of what is wrong with an expression. */
+/** The code and position of each diagnostic for an expression. */
 const problems = (text: string): readonly string[] =>
   parseExpression(new Source('expression', text)).diagnostics.map(({ code, span }) => {
     const { line, column } = span.source.positionAt(span.start);
@@ -36,7 +36,7 @@ const problems = (text: string): readonly string[] =>
   });
 
 describe('numbers and constants', () => {
-  it('are written in decimal, binary, octal and hexadecimal', () => {
+  it('numbers can be decimal, binary, octal or hexadecimal', () => {
     expect(values('42', '\\b101', '\\B11', '\\o17', '\\O7', '\\hff', '\\HA')).toEqual([
       '42',
       '5',
@@ -48,19 +48,19 @@ describe('numbers and constants', () => {
     ]);
   });
 
-  it('keep their precision in the tree, however many digits they have', () => {
+  it('the syntax tree keeps numbers of any length exactly', () => {
     const tree = parseExpression(new Source('expression', '123456789012345678901234567890')).value;
     expect(tree).toMatchObject({ kind: 'number', value: 123456789012345678901234567890n });
   });
 
-  it('with decimals can be read, not compiled', () => {
+  it('decimal fractions parse but do not compile', () => {
     expect(problems('3.14 + 2')).toEqual([]);
     expect(errorsOf(spec('archetype A(ref out) { l: out := 3.14; }')).map(({ code }) => code)).toEqual([
       'MP801',
     ]);
   });
 
-  it('stand beside strings, truth values and their sets', () => {
+  it('strings, booleans and their sets are constants', () => {
     expect(values('"a\\"b"', 'TRUE', 'FALSE', 'BOOLEAN', '"a" \\in STRING', 'TRUE \\in BOOLEAN')).toEqual([
       '"a\\"b"',
       'TRUE',
@@ -95,7 +95,7 @@ describe('constructors', () => {
     expect(value(text)).toBe(expected);
   });
 
-  it('of quantifiers and CHOOSE without a set can be read, and fail when evaluated', () => {
+  it('unbounded quantifiers and CHOOSE parse but fail to evaluate', () => {
     for (const text of ['\\A x : x = x', '\\E x : x = 1', 'CHOOSE x : x = 1']) {
       expect(problems(text)).toEqual([]);
       expect(value(text)).toBe('!error');
@@ -105,13 +105,13 @@ describe('constructors', () => {
 });
 
 describe('operators of a module', () => {
-  it('may be infix, prefix and postfix', async () => {
+  it('operators may be infix, prefix or postfix', async () => {
     const units = 'a ++ b == 10 * a + b\na^# == <<a, a>>\na \\sqcup b == a \\cup b';
     expect(await inSpec(units, '<<1 ++ 2, 3^#, {1} \\sqcup {2}>>')).toBe('<<12, <<3, 3>>, {1, 2}>>');
     expect(await inSpec('-. a == 100 + a', '-3', 'Naturals')).toBe('103');
   });
 
-  it('may take operators', async () => {
+  it('operators may take operators as arguments', async () => {
     expect(
       await inSpec(
         'Fold(Op(_, _), a, b) == Op(a, Op(b, b))',
@@ -120,7 +120,7 @@ describe('operators of a module', () => {
     ).toBe('<<5, 1>>');
   });
 
-  it('of instances are named by the instance, with its parameters', async () => {
+  it('operators of an instance are qualified by its name and arguments', async () => {
     const units = `---- MODULE Inner ----
 EXTENDS Naturals
 CONSTANT K, Op(_)
@@ -131,7 +131,7 @@ By(K) == INSTANCE Inner WITH Op <- LAMBDA x : x`;
     expect(await inSpec(units, '<<Ten!Plus(1), By(5)!Plus(1), By(6)!Plus(1)>>')).toBe('<<12, 6, 7>>');
   });
 
-  it('may be recursive, each alone or with others', async () => {
+  it('operators may be recursive or mutually recursive', async () => {
     const units = `RECURSIVE Even(_), Odd(_)
 Even(n) == n = 0 \\/ Odd(n - 1)
 Odd(n) == n # 0 /\\ Even(n - 1)`;
@@ -153,7 +153,7 @@ describe('actions and temporal formulas', () => {
     ['out = 1 ~> out = 3', true],
     ['WF_vars(Next) => <>[](out = 3)', true],
     ['SF_vars(Next) => <>(out = 4)', false],
-  ])('have a meaning as properties: %s', async (formula, holds) => {
+  ])('%s is valid as a property', async (formula, holds) => {
     const { checkModel, prepareModel } = await import('../../checker/index.ts');
     const { value: model, diagnostics } = prepareModel({
       source: new Source('Spec.tla', spec(block, { after: `Prop == ${formula}` })),
@@ -177,13 +177,13 @@ describe('actions and temporal formulas', () => {
     'x = 1 ~> x = 2',
     'WF_x(x = 1)',
     'SF_x(x = 1)',
-  ])('have none in an algorithm: %s', (formula) => {
+  ])('%s is rejected in an algorithm', (formula) => {
     expect(
       errorsOf(spec(`archetype A() variables x = 1; { l: await ${formula}; }`)).map(({ code }) => code),
     ).toEqual(['MP801']);
   });
 
-  it.each(['\\EE x : x = 1', '\\AA x : x = 1'])('with hidden variables can be read: %s', (formula) => {
+  it.each(['\\EE x : x = 1', '\\AA x : x = 1'])('a temporal quantifier parses: %s', (formula) => {
     expect(problems(formula)).toEqual([]);
     expect(() => explore(modelOf({ spec: spec(block, { after: `Hidden == ${formula}` }) }))).not.toThrow();
   });
@@ -201,11 +201,11 @@ describe('spellings', () => {
     ['{1} ⊆ {1, 2} ⇒ 1 ∉ {2}', 'TRUE'],
     ['[{1} → {2}]', '{<<2>>}'],
     ['TRUE ≡ FALSE', 'FALSE'],
-  ])('in Unicode mean the same: %s is %s', (text, expected) => {
+  ])('the Unicode form %s means %s', (text, expected) => {
     expect(value(text)).toBe(expected);
   });
 
-  it('of keywords are whole words', async () => {
+  it('keywords match only whole words', async () => {
     const block =
       'archetype A(ref out) variables returned = 1, skipCount = 2, whileLoop = 3, INIT = 4, TRUEST = 5, INx = 6; { gotoLabel: out := <<returned, skipCount, whileLoop, INIT, TRUEST, INx>>; }';
     expect(show(await outcome(block))).toBe('<<1, 2, 3, 4, 5, 6>>');
@@ -216,22 +216,22 @@ describe('spellings', () => {
 describe('junction lists', () => {
   const lines = (...texts: readonly string[]): string => texts.join('\n');
 
-  it('go on with a bullet of their kind in their column', () => {
+  it('a matching bullet in the same column continues a list', () => {
     expect(value(lines('/\\ TRUE', '/\\ FALSE'))).toBe('FALSE');
     expect(value(lines('\\/ FALSE', '\\/ /\\ TRUE', '   /\\ TRUE'))).toBe('TRUE');
   });
 
-  it('end at a token in their column or left of it', () => {
+  it('a token at or left of the bullet column ends a list', () => {
     expect(value(lines('  /\\ FALSE', '  /\\ FALSE', '=> FALSE'))).toBe('TRUE');
     expect(value(lines('/\\ FALSE', '/\\ FALSE', '=> FALSE'))).toBe('TRUE');
   });
 
-  it('take what stands further right for their item', () => {
+  it('tokens right of the bullet belong to the item', () => {
     expect(value(lines('/\\ FALSE', '/\\ FALSE', ' => FALSE'))).toBe('FALSE');
     expect(value(lines('\\/ TRUE', '\\/ FALSE', '  /\\ FALSE'))).toBe('TRUE');
   });
 
-  it('hold in brackets too: a token inside of them left of the bullet is an error that tells the bullet', () => {
+  it('a bracketed token left of the bullet is an error that points to the bullet', () => {
     const text = lines('/\\ (TRUE', '/\\ FALSE)');
     const [problem] = parseExpression(new Source('expression', text)).diagnostics;
     expect(problem?.code).toBe('MP105');
@@ -249,7 +249,7 @@ describe('precedence', () => {
     ['p => q => r', '=>', '=>'],
     ['p <=> q <=> r', '<=>', '<=>'],
     ['SUBSET S \\X T', 'SUBSET', '\\X'],
-  ])('makes %s an error that shows both operators', (text, left, right) => {
+  ])('%s is an error that shows both operators', (text, left, right) => {
     const found = parseExpression(new Source('expression', text)).diagnostics;
     expect(found.map(({ code }) => code)).toEqual(['MP104']);
     const shown = [found[0]?.span, ...(found[0]?.related ?? []).map(({ span }) => span)].map((span) =>
@@ -274,15 +274,15 @@ describe('precedence', () => {
     ['-2 ^ 2', '-4'],
     ['[a |-> <<1, 2>>].a[2] + 1', '3'],
     ['1 = 2 => FALSE /\\ FALSE', 'TRUE'],
-  ])('makes %s %s', (text, expected) => {
+  ])('%s evaluates to %s', (text, expected) => {
     expect(value(text)).toBe(expected);
   });
 
-  it('lets bags chain by (+)', () => {
+  it('(+) can be chained on bags', () => {
     expect(value('SetToBag({1}) (+) SetToBag({1}) (+) SetToBag({1})', ['Bags'])).toBe('<<3>>');
   });
 
-  it('binds primes and applications closest', () => {
+  it('primes and applications bind tightest', () => {
     const text = spec(
       'archetype A(ref out) { l: out := out + 1; }\nvariables out = 0;\nprocess (P = 1) == instance A(ref out);',
       {
@@ -321,12 +321,12 @@ describe('standard operators', () => {
       '<<<<2>>, <<2, 3>>, 5, TRUE, TRUE, 6, <<1, 2>>, "{1}", 4, 2, TRUE>>',
     ],
     ['TLCGet and TLCSet', '<<TLCSet(1, "kept"), TLCGet(1)>>', '<<TRUE, "kept">>'],
-    ['Assert of what is false', 'Assert(1 = 2, "told")', '!error'],
-  ])('of %s are evaluated', (_, text, expected) => {
+    ['a failing Assert', 'Assert(1 = 2, "told")', '!error'],
+  ])('standard operators evaluate correctly: %s', (_, text, expected) => {
     expect(value(text)).toBe(expected);
   });
 
-  it('of Bags are evaluated', () => {
+  it('the Bags operators evaluate correctly', () => {
     const bags =
       '<<IsABag(<<1>>), SetToBag({1, 2}), BagToSet(<<1, 2>>), BagIn(1, <<1>>), EmptyBag, <<1>> (+) <<1, 1>>, <<2>> (-) <<1>>, <<1>> \\sqsubseteq <<2>>, BagUnion({<<1>>, <<2>>}), Cardinality(SubBag(<<2>>)), BagOfAll(LAMBDA x : 1, <<1, 1>>), BagCardinality(<<2, 3>>), CopiesIn(2, <<4, 5>>)>>';
     expect(value(bags, ['Integers', 'FiniteSets', 'Bags'])).toBe(
@@ -334,7 +334,7 @@ describe('standard operators', () => {
     );
   });
 
-  it('of community modules are evaluated', () => {
+  it('community module operators evaluate correctly', () => {
     const one = (text: string, ...of: readonly string[]): string => value(text, ['Integers', 'TLC', ...of]);
     expect(one('Reverse(<<1, 2>>)', 'SequencesExt')).toBe('<<2, 1>>');
     expect(one('FoldSet(LAMBDA x, y : x + y, 0, {1, 2})', 'FiniteSetsExt')).toBe('3');

@@ -17,7 +17,7 @@ const after = 'Small == x <= Limit';
 interface Parts {
   readonly prose?: string;
   readonly block?: string;
-  /** What stands behind the block in its comment, and behind that comment. */
+  /** Text after the block, inside its comment. `behind` follows the comment. */
   readonly inComment?: string;
   readonly behind?: string;
   readonly after?: string;
@@ -66,7 +66,7 @@ describe('a file with an MPCal block', () => {
     ['with markers of the PlusCal form in the comment of the block', { inComment: pluscalMarkers }],
     ['with both pairs', { inComment: pluscalMarkers, behind: markers }],
   ] satisfies readonly (readonly [string, Parts])[])(
-    'compiles, is checked and simulated alike: %s',
+    'the file can be compiled, checked and simulated: %s',
     async (_, parts) => {
       const text = file(parts);
       expect(compileText(text).diagnostics).toEqual([]);
@@ -77,7 +77,7 @@ describe('a file with an MPCal block', () => {
     },
   );
 
-  it('holds its PlusCal form between markers, in the comment of the block', () => {
+  it("the PlusCal form goes between markers in the block's comment", () => {
     const form = (text: string): string => {
       const { value } = pluscalOf(new Source('Count.tla', text), { findModule: () => undefined });
       if (value === undefined) throw new Error('no form');
@@ -93,7 +93,7 @@ describe('a file with an MPCal block', () => {
     expect(form(file())).toContain('BEGIN PLUSCAL TRANSLATION\n--algorithm Count {');
   });
 
-  it('shows its block what the module defines and extends, LOCAL definitions too', () => {
+  it("the block sees the module's own, extended and LOCAL definitions", () => {
     const hidden = file().replace('LOCAL Plus(a, b) == a + b', '');
     expect(compileText(hidden).diagnostics.map(({ code }) => code)).toEqual(['MP201']);
     expect(
@@ -103,7 +103,7 @@ describe('a file with an MPCal block', () => {
 });
 
 describe('units after the algorithm', () => {
-  it('are checked', async () => {
+  it('later units are checked', async () => {
     expect(await checked(file({ after: 'Small == x < Limit' }))).toMatchObject({
       result: 'invariant',
       violated: 'Small',
@@ -111,18 +111,18 @@ describe('units after the algorithm', () => {
     expect(await simulated(file({ after: 'Small == x < Limit' }))).toMatchObject({ result: 'invariant' });
   });
 
-  it('stand behind the markers of the translation as well', async () => {
+  it('later units may follow the translation markers', async () => {
     expect(await checked(file({ behind: markers, after: 'Small == x < Limit' }))).toMatchObject({
       result: 'invariant',
     });
   });
 
-  it('see the operators of the define section', async () => {
+  it('later units see the operators of the define section', async () => {
     expect(await checked(file({ after: 'Small == Twice(x) <= 6' }))).toMatchObject({ result: 'ok' });
     expect(await checked(file({ after: 'Small == Twice(x) <= 5' }))).toMatchObject({ result: 'invariant' });
   });
 
-  it('may speak of variables, pc, stack and ProcSet, of primes and of behaviours', async () => {
+  it('later units may use variables, pc, stack, ProcSet, primes and temporal operators', async () => {
     const procedures = block
       .replace('archetype A', 'procedure P() { p: return; }\narchetype A')
       .replace('Plus(total, 1); }', 'Plus(total, 1); m: call P(); }');
@@ -157,7 +157,7 @@ end algorithm`;
   it.each([
     ['C syntax', c],
     ['P syntax', p],
-  ])('in %s is checked and simulated', async (_, algorithm) => {
+  ])('an algorithm in %s can be checked and simulated', async (_, algorithm) => {
     const text = file({ block: algorithm, behind: markers, after: `${after}\nDone == <>(x = Limit)` });
     expect(await checked(text, `${limited} INVARIANT Small PROPERTY Done`)).toMatchObject({
       result: 'ok',
@@ -172,14 +172,14 @@ end algorithm`;
   it.each([
     ['above', (module: string) => `${c}\n${module}`],
     ['below', (module: string) => `${module}\n(* ${c} *)`],
-  ])('may have it %s the module, if markers say where its names begin', async (_, place) => {
+  ])('the algorithm may be %s the module if markers locate its translation', async (_, place) => {
     const module = (marks: string): string =>
       `---- MODULE Count ----\nEXTENDS Naturals, TLC\n${before}\n${marks}\n${after}\n====`;
     expect(await checked(place(module(markers)))).toMatchObject({ result: 'ok', distinct: 7 });
     await expect(checked(place(module('')))).rejects.toThrow();
   });
 
-  it('may use ProcSet in initial values, and names that the translation leaves out', async () => {
+  it('initial values may use ProcSet, and names that the translation omits are allowed', async () => {
     const algorithm = `--algorithm Count {
       variables x = Limit, seen \\in [ProcSet -> {0}];
       process (P \\in 1..2) variables stack = ProcSet; { l: seen[self] := @ + 1; stack := {} }

@@ -9,7 +9,7 @@ const two = 'process (P = 1) { l: skip; m:- skip } fair process (Q = 2) { n: ski
 const spec = (options: string, body: string, begin = '--algorithm'): string =>
   `---- MODULE Test ----\n\\* PlusCal options (${options})\n(* ${begin} Test { ${body} } *)\n====\n`;
 
-/** The steps that fairness is about: `WF l m`. */
+/** The fairness conditions with their labels: `WF l m`. */
 function fairnessOf(text: string): readonly string[] {
   const model = modelOf({ spec: text });
   return model.fairness.map(({ strong, steps }) =>
@@ -27,7 +27,7 @@ describe('options of pcal.trans', () => {
     ['-nof', []],
     ['-nof, -termination', []],
     ['-nocfg -label -labelRoot wf', []],
-  ])('(%s) make an algorithm without processes as fair as %j', (options, expected) => {
+  ])('options (%s) give a uniprocess algorithm the fairness %j', (options, expected) => {
     expect(fairnessOf(spec(options, one))).toEqual(expected);
   });
 
@@ -39,11 +39,11 @@ describe('options of pcal.trans', () => {
     ['-wfNext', ['WF l m n', 'WF n']],
     ['-termination -sf', ['SF l', 'WF n']],
     ['-nof', []],
-  ])('(%s) make an algorithm with processes as fair as %j', (options, expected) => {
+  ])('options (%s) give a multiprocess algorithm the fairness %j', (options, expected) => {
     expect(fairnessOf(spec(options, two))).toEqual(expected);
   });
 
-  it('count in Modular PlusCal, too', () => {
+  it('options also apply to Modular PlusCal', () => {
     const text = 'archetype A() { l: skip } process (P = 1) == instance A();';
     expect(fairnessOf(spec('-wf', text, '--mpcal'))).toEqual(['WF l']);
   });
@@ -53,7 +53,7 @@ describe('options of pcal.trans', () => {
     ['below the module', (line: string, rest: string) => `${rest}${line}\n`],
     ['in the comment of the algorithm', (line: string, rest: string) => rest.replace('(*', `(* ${line}`)],
     ['below the algorithm', (line: string, rest: string) => rest.replace('*)', `*)\n\\* ${line}`)],
-  ])('may stand %s', (_, place) => {
+  ])('options may appear %s', (_, place) => {
     const rest = `---- MODULE Test ----\n(* --algorithm Test { ${one} } *)\n====\n`;
     expect(fairnessOf(place('PlusCal options (-wf)', rest))).toEqual(['WF l m']);
   });
@@ -62,13 +62,13 @@ describe('options of pcal.trans', () => {
     ['PlusCal options (-wf, -fast)', '-fast', 'is no option of pcal.trans.'],
     ['PlusCal options (-wf -nof)', '-nof', 'takes one of'],
     ['Pluscal options (-wf)', 'Pluscal options', 'does not read'],
-  ])('that pcal.trans does not take are told: %s', (line, place, message) => {
+  ])('options that pcal.trans rejects are reported: %s', (line, place, message) => {
     const [problem, ...more] = listed(problemsOf(spec('', one).replace('PlusCal options ()', line)));
     expect([problem, more]).toEqual([expect.stringContaining(`MP908 «${place}»`), []]);
     expect(problem).toContain(message);
   });
 
-  it('decide whether the end is a deadlock', async () => {
+  it('options decide whether termination is a deadlock', async () => {
     expect((await checked(spec('', two), '')).result).toBe('ok');
     const { result, message } = await checked(spec('-noDoneDisjunct', two), '');
     expect([result, message]).toEqual(['deadlock', expect.stringContaining('-noDoneDisjunct')]);

@@ -7,7 +7,7 @@ import { build, explore, modelOf, problemsOf } from '../checker/model/specs.ts';
 import { everywhere, explored, failureOf, meaningOf, pluscalTextOf, textOf } from './worlds.ts';
 import type { Meaning, Program } from './worlds.ts';
 
-/** What the statements of an archetype `A(ref out)` with locals `x = 1` and `y = 2` come to. */
+/** The outcomes of statements in an archetype `A(ref out)` with locals `x = 1` and `y = 2`. */
 const run = (statements: string, more = '', rest: Partial<Program> = {}): Promise<Meaning> =>
   meaningOf({
     sections: `${more}\narchetype A(ref out) variables x = 1; y = 2; { ${statements} }`,
@@ -15,11 +15,11 @@ const run = (statements: string, more = '', rest: Partial<Program> = {}): Promis
   });
 
 describe('a critical section', () => {
-  it('is one step: what it does before an await that fails is not done', async () => {
+  it('a failed await undoes the whole section', async () => {
     expect(await run('l: out := 5; m: out := 6; await FALSE;')).toEqual(everywhere('5 at m'));
   });
 
-  it('ends at the next label, where other processes may step in', async () => {
+  it('other processes may interleave at the next label', async () => {
     const program = (middle: string): Program => ({
       sections: `archetype A(ref out) variables seen = 0; { l: seen := out; ${middle} out := seen + 1; }`,
       processes: 'process (P \\in 1..2) == instance A(ref out);',
@@ -34,12 +34,12 @@ describe('a critical section', () => {
     expect(parted.checker).toEqual(expect.arrayContaining([...parted.kernel]));
   });
 
-  it('that comes to the end of an archetype ends it', async () => {
+  it('an archetype terminates at the end of its body', async () => {
     expect(await run('l: out := 1;')).toEqual(everywhere('1'));
     expect(await run('l: out := 1; goto Done; m: out := 2;')).toEqual(everywhere('1'));
   });
 
-  it('that comes to the end of a procedure without return is an error', async () => {
+  it('reaching the end of a procedure without return is an error', async () => {
     const ends = 'procedure P(ref r) { p: r := 7; }';
     const { kernel, checker, pluscal } = await run('l: call P(ref out); m: skip;', ends);
     for (const outcomes of [kernel, checker, pluscal])
@@ -50,13 +50,13 @@ describe('a critical section', () => {
 });
 
 describe('a loop', () => {
-  it('does one round per step', async () => {
+  it('a loop runs one iteration per step', async () => {
     expect(await run('l: while (x < 3) { x := x + 1; out := x; await x < 3; }')).toEqual(
       everywhere('2 at l'),
     );
   });
 
-  it('whose condition is false goes on with what follows in the same step', async () => {
+  it('the statements after a loop run in the step that exits it', async () => {
     const after = 'out := x * 10; m: await FALSE;';
     expect(await run(`l: while (x < 3) { x := x + 1; out := x; }; ${after}`)).toEqual(everywhere('30 at m'));
     expect(await run('l: while (x < 3) { x := x + 1; out := x; }; out := 99; await FALSE;')).toEqual(
@@ -64,19 +64,19 @@ describe('a loop', () => {
     );
   });
 
-  it('comes back to its condition from the last label of its body', async () => {
+  it('the last label of a loop body returns to the condition', async () => {
     expect(await run('l: while (x < 3) { x := x + 1; m: out := out + x; }; out := -out;')).toEqual(
       everywhere('-5'),
     );
   });
 
-  it('with a label in its body has a state at each of the two', async () => {
+  it('a label in a loop body adds a state to each iteration', async () => {
     expect(await run('c: while (TRUE) { out := x; c1: await x = 2; }')).toEqual(everywhere('1 at c1'));
     expect(await run('c: while (TRUE) { await x = 2; c1: out := x; }')).toEqual(everywhere('0 at c'));
   });
 });
 
-/** Gives out the numbers that follow the last one it gave out: what it says shows how often and in which order it was read. */
+/** Returns consecutive numbers, which reveal the number and order of reads. */
 class Tickets extends Resource {
   private current: Value;
   value: Value;
@@ -106,7 +106,7 @@ class Tickets extends Resource {
   }
 }
 
-/** The same for each index. */
+/** A separate `Tickets` counter for each index. */
 class TicketsByIndex extends Resource {
   private current: Value;
   value: Value;
@@ -153,7 +153,7 @@ class TicketsByIndex extends Resource {
 describe('reads of references', () => {
   const macro =
     'mapping macro Tickets { read { $variable := $variable + 1; yield $variable; } write { yield $value; } }';
-  /** `p` and every element of `q` give out tickets; `f` is a plain function. */
+  /** `p` and every element of `q` return tickets. `f` is a plain function. */
   const tickets = (statements: string): Promise<Meaning> =>
     meaningOf({
       sections: `${macro}\narchetype A(ref p, ref q[_], ref f[_], ref out) variables x = 1; { ${statements} }`,
@@ -167,7 +167,7 @@ describe('reads of references', () => {
     everywhere(`p = ${p}, q = ${q}, f = ${f}, out = ${out}`);
   const [untouched, zeros] = ['<<0, 10>>', '<<0, 0, 0>>'];
 
-  it('happen once per occurrence, from left to right', async () => {
+  it('a reference is read once per occurrence, from left to right', async () => {
     expect(await tickets('l: out := <<p, p, x, p>>;')).toEqual(state(3, untouched, zeros, '<<1, 2, 1, 3>>'));
   });
 
@@ -178,31 +178,31 @@ describe('reads of references', () => {
     ['TRUE \\/ p = 1', 1, 'TRUE'],
     ['FALSE => p = 1', 1, 'TRUE'],
     ['CASE x = 1 -> 7 [] x = 2 -> p [] OTHER -> p', 2, '7'],
-  ])('happen in %s whether or not their value is used', async (expression, reads, value) => {
+  ])('a reference in %s is read even if its value is unused', async (expression, reads, value) => {
     expect(await tickets(`l: out := ${expression};`)).toEqual(state(reads, untouched, zeros, value));
   });
 
-  it('do not happen in the branch of a statement that is not taken', async () => {
+  it('a reference in an untaken statement branch is not read', async () => {
     expect(await tickets('l: if (x = 2) { out := p; } else { out := -1; };')).toEqual(
       state(0, untouched, zeros, '-1'),
     );
   });
 
-  it('of an inner index come before that of the outer reference', async () => {
+  it('an index is read before the reference that it indexes', async () => {
     expect(await tickets('l: out := q[q[1]];')).toEqual(state(0, '<<2, 10>>', zeros, '2'));
     expect(await tickets('l: out := q[q[1] + 1];')).toEqual(state(0, '<<1, 11>>', zeros, '11'));
   });
 
-  it('in an index on the left of := come first, then those on the right, then the write', async () => {
+  it('an assignment reads its indices, then its right side, then writes', async () => {
     expect(await tickets('l: f[p] := p * 100;')).toEqual(state(2, untouched, '<<200, 0, 0>>', '0'));
     expect(await tickets('l: p := p + 10;')).toEqual(state(11, untouched, zeros, '0'));
   });
 
-  it('see what the step has written before', async () => {
+  it('a read sees earlier writes of the step', async () => {
     expect(await tickets('l: p := 20; out := p; p := p + 1;')).toEqual(state(23, untouched, zeros, '21'));
   });
 
-  it('under a bound name happen for each of its values if nothing is mapped', async () => {
+  it('an unmapped reference under a binder is read for each bound value', async () => {
     expect(await tickets('l: f[2] := 4; out := {i \\in 1..3 : f[i] > 0};')).toEqual(
       state(0, untouched, '<<0, 4, 0>>', '{2}'),
     );
@@ -214,7 +214,7 @@ describe('reads of references', () => {
     );
   });
 
-  it('of an await that fails leave nothing behind', async () => {
+  it('the reads of a failed await are undone', async () => {
     expect(await tickets('l: out := 1; m: await p = 5;')).toEqual(
       everywhere('p = 0, q = <<0, 10>>, f = <<0, 0, 0>>, out = 1 at m'),
     );
@@ -222,7 +222,7 @@ describe('reads of references', () => {
 });
 
 describe('assignments', () => {
-  it('made at once see the state before, on their right sides and in their indices', async () => {
+  it('simultaneous assignments evaluate indices and right sides in the old state', async () => {
     expect(await run('l: x := y || y := x; out := <<x, y>>;')).toEqual(everywhere('<<2, 1>>'));
     const indexed = {
       sections: 'archetype A(ref i, ref f[_]) { l: i := 2 || f[i] := i + 5; }',
@@ -232,33 +232,33 @@ describe('assignments', () => {
     expect(await meaningOf(indexed)).toEqual(everywhere('i = 2, f = <<6, 0>>'));
   });
 
-  it('made at once may change several parts of one variable', async () => {
+  it('simultaneous assignments may change several parts of one variable', async () => {
     expect(await run('l: x := <<1, 2>>; m: x[1] := x[2] || x[2] := x[1]; out := x;')).toEqual(
       everywhere('<<2, 1>>'),
     );
   });
 
-  it('made one after the other see each other', async () => {
+  it('sequential assignments see earlier ones', async () => {
     expect(await run('l: x := 5; y := x + 1; x := y * 2; out := <<x, y>>;')).toEqual(everywhere('<<12, 6>>'));
     expect(await run('l: out := 1; out := out + 1; out := out * 10;')).toEqual(everywhere('20'));
   });
 });
 
 describe('choices', () => {
-  it('are made by either and by with over a set', async () => {
+  it('either and with make choices', async () => {
     expect(await run('l: either { out := 1; } or { out := 2; } or { skip; }')).toEqual(
       everywhere('0', '1', '2'),
     );
     expect(await run('l: with (a \\in 1..3) { out := a * a; }')).toEqual(everywhere('1', '4', '9'));
   });
 
-  it('are made independently of each other', async () => {
+  it('choices are independent', async () => {
     expect(
       await run('l: either { x := 0; } or { x := 1; }; with (a \\in {"a", "b"}) { out := <<x, a>>; }'),
     ).toEqual(everywhere('<<0, "a">>', '<<0, "b">>', '<<1, "a">>', '<<1, "b">>'));
   });
 
-  it('whose await fails are no step, and the others are', async () => {
+  it('only the choices that pass their await become steps', async () => {
     expect(await run('l: with (a \\in 1..4, b \\in 1..a) { await a + b = 5; out := <<a, b>>; }')).toEqual(
       everywhere('<<3, 2>>', '<<4, 1>>'),
     );
@@ -267,13 +267,13 @@ describe('choices', () => {
     );
   });
 
-  it('of the sets in with may depend on names bound before', async () => {
+  it('a set in with may depend on earlier bindings', async () => {
     expect(await run('l: with (a = x + 1, b \\in {a, 10 * a}, c = b + a) { out := c; }')).toEqual(
       everywhere('4', '22'),
     );
   });
 
-  it('of an initial value are all explored by the checker, and one is given to a running archetype', async () => {
+  it('the checker explores every initial value, and a running archetype gets one', async () => {
     expect(
       await meaningOf({
         sections: 'archetype A(ref out) variables v \\in 1..2, w \\in {v, 7}; { l: out := <<v, w>>; }',
@@ -283,14 +283,14 @@ describe('choices', () => {
 });
 
 describe('procedures', () => {
-  it('initialise their locals at each call, from the arguments', async () => {
+  it('each call initialises the locals from its arguments', async () => {
     const sum = 'procedure Sum(ref r, n) variables k = n; { p: r := Append(r, k); k := 0; n := 0; return; }';
     expect(await run('l: out := <<>>; m: call Sum(ref out, 1); n: call Sum(ref out, 2);', sum)).toEqual(
       everywhere('<<1, 2>>'),
     );
   });
 
-  it('have initial values that the checker evaluates in the initial state too, where parameters have none', async () => {
+  it('the checker also evaluates local initialisers in the initial state, without arguments', async () => {
     const program = {
       sections:
         'procedure P(ref r, n) variables k = n + 1; { p: r := k; return; } archetype A(ref out) { l: call P(ref out, 2); m: skip; }',
@@ -302,7 +302,7 @@ describe('procedures', () => {
       expect(() => explored(modelOf({ spec: form }), ['out'])).toThrow('defaultInitValue');
   });
 
-  it('have their parameters and locals back when a call of themselves returns', async () => {
+  it('parameters and locals are restored after a recursive call', async () => {
     const count = `procedure Down(ref r, n) variables k = n;
       { p: if (n > 0) { call Down(ref r, n - 1); }; q: r := Append(r, <<n, k>>); return; }`;
     expect(await run('l: out := <<>>; m: call Down(ref out, 2); n: skip;', count)).toEqual(
@@ -310,12 +310,12 @@ describe('procedures', () => {
     );
   });
 
-  it('are given the values of arguments, which they may change for themselves', async () => {
+  it('a procedure gets its own copy of value arguments', async () => {
     const change = 'procedure P(n) { p: n := n + 1; return; }';
     expect(await run('l: call P(x); m: out := x;', change)).toEqual(everywhere('1'));
   });
 
-  it('change what their references denote: a local of the caller, or what the caller refers to', async () => {
+  it("a procedure writes through references to the caller's locals and references", async () => {
     const add = `procedure Add(ref to, n) { p: to := to + n; return; }
       procedure Twice(ref to) { t: call Add(ref to, 1); u: call Add(ref to, 10); return; }`;
     expect(await run('l: call Add(ref x, 5); m: call Twice(ref out); n: out := <<out, x>>;', add)).toEqual(
@@ -323,12 +323,12 @@ describe('procedures', () => {
     );
   });
 
-  it('may be given one variable for two references', async () => {
+  it('one variable may be passed for two references', async () => {
     const both = 'procedure Both(ref a, ref b) { p: a := 5; b := a + b; return; }';
     expect(await run('l: call Both(ref x, ref x); m: out := x;', both)).toEqual(everywhere('10'));
   });
 
-  it('keep the variable of the frame a reference was made in, under recursion too', async () => {
+  it('a reference points into the frame that created it, even under recursion', async () => {
     const program = {
       sections: `procedure Down(ref to, n) {
           d: if (n = 0) { to := to + 1; return; };
@@ -340,12 +340,12 @@ describe('procedures', () => {
     expect(await meaningOf(program)).toEqual(everywhere('<<8, 12>>'));
   });
 
-  it('called directly before return are tail calls', async () => {
+  it('a call directly before return is a tail call', async () => {
     const tail = `procedure P(ref r, n) { p: if (n = 0) { r := "end"; return; }; q: call P(ref r, n - 1); return; }`;
     expect(await run('l: call P(ref out, 3); m: await FALSE;', tail)).toEqual(everywhere('"end" at m'));
   });
 
-  it('called directly before goto come back to its label', async () => {
+  it('a call directly before goto returns to that label', async () => {
     const none = 'procedure P() { p: return; }';
     expect(await run('l: call P(); goto n; m: out := "m"; goto Done; n: out := "n";', none)).toEqual(
       everywhere('"n"'),
@@ -354,13 +354,13 @@ describe('procedures', () => {
 });
 
 describe('assert', () => {
-  it('that is false ends the run', async () => {
+  it('a failed assertion ends the run', async () => {
     expect(await run('l: assert x < y; out := 3; m: assert x > y;')).toEqual(
       everywhere('fails: assertion-failed'),
     );
   });
 
-  it('that is false in one alternative only fails where that is taken, which the checker explores', async () => {
+  it('an assertion fails only in its own branch, which the checker finds', async () => {
     expect(await run('l: either { assert FALSE; } or { out := 1; }')).toEqual({
       kernel: ['1', 'fails: assertion-failed'],
       checker: ['fails: assertion-failed'],
@@ -368,7 +368,7 @@ describe('assert', () => {
     });
   });
 
-  it('tells the expression, its place and the values it has read, in all worlds', async () => {
+  it('a failed assertion reports its expression, position and values in all worlds', async () => {
     const text = textOf({ sections: 'archetype A(ref out) variables y = 2;\n{ l:\n  assert out > y; }' });
     const { error } = await runArchetype(load(text), 'A', { refs: { out: 0 } });
     const told = { code: 'assertion-failed', values: [0, 2], site: { text: 'out > y', line: 7, column: 10 } };
@@ -379,7 +379,7 @@ describe('assert', () => {
 });
 
 describe('instances', () => {
-  it('of one archetype have locals of their own, initial values and values of parameters too', async () => {
+  it('each instance has its own locals, initial values and parameters', async () => {
     const program = {
       sections:
         'archetype A(ref out, n) variables mine = self + n, k = 0; { l: k := mine; out := out \\cup {k}; }',
@@ -390,7 +390,7 @@ describe('instances', () => {
     expect(await meaningOf(program)).toEqual(everywhere('{11, 22, 105}'));
   });
 
-  it('have a variable of the process for an expression that is given to a reference', async () => {
+  it('an expression passed by reference becomes a process variable', async () => {
     const program = {
       sections: 'archetype A(ref out, ref own) { l: own := own + 1; out := out \\cup {own}; }',
       shared: { out: '{}' },
@@ -399,7 +399,7 @@ describe('instances', () => {
     expect(await meaningOf(program)).toEqual(everywhere('{11, 21}'));
   });
 
-  it('of one variable given twice see what was written through the other reference', async () => {
+  it("two references to one variable see each other's writes", async () => {
     const program = {
       sections: 'archetype A(ref a, ref b) { l: a := 5; b := a + b; }',
       shared: { out: '1' },
@@ -408,7 +408,7 @@ describe('instances', () => {
     expect(await meaningOf(program)).toEqual(everywhere('10'));
   });
 
-  it('wait for each other through what they share', async () => {
+  it('instances synchronise through shared variables', async () => {
     const program = {
       sections: `archetype Ping(ref turn, ref log) { l: await turn = "ping"; log := Append(log, self); turn := "pong"; }
         archetype Pong(ref turn, ref log) { m: await turn = "pong"; log := Append(log, self); turn := "ping"; }`,
@@ -420,7 +420,7 @@ describe('instances', () => {
   });
 });
 
-/** What a search of the states of a PlusCal algorithm finds, with a configuration of one's own. */
+/** Explores a PlusCal algorithm under the given configuration. */
 const searched = (text: string, config = 'SPECIFICATION Spec') => explore(modelOf({ spec: text, config }));
 
 describe('states', () => {
@@ -430,7 +430,7 @@ describe('states', () => {
       after,
     });
 
-  it('that fail a constraint are checked, but neither counted nor expanded', () => {
+  it('states outside a constraint are checked, but neither counted nor expanded', () => {
     const text = counting('Small == out < 3\nNotThree == out # 3\nNotFour == out # 4');
     for (const form of [text, pluscalTextOf(text)]) {
       expect(searched(form).distinct).toBe(7);
@@ -440,7 +440,7 @@ describe('states', () => {
     }
   });
 
-  it('in which all processes have ended are no deadlock, and others without a step are', () => {
+  it('a state without successors is a deadlock unless all processes are done', () => {
     const ending = (last: string): string =>
       textOf({
         sections: `archetype A(ref out) { l: out := 1; ${last} }`,
@@ -452,7 +452,7 @@ describe('states', () => {
     for (const form of [waits, pluscalTextOf(waits)]) expect(searched(form).violated).toBe('deadlock');
   });
 
-  it('are as many as the labels make them', () => {
+  it('labels determine the number of states', () => {
     const one = textOf({ sections: 'archetype A(ref out) { l: out := 1; out := 2; }' });
     const two = textOf({ sections: 'archetype A(ref out) { l: out := 1; m: out := 2; }' });
     for (const form of [one, pluscalTextOf(one)]) expect(searched(form).distinct).toBe(2);
@@ -461,7 +461,7 @@ describe('states', () => {
 });
 
 describe('the PlusCal form', () => {
-  it('of a process with one identity says the identity for self', async () => {
+  it('a single process has self replaced by its id', async () => {
     const program = {
       sections: 'archetype A(ref out) { l: out := self; }',
       processes: 'process (P = 40 + 2) == instance A(ref out);',
@@ -470,7 +470,7 @@ describe('the PlusCal form', () => {
     expect(pluscalTextOf(textOf(program))).toContain('out := 40 + 2;');
   });
 
-  it('of a process of several says self', async () => {
+  it('a process set keeps self', async () => {
     const program = {
       sections: 'archetype A(ref out) { l: out := self; }',
       processes: 'process (P \\in {42}) == instance A(ref out);',
@@ -491,13 +491,13 @@ EXTENDS Naturals, TLC
 ====
 `;
 
-  it('is read with the own identity of the reader, with a warning', () => {
+  it("a foreign local is indexed by the reader's id, with a warning", () => {
     const { diagnostics } = build({ spec: algorithm('{3}') });
     expect(diagnostics.map(({ code, severity }) => `${code} ${severity}`)).toEqual(['MP904 warning']);
     expect(failureOf(algorithm('{3}'))).toMatchObject({ values: [expect.anything(), 3] });
   });
 
-  it('is a local of one identity where there is only one process', () => {
+  it('the local of a single process is read directly', () => {
     const single = algorithm('{3}').replace('(p \\in 1..2)', '(p = 1)').replace('n = self', 'n = 5');
     expect(explored(modelOf({ spec: single }), ['out']).outcomes).toEqual(['15', '5']);
   });
@@ -512,7 +512,7 @@ describe('a mapped reference', () => {
       processes: 'process (P = 1) == instance A(ref f[_], ref out) mapping f[_] via M;',
     });
 
-  it('is not read with an index that depends on a bound name', () => {
+  it('the index of a mapped read cannot depend on a bound name', () => {
     expect(problemsOf({ spec: indexed('out := \\A i \\in 1..2 : f[i] > 0;') })).toEqual([
       'MP609: f is mapped, so its index cannot depend on i, which is bound inside the expression.',
     ]);

@@ -10,10 +10,10 @@ const run = (statements: string, more = ''): Promise<Meaning> =>
 const algorithm = (text: string, after = ''): string =>
   `---- MODULE Test ----\nEXTENDS Integers, Sequences, FiniteSets, TLC\n(* ${text} *)\n${after}\n====\n`;
 
-/** The values of `out` where a PlusCal algorithm ends. */
+/** The final values of `out` in a PlusCal algorithm. */
 const finals = (text: string): readonly string[] => finalValuesOf(modelOf({ spec: algorithm(text) }), 'out');
 
-/** Statements, what they come to, and what they need besides. */
+/** Statements with their expected outcomes and any declarations that they need. */
 const cases = (
   [
     ['skip', 'l: skip;', ['0']],
@@ -30,7 +30,7 @@ const cases = (
       ['[a |-> <<1, 7>>]'],
     ],
     [
-      'assignments at once with old values of parts',
+      'simultaneous assignments with old values of parts',
       'l: x := <<1, 2>>; x[1] := @ + x[2] || x[2] := [x EXCEPT ![1] = @ + 3][1] + @; out := x;',
       ['<<3, 6>>'],
     ],
@@ -126,7 +126,7 @@ describe('statements in P syntax and in C syntax', () => {
       ['2', '3'],
     ],
     [
-      'assignments at once',
+      'simultaneous assignments',
       'l: out := <<1, 2>>; m: out[1] := out[2] || out[2] := out[1];',
       'l: out := <<1, 2>>; m: out[1] := out[2] || out[2] := out[1]',
       ['<<2, 1>>'],
@@ -138,12 +138,12 @@ describe('statements in P syntax and in C syntax', () => {
       ['1'],
     ],
     ['goto', 'l: goto n; m: out := 1; n: skip;', 'l: goto n; m: out := 1; n: skip', ['0']],
-  ])('mean the same: %s', (_, p, c, outcomes) => {
+  ])('both syntaxes agree on %s', (_, p, c, outcomes) => {
     expect(finals(`--algorithm Test variable out = 0; begin ${p} end algorithm;`)).toEqual(outcomes);
     expect(finals(`--algorithm Test { variable out = 0; { ${c} } }`)).toEqual(outcomes);
   });
 
-  it('procedures, macros and define sections too', () => {
+  it('both syntaxes agree on procedures, macros and define sections', () => {
     const p = `--algorithm Test variables out = 0;
       define Twice(n) == 2 * n Before == out end define;
       macro Add(n) begin out := out + n; end macro;
@@ -157,7 +157,7 @@ describe('statements in P syntax and in C syntax', () => {
     expect([finals(p), finals(c)]).toEqual([['22'], ['22']]);
   });
 
-  it('processes given by = and by \\in too', () => {
+  it('both syntaxes agree on processes declared with = and \\in', () => {
     const p = `--algorithm Test variables out = 0;
       process a = 10 variable n = 1; begin l: out := out + n; end process;
       process b \\in 2..3 variable n = self; begin m: out := out + n + self; end process; end algorithm;`;
@@ -169,13 +169,13 @@ describe('statements in P syntax and in C syntax', () => {
 });
 
 describe('variables', () => {
-  it('have a value, an element of a set, or defaultInitValue', () => {
+  it('a variable starts with a value, an element of a set, or defaultInitValue', () => {
     expect(
       finals('--algorithm Test { variables a = 1, b \\in {a, 5}, c, out = 0; { l: out := <<a, b, c>> } }'),
     ).toEqual(['<<1, 1, defaultInitValue>>', '<<1, 5, defaultInitValue>>']);
   });
 
-  it('without an algorithm of processes belong to one process', () => {
+  it('the variables of a uniprocess algorithm belong to one process', () => {
     expect(
       explore(modelOf({ spec: algorithm('--algorithm Test { variable x = 0; { l: x := 1; m: x := 2 } }') }))
         .distinct,
@@ -201,11 +201,11 @@ describe('fairness', () => {
     ['', []],
     ['fair', [[false, ['l', 'm']]]],
     ['fair+', [[true, ['l', 'm']]]],
-  ])('of a process that is %j is kept in the PlusCal form', (fair, expected) => {
+  ])('the PlusCal form keeps the process fairness %j', (fair, expected) => {
     for (const text of [block(fair), pluscalTextOf(block(fair))]) expect(fairnessOf(text)).toEqual(expected);
   });
 
-  it('of labels marked + is strong, of labels marked - none', () => {
+  it('a label marked + is strongly fair, and one marked - is unfair', () => {
     const text = block('fair', 'l:+ skip; m:- skip; n: skip;');
     const expected = fairnessOf(text);
     expect(expected).toEqual([
@@ -215,14 +215,14 @@ describe('fairness', () => {
     expect(fairnessOf(pluscalTextOf(text))).toEqual(expected);
   });
 
-  it('of a whole algorithm is weak fairness of its next step', () => {
+  it('a fair algorithm has weak fairness of Next', () => {
     expect(fairnessOf(algorithm('--fair algorithm Test { { l: skip; m: skip } }'))).toEqual([
       [false, ['l', 'm']],
     ]);
     expect(fairnessOf(algorithm('--algorithm Test { { l: skip; m: skip } }'))).toEqual([]);
   });
 
-  it('is not asked for by comments with options', () => {
+  it('a comment with the option --termination adds no fairness', () => {
     const text = algorithm('--algorithm Test { { l: skip } }').replace(
       '(*',
       '\\* PlusCal options (--termination)\n(*',
@@ -232,7 +232,7 @@ describe('fairness', () => {
 });
 
 describe('Modular PlusCal', () => {
-  it('has parameters by value and by reference, with and without indices', async () => {
+  it('parameters are passed by value or by reference, with or without indices', async () => {
     const program = {
       sections:
         'archetype A(ref a, ref f[_], ref g[_][_], n) { l: a := n; f[n] := a + 1; g[n][1] := f[n] + 1; }',
@@ -242,7 +242,7 @@ describe('Modular PlusCal', () => {
     expect(await meaningOf(program)).toEqual(everywhere('out = 2, f = <<0, 3>>, g = <<<<0>>, <<4>>>>'));
   });
 
-  it('has procedures with references that have indices', async () => {
+  it('procedures take indexed references', async () => {
     const program = {
       sections: `procedure Set(ref f[_], i, v) { p: f[i] := v; return; }
         archetype A(ref f[_]) { l: call Set(ref f[_], 2, "b"); }`,
@@ -252,7 +252,7 @@ describe('Modular PlusCal', () => {
     expect(await meaningOf(program)).toEqual(everywhere('f = <<"a", "b">>'));
   });
 
-  it('takes its sections in any order', async () => {
+  it('sections may come in any order', async () => {
     const program = {
       sections: `process (P = 1) == instance A(ref out, 3);
         archetype A(ref out, n) { l: Inc(n); call P2(ref out, n); }
@@ -311,7 +311,7 @@ describe('Modular PlusCal', () => {
     expect(modelled(text, 'bag')).toEqual({ checker: ['{1}', '{3}', '{}'], pluscal: ['{1}', '{3}', '{}'] });
   });
 
-  it('lets the process name denote the identity in arguments', async () => {
+  it('the process name denotes its id in arguments', async () => {
     const program = {
       sections: 'archetype A(ref out, n) { l: out := out \\cup {n}; }',
       shared: { out: '{}' },
@@ -321,7 +321,7 @@ describe('Modular PlusCal', () => {
     expect(await meaningOf(program)).toEqual(everywhere('{7, 100, 200}'));
   });
 
-  it('shows archetypes, procedures and mapping macros no shared variable', () => {
+  it('archetypes, procedures and mapping macros cannot see shared variables', () => {
     const uses = (sections: string, processes = ''): readonly string[] =>
       errorsOf(spec(`${sections}\nvariables hidden = 1;\n${processes}`)).map(
         ({ code, span }) => `${code} ${span.source.text.slice(span.start, span.end)}`,
@@ -337,7 +337,7 @@ describe('Modular PlusCal', () => {
   });
 });
 
-/** The final values of a variable; with `ends` false, those of states without a step. */
+/** The final values of a variable. If `ends` is false, it uses the states without successors. */
 function modelled(
   text: string,
   variable: string,

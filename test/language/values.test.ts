@@ -71,7 +71,7 @@ const spellings: readonly (readonly string[])[] = [
 
 describe('equal values', () => {
   it.each(spellings.map((texts) => [texts[0] ?? '', texts] as const))(
-    'are equal, hash, compare and print alike, however they are written: %s',
+    'all spellings of a value compare, hash and print alike: %s',
     (first, texts) => {
       const expected = found(first);
       for (const text of texts) {
@@ -86,7 +86,7 @@ describe('equal values', () => {
     },
   );
 
-  it('make one state', () => {
+  it('equal values give the same state', () => {
     const alternatives = (texts: readonly string[]): string =>
       texts.map((text) => `{ out := ${text}; }`).join(' or ');
     for (const texts of spellings) {
@@ -97,7 +97,7 @@ describe('equal values', () => {
     }
   });
 
-  it('are printed in the notation of TLC', () => {
+  it("values print in TLC's notation", () => {
     expect(
       values(
         '<<1, "a", TRUE>>',
@@ -119,7 +119,7 @@ describe('equal values', () => {
     ]);
   });
 
-  it('are chosen by CHOOSE from equal sets', () => {
+  it('CHOOSE picks the same element from equal sets', () => {
     for (const texts of spellings.filter((group) => group[0]?.startsWith('{'))) {
       const chosen = texts.map((text) => value(`CHOOSE x \\in ${text} : TRUE`));
       expect(new Set(chosen).size).toBe(1);
@@ -128,7 +128,7 @@ describe('equal values', () => {
 });
 
 describe('the order of values', () => {
-  it('is total, and the same whatever it is built from', () => {
+  it('the order is total and independent of how values are built', () => {
     const texts = [
       '1',
       '-5',
@@ -157,7 +157,7 @@ describe('the order of values', () => {
       }
   });
 
-  it('of strings is by code point, not by what comes first', () => {
+  it('strings are ordered by code point, not by first appearance', () => {
     expect(values('CHOOSE s \\in {"zeta", "alpha", "Beta"} : TRUE', '{"b", "a", "B"}')).toEqual([
       '"Beta"',
       '{"B", "a", "b"}',
@@ -167,7 +167,7 @@ describe('the order of values', () => {
 });
 
 describe('integers', () => {
-  it('are exact up to the largest safe one, and an error beyond', () => {
+  it('integers are exact in the safe range, and overflow is an error', () => {
     expect(values('9007199254740990 + 1', '94906265 * 94906265', '2 ^ 52', '-9007199254740991')).toEqual([
       '9007199254740991',
       '9007199136250225',
@@ -184,7 +184,7 @@ describe('integers', () => {
     expect(beyond).toEqual(beyond.map(() => '!overflow'));
   });
 
-  it('are divided towards minus infinity', () => {
+  it('division rounds towards minus infinity', () => {
     expect(values('(-7) \\div 2', '7 \\div (-2)', '(-7) % 2', '7 % 2', '(-8) % 4')).toEqual([
       '-4',
       '-4',
@@ -194,14 +194,14 @@ describe('integers', () => {
     ]);
   });
 
-  it('have no remainder by what is not positive, no quotient by 0 and no 0^0', () => {
+  it('a non-positive modulus, division by 0 and 0^0 are errors', () => {
     for (const text of ['7 % 0', '7 % (-2)', '7 \\div 0', '0 ^ 0', '2 ^ (-1)'])
       expect(value(text)).toMatch(/^!/);
     expect(values('0 ^ 1', '1 ^ 0')).toEqual(['0', '1']);
   });
 });
 
-describe('values that cannot be compared', () => {
+describe('incomparable values', () => {
   it.each([
     '1 = "a"',
     '1 \\in STRING',
@@ -212,7 +212,7 @@ describe('values that cannot be compared', () => {
     '{1, "a"}',
     '<<1, 2>> = <<"a", 2>>',
     '1 \\in {"a"}',
-  ])('are an error: %s', (text) => {
+  ])('the comparison is an error: %s', (text) => {
     expect(value(text)).toMatch(/^!/);
   });
 
@@ -223,7 +223,7 @@ describe('values that cannot be compared', () => {
     '<<1>> = <<>>',
     '[x \\in 1..2 |-> x] = [x \\in {7} |-> x]',
     '[a |-> 1] = [b |-> 1]',
-  ])('are not those that differ in size, length or domain: %s', (text) => {
+  ])('values of different size, length or domain are comparable: %s', (text) => {
     expect(value(text)).toBe('FALSE');
   });
 });
@@ -232,14 +232,14 @@ describe('model values', () => {
   const block =
     'archetype A(ref out) { l: out := <<Nil = Nil, Nil = Other, Nil = 1, Nil = "Nil", Nil = {}, Nil \\in {1, Nil}, Nil \\in Nat>>; }';
 
-  it('are equal to themselves only, in archetypes', async () => {
+  it('a model value equals only itself in archetypes', async () => {
     const constants = { Nil: modelValue('Nil'), Other: modelValue('Other') };
     expect(show(await outcome(block, { before: 'CONSTANTS Nil, Other', constants }))).toBe(
       '<<TRUE, FALSE, FALSE, FALSE, FALSE, TRUE, FALSE>>',
     );
   });
 
-  it('are equal to themselves only, in the checker', () => {
+  it('a model value equals only itself in the checker', () => {
     const text = spec(`${block}\nvariables out = 0;\nprocess (P = 1) == instance A(ref out);`, {
       before: 'CONSTANTS Nil, Other',
       after: 'Right == pc[1] = "Done" => out = <<TRUE, FALSE, FALSE, FALSE, FALSE, TRUE, FALSE>>',
@@ -250,7 +250,7 @@ describe('model values', () => {
 });
 
 describe('infinite and large sets', () => {
-  it('know their elements', () => {
+  it('membership works on infinite and large sets', () => {
     expect(
       values(
         '5 \\in Nat',
@@ -272,7 +272,7 @@ describe('infinite and large sets', () => {
     ]);
   });
 
-  it('are not enumerated where that is not needed', () => {
+  it('sets are enumerated only when necessary', () => {
     expect(
       values(
         'Cardinality(SUBSET (1..40))',
@@ -286,7 +286,7 @@ describe('infinite and large sets', () => {
     ).toEqual(['1099511627776', '1000000000', '10240000000000', '3', 'TRUE', 'TRUE', '1']);
   });
 
-  it('that are infinite are an error where they are enumerated', () => {
+  it('enumerating an infinite set is an error', () => {
     for (const text of [
       '\\A x \\in Nat : x >= 0',
       'Cardinality(Nat)',
@@ -300,7 +300,7 @@ describe('infinite and large sets', () => {
 });
 
 describe('definitions in LET and arguments', () => {
-  /** What is printed while an expression is evaluated. */
+  /** The lines that evaluating an expression prints. */
   function printed(text: string): readonly string[] {
     const lines: string[] = [];
     setOutputHook((line) => lines.push(line));
@@ -308,7 +308,7 @@ describe('definitions in LET and arguments', () => {
     return lines;
   }
 
-  it('are not evaluated unless they are needed', () => {
+  it('unused definitions and arguments are not evaluated', () => {
     expect(
       values(
         'LET x == Head(<<>>) IN IF TRUE THEN 0 ELSE x',
@@ -323,14 +323,14 @@ describe('definitions in LET and arguments', () => {
     ]);
   });
 
-  it('are evaluated at most once', () => {
+  it('definitions and arguments are evaluated at most once', () => {
     expect(printed('LET x == Print("x", 2) IN x + x + x')).toEqual(['"x"  2']);
     expect(printed('LET F(a) == a + a + a IN F(Print("a", 2))')).toEqual(['"a"  2']);
     expect(printed('LET x == Print("x", 2) IN {x + y : y \\in 1..3}')).toEqual(['"x"  2']);
     expect(printed('LET x == Print("x", 2) IN 1')).toEqual([]);
   });
 
-  it('may be recursive operators and recursive functions', () => {
+  it('LET may define recursive operators and functions', () => {
     expect(
       values(
         'LET RECURSIVE F(_) F(n) == IF n = 0 THEN 1 ELSE n * F(n - 1) IN F(5)',
@@ -340,8 +340,8 @@ describe('definitions in LET and arguments', () => {
   });
 });
 
-describe('EXCEPT outside of the domain', () => {
-  it('leaves the function as it is, with a warning that tells place, function and argument', () => {
+describe('EXCEPT outside the domain', () => {
+  it('the function is unchanged, and a warning gives the position, function and argument', () => {
     const warnings: string[] = [];
     setWarningHook((message, at) => warnings.push(`${message} (${at?.text ?? ''})`));
     expect(values('[<<1, 2>> EXCEPT ![3] = 9]', '[[a |-> 1] EXCEPT !.b = Head(<<>>)]')).toEqual([
@@ -359,7 +359,7 @@ describe('EXCEPT outside of the domain', () => {
 });
 
 describe('an evaluation error', () => {
-  it('tells the expression, its place in the spec and the values', async () => {
+  it('the error reports the expression, its position and the values', async () => {
     const text = spec('archetype A(ref out) variables s = <<7, 8>>;\n{ l:\n  out := s[1 + 2]; }');
     const { error } = await run(load(text), 'A', { refs: { out: 0 } });
     const { cause } = error as Error;

@@ -21,13 +21,14 @@ export interface Program {
   /** Units before and after the block. */
   readonly before?: string;
   readonly after?: string;
-  /** What the kernel gives parameters that are mapped: a host's resource takes the place of a mapping macro. */
+  /** The resources for mapped parameters under the kernel, where they replace the mapping macros. */
   readonly resources?: (parameter: string, initial: Value) => Resource & { readonly value: Value };
 }
 
 /**
- * What a program can come to, sorted: the shared variables where no step is possible any more, with the labels of processes that have not
- * ended (`out = 1 at l`), or the code of the failure (`fails: assertion-failed`). Without a variable of its own name, `out` alone is its value.
+ * The sorted outcomes of a program. An outcome is a failure code (`fails: assertion-failed`), or the shared variables
+ * of a state without successors and the labels of unfinished processes (`out = 1 at l`). If `out` is the only variable,
+ * just its value is shown.
  */
 export interface Meaning {
   readonly kernel: readonly string[];
@@ -58,14 +59,17 @@ export function textOf(program: Program): string {
   ].join('\n');
 }
 
-/** The PlusCal form as a spec of its own. */
+/** The PlusCal form as a standalone spec. */
 export function pluscalTextOf(text: string): string {
   const { value, diagnostics } = pluscalOf(new Source('Test.tla', text), { findModule: () => undefined });
   if (value === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
   return value.standalone;
 }
 
-/** Every outcome of a program under the kernel, the checker and, as plain PlusCal, the checker again, whose numbers of states must agree. */
+/**
+ * Runs a program under the kernel, under the checker, and under the checker as plain PlusCal. The two checks must find
+ * the same number of states.
+ */
 export async function meaningOf(program: Program): Promise<Meaning> {
   const text = textOf(program);
   const names = Object.keys(program.shared ?? { out: '0' });
@@ -81,7 +85,7 @@ export async function meaningOf(program: Program): Promise<Meaning> {
   };
 }
 
-/** What makes a step of a spec fail, or an initial state; undefined if nothing does. */
+/** The error from a step or an initial state of the spec, if any. */
 export function failureOf(text: string): unknown {
   const model = modelOf({ spec: text });
   try {
@@ -153,11 +157,14 @@ function failureText(cause: unknown): string {
   return `fails: ${cause instanceof TlaEvaluationError ? cause.code : String(cause)}`;
 }
 
-/** Makes the choices of a script, and the first alternative after its end; tells the kernel to give a blocked section up at once. */
+/**
+ * Follows a script of choices, then always takes the first alternative. It makes the kernel abandon a blocked section
+ * at once.
+ */
 class ScriptedChooser implements Chooser {
   readonly chosen: number[] = [];
   readonly ceilings: number[] = [];
-  /** How many choices had been made when each section that has committed began. */
+  /** For each committed section, the number of choices made before it began. */
   readonly begun: number[] = [];
   private readonly script: readonly number[];
   private start = 0;
@@ -190,7 +197,7 @@ class ScriptedChooser implements Chooser {
     this.begun.push(this.start);
   }
 
-  /** The choices before the section that did not commit, and how many have: what leads to it. */
+  /** Identifies the blocked section by the choices and the number of commits before it. */
   get wayToBlocked(): string {
     return JSON.stringify([this.begun.length, this.chosen.slice(0, this.start)]);
   }
@@ -199,7 +206,7 @@ class ScriptedChooser implements Chooser {
     return this.begun.map((start, index) => JSON.stringify([index, this.chosen.slice(0, start)]));
   }
 
-  /** The script of the next run: the last choice that has another alternative takes it. */
+  /** The script of the next run, which advances the last choice that has an untried alternative. */
   next(): readonly number[] | undefined {
     for (let place = this.chosen.length - 1; place >= 0; place -= 1) {
       const choice = (this.chosen[place] as number) + 1;
@@ -209,7 +216,7 @@ class ScriptedChooser implements Chooser {
   }
 }
 
-/** One process: every outcome of its choices. Several: that of one schedule, with the choices of the fair chooser. */
+/** For one process, returns the outcomes of all choices. For several, runs one schedule with the fair chooser. */
 async function underKernel(
   text: string,
   names: readonly string[],
@@ -238,7 +245,7 @@ async function underKernel(
 interface StartingProcess {
   readonly archetype: string;
   readonly self: Value;
-  /** By parameter: the shared variable it refers to, or its value. */
+  /** Maps each parameter to its shared variable or its value. */
   readonly references: ReadonlyMap<
     string,
     { readonly shared?: string; readonly value: Value; mapped: boolean }
@@ -246,7 +253,7 @@ interface StartingProcess {
   readonly values: ReadonlyMap<string, Value>;
 }
 
-/** The processes as the checker's first initial state has them. */
+/** The processes in the checker's first initial state. */
 function startOf(text: string, model: Model): readonly StartingProcess[] {
   const { algorithm } = loweredSpec(text);
   if (algorithm === undefined) throw new Error('no algorithm');

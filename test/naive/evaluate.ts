@@ -26,12 +26,12 @@ import {
   tupleOf,
 } from './values.ts';
 
-/** An operator: takes its arguments unevaluated. */
+/** An operator, which takes its arguments unevaluated. */
 export type Operator = (args: readonly NaiveArgument[]) => Naive;
-/** A value on demand, or an operator. */
+/** A lazy value or an operator. */
 export type NaiveArgument = { readonly value: () => Naive } | { readonly operator: Operator };
 
-/** What names stand for, innermost first. */
+/** The bindings of names, innermost first. */
 class Scope {
   private readonly parent: Scope | undefined;
   private readonly meanings: ReadonlyMap<object, NaiveArgument>;
@@ -49,10 +49,10 @@ class Scope {
 /** The operators of standard modules, by module and name. */
 export type Library = (module: string, name: string) => NaiveArgument | undefined;
 
-/** More steps than a test has patience for. */
+/** The evaluation exceeded its step budget. */
 export class OutOfSteps extends Error {}
 
-/** Evaluates expressions by walking the tree: one case per kind, everything by its definition. */
+/** A tree-walking evaluator that implements each construct by its definition. */
 export class NaiveEvaluator {
   private readonly library: Library;
   private stepsLeft: number;
@@ -66,7 +66,7 @@ export class NaiveEvaluator {
     return this.value(core, new Scope(undefined, new Map()));
   }
 
-  /** Definitions that may use each other, as operators by name. */
+  /** Turns mutually recursive definitions into operators, keyed by name. */
   operators(definitions: readonly CoreDefinition[]): ReadonlyMap<string, NaiveArgument> {
     const scope = this.defining(definitions, new Scope(undefined, new Map()));
     return new Map(
@@ -201,7 +201,7 @@ export class NaiveEvaluator {
         return boolean(elementsOf(asSet(a)).every((x) => superset.has(x)));
       }
       case '\\cup': {
-        // As in TLC: what is joined with the empty set is not looked at.
+        // As in TLC, a union with the empty set does not inspect the other operand.
         if (a.tag !== 'set' && b.tag === 'set' && b.elements?.length === 0) return a;
         if (b.tag !== 'set' && a.tag === 'set' && a.elements?.length === 0) return b;
         const [s, t] = [asSet(a), asSet(b)];
@@ -359,7 +359,7 @@ export class NaiveEvaluator {
     );
   }
 
-  /** Every combination of elements of the bounds, the last one varying fastest. The sets are evaluated before. */
+  /** Every combination of elements of the bounds, with the last varying fastest. The sets are evaluated first. */
   private combinations(
     bounds: readonly CoreBound[],
     scope: Scope,

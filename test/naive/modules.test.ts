@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { standardModules } from '../../compiler/resolve/index.ts';
 import { coreOf, generatedAnswer, naiveAnswer } from './naive.ts';
 
-/** What the oracle's lines leave open: edges, and operators it does not have. */
+/** Edge cases and operators that the oracle does not cover. */
 const expressions = [
   '0..(-1)',
   '((-7) % 3) + ((-7) \\div 3)',
@@ -107,7 +107,7 @@ const elsewhere: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-describe('operators of modules are what their definitions say', () => {
+describe('module operators match their definitions', () => {
   it.each(expressions)('%s', (text) => {
     const core = coreOf(text);
     if (core === undefined) throw new Error(`not an expression: ${text}`);
@@ -118,7 +118,7 @@ describe('operators of modules are what their definitions say', () => {
     if (naive.kind === 'error') expect(generated).toMatchObject({ class: naive.class });
   });
 
-  it('and none is left out', () => {
+  it('every module operator is covered', () => {
     const oracle = readFileSync(new URL('../oracle/expressions.tsv', import.meta.url), 'utf8');
     const text = `${oracle}\n${expressions.join('\n')}`;
     const names = Object.values(standardModules).flatMap((module) => Object.keys(module.operators));

@@ -143,7 +143,7 @@ function ordersOf(items: readonly Naive[]): Naive[][] {
 
 const operators: Readonly<Record<string, Operator>> = {
   SelectSeq: ([s, test]) => tupleOf(itemsOf(valueOf(s)).filter((x) => asTruth(operatorOf(test)(x)))),
-  // By insertion: every item goes behind those that it is not before.
+  // A stable insertion sort.
   SortSeq: ([s, before]) => {
     const isBefore = (a: Naive, b: Naive): boolean => asTruth(operatorOf(before)(a, b));
     const sorted: Naive[] = [];
@@ -165,7 +165,7 @@ const constants: Readonly<Record<string, Naive>> = {
   Any: infiniteSet('Any', () => true),
 };
 
-/** What the modules of test/naive/Library.tla define. */
+/** The operators defined in test/naive/Library.tla. */
 function definedOperators(evaluator: NaiveEvaluator): ReadonlyMap<string, NaiveArgument> {
   const path = new URL('./Library.tla', import.meta.url);
   const source = new Source('Library.tla', readFileSync(path, 'utf8'));
@@ -176,7 +176,7 @@ function definedOperators(evaluator: NaiveEvaluator): ReadonlyMap<string, NaiveA
   return evaluator.operators(lower(resolved.value).operators.map(({ definition }) => definition));
 }
 
-/** Operators of modules have their arguments evaluated, needed or not. */
+/** Module operators evaluate all their arguments eagerly. */
 function eager(operator: Operator): Operator {
   return (args) =>
     operator(
@@ -188,7 +188,7 @@ function eager(operator: Operator): Operator {
     );
 }
 
-/** The standard and community modules. The evaluator is the one that asks. */
+/** The standard and community modules, for use by `evaluator`. */
 export function naiveLibrary(evaluator: () => NaiveEvaluator): Library {
   let defined: ReadonlyMap<string, NaiveArgument> | undefined;
   return (_, name) => {

@@ -32,16 +32,13 @@ export function coreOf(text: string, modules: readonly string[] = allModules): C
   return lowerExpression(resolved.value.expression, resolved.value.bindings);
 }
 
-/** What an evaluation gives: a value's text, the class of an error, or neither in the time there is. */
+/** The result of an evaluation: a printed value, an error class, or undecided within the budget. */
 export type Answer =
   | { readonly kind: 'value'; readonly text: string }
   | { readonly kind: 'error'; readonly class: string; readonly code: string }
   | { readonly kind: 'unfinished' };
 
-/**
- * Mistakes that are the same seen from different sides: which of them is noticed first depends on the order of comparisons, which is
- * nobody's promise.
- */
+/** Groups of equivalent errors. The one that is raised depends on the order of comparisons, which is unspecified. */
 const classes: Readonly<Record<string, readonly string[]>> = {
   type: [
     'not-a-boolean',
@@ -89,7 +86,7 @@ export function naiveAnswer(core: Core, steps?: number): Answer {
   }
 }
 
-/** The answer of generated code. Values are shown the naive way, so that texts of equal values are equal. */
+/** The result of generated code. Values are printed in the naive notation, so equal values have equal text. */
 export function generatedAnswer(core: Core): Answer {
   const { value, diagnostics } = emitExpression(core);
   if (value === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
@@ -105,7 +102,7 @@ export function generatedAnswer(core: Core): Answer {
   }
 }
 
-/** A value of the runtime in the same notation, by its public interface alone. */
+/** Prints a runtime value in the naive notation, using only its public interface. */
 function showRuntime(value: runtime.Value): string {
   if (runtime.isSet(value)) {
     const set = runtime.asSet(value);

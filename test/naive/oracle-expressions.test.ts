@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { coreOf, naiveAnswer } from './naive.ts';
 
-/** Where the naive evaluator differs from the oracle for the same reasons as the runtime (integers, order of strings). */
+/** Cases in which the naive evaluator, like the runtime, deviates from the oracle (integers, string order). */
 const deviations: ReadonlyMap<string, string> = new Map([
   ['2147483647 + 1', '2147483648'],
   ['-2147483647 - 2', '-2147483649'],
@@ -10,11 +10,11 @@ const deviations: ReadonlyMap<string, string> = new Map([
   ['2 ^ 31', '2147483648'],
   ['2147483648', '2147483648'],
   ['CHOOSE x \\in {"zeta", "alpha"} : TRUE', '"alpha"'],
-  // An infinite set is a value as long as nobody asks for its elements.
+  // An infinite set is a valid value until it is enumerated.
   ['{x \\in Nat : x < 3}', '{y \\in Nat : y < 3}'],
 ]);
 
-/** The lines of the oracle that parse, each with what it expects and the modules in scope. */
+/** The oracle expressions that parse, with their expected values and the modules in scope. */
 function cases(): readonly (readonly [expression: string, expected: string, modules: readonly string[]])[] {
   const text = readFileSync(new URL('../oracle/expressions.tsv', import.meta.url), 'utf8');
   let modules: readonly string[] = [];
@@ -34,12 +34,12 @@ function answer(expression: string, modules: readonly string[]): string {
   return found.kind === 'value' ? found.text : found.kind === 'error' ? '!error' : 'unfinished';
 }
 
-/** A value in the naive notation, from the oracle's. */
+/** Converts a value from the oracle's notation to the naive one. */
 function normalised(expected: string, modules: readonly string[]): string {
   return expected.startsWith('!') ? expected : answer(expected, modules);
 }
 
-describe('the naive evaluator has the values of the oracle', () => {
+describe('the naive evaluator matches the oracle', () => {
   it.each(cases())('%s', (expression, oracle, modules) => {
     const expected = deviations.get(expression) ?? oracle;
     expect(answer(expression, modules)).toBe(normalised(expected, modules));

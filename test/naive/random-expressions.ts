@@ -1,4 +1,4 @@
-/** The types of the expressions that are made up. */
+/** The types of generated expressions. */
 export type Type =
   | { readonly kind: 'integer' }
   | { readonly kind: 'boolean' }
@@ -21,8 +21,8 @@ const setOf = (of: Type): Type => ({ kind: 'set', of });
 const seqOf = (of: Type): Type => ({ kind: 'sequence', of });
 
 /**
- * Makes well-typed constant expressions of a list of numbers: each decision takes one, and 0, the shortest way to go on, where there are no
- * more. So a shorter list with smaller numbers is a simpler expression.
+ * Generates well-typed constant expressions from a list of numbers. Each decision consumes one. When they run out it
+ * uses 0, the simplest option, so shrinking the list simplifies the expression.
  */
 export class ExpressionMaker {
   private readonly numbers: readonly number[];
@@ -33,7 +33,7 @@ export class ExpressionMaker {
     this.numbers = numbers;
   }
 
-  /** An expression of a type of its own choice. */
+  /** An expression of any type. */
   expression(depth: number): string {
     return this.of(this.type(2), depth, []);
   }

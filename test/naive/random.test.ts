@@ -4,7 +4,7 @@ import type { Answer } from './naive.ts';
 import { coreOf, generatedAnswer, naiveAnswer } from './naive.ts';
 import { ExpressionMaker } from './random-expressions.ts';
 
-/** What both evaluators say of an expression; undefined if the naive one takes too long. */
+/** The results of both evaluators, or undefined if the naive one takes too long. */
 function answers(text: string): { readonly naive: string; readonly generated: string } | undefined {
   const core = coreOf(text);
   if (core === undefined) throw new Error(`not an expression: ${text}`);
@@ -20,7 +20,7 @@ function answers(text: string): { readonly naive: string; readonly generated: st
   return { naive: shown(naive), generated: shown(generated) };
 }
 
-/** Run more with NAIVE_RUNS=10000, other ones with NAIVE_SEED=7. */
+/** Set NAIVE_RUNS=10000 for more cases, or NAIVE_SEED=7 for different ones. */
 const runs = Number(process.env['NAIVE_RUNS'] ?? 150);
 const firstSeed = Number(process.env['NAIVE_SEED'] ?? 1);
 
@@ -30,7 +30,7 @@ describe('generated code and the naive evaluator agree on random expressions', (
     [2, firstSeed + 1],
     [3, firstSeed + 2],
     [4, firstSeed + 3],
-  ])('of height %i (seed %i)', (depth, seed) => {
+  ])('the evaluators agree at height %i (seed %i)', (depth, seed) => {
     let decided = 0;
     let values = 0;
     fc.assert(
@@ -44,7 +44,7 @@ describe('generated code and the naive evaluator agree on random expressions', (
       }),
       { seed, numRuns: runs },
     );
-    // A comparison of nothing, or of errors only, would say nothing.
+    // Guard against a vacuous test that compares nothing, or only errors.
     expect(decided).toBeGreaterThan(runs / 2);
     expect(values).toBeGreaterThan(runs / 5);
   });

@@ -1,6 +1,6 @@
 /**
- * TLA+ values for the naive evaluator: plain data, and the obvious algorithms over it. Nothing here is shared with the runtime, whose
- * answers it is to check; the only thing they have in common is the documented order of values, which decides what CHOOSE picks.
+ * TLA+ values for the naive evaluator, as plain data with simple algorithms. They check the runtime, so they share no
+ * code with it. Both follow the documented order of values, which decides the result of CHOOSE.
  */
 export type Naive =
   | { readonly tag: 'boolean'; readonly value: boolean }
@@ -10,26 +10,26 @@ export type Naive =
   | NaiveFunction
   | NaiveSet;
 
-/** Records, tuples and sequences too. */
+/** Also represents records, tuples and sequences. */
 export interface NaiveFunction {
   readonly tag: 'function';
-  /** By the order of their arguments. */
+  /** Sorted by argument. */
   readonly pairs: readonly (readonly [Naive, Naive])[];
-  /** Recursive functions have their values computed one by one, when asked for. */
+  /** Computes the values of a recursive function on demand. */
   readonly at: ((argument: Naive) => Naive) | undefined;
   readonly domain: NaiveSet;
 }
 
 export interface NaiveSet {
   readonly tag: 'set';
-  /** In order, without repetition; undefined for an infinite set. */
+  /** Sorted and distinct; undefined for an infinite set. */
   readonly elements: readonly Naive[] | undefined;
   readonly has: (x: Naive) => boolean;
-  /** How an infinite set is written. */
+  /** The notation of an infinite set. */
   readonly text: string;
 }
 
-/** An expression has no value. The code is that of the runtime's error for the same mistake. */
+/** An evaluation error, with the code that the runtime uses for the same mistake. */
 export class NaiveError extends Error {
   readonly code: string;
 
@@ -106,7 +106,7 @@ function codePointOrder(a: string, b: string): number {
   return x.length - y.length;
 }
 
-/** TLA+ equality, as TLC has it: an error for values of different types. */
+/** Equality as in TLC: comparing values of different types is an error. */
 export function equal(a: Naive, b: Naive): boolean {
   if (a.tag === 'model' || b.tag === 'model')
     return a.tag === 'model' && b.tag === 'model' && a.name === b.name;
@@ -182,7 +182,7 @@ export function asFunction(value: Naive): NaiveFunction {
   return value.tag === 'function' ? value : fail('not-a-function');
 }
 
-/** The items of a sequence: of a function whose domain is `1..n`. */
+/** The items of a sequence, which is a function with the domain `1..n`. */
 export function itemsOf(value: Naive): readonly Naive[] {
   if (value.tag !== 'function' || value.domain.elements === undefined) return fail('not-a-sequence');
   const isSequence = value.pairs.every(

@@ -52,7 +52,7 @@ test('the playground shows the trace of its example', async () => {
   expect(await page.innerText('#trace li:last-child')).toMatch(/State 5: Buy.*b = bob.*left: 0 -> -1/s);
 });
 
-test('the playground reads modules and logs, and its table of states grows', async () => {
+test('the playground reads modules and logs, and can grow its visited set', async () => {
   await enterCounter('Base, Json', '(x + 1) % JsonDeserialize("size.json")');
   const files = { 'Base.tla': '---- MODULE Base ----\nEXTENDS Naturals\n====', 'size.json': '30000' };
   await page.setInputFiles(
@@ -66,7 +66,7 @@ test('the playground reads modules and logs, and its table of states grows', asy
   expect(await check()).toContain('Nothing wrong was found\n30,000 distinct states');
 });
 
-test('the playground stops an endless search, and then reports a mistake with its place', async () => {
+test('the playground stops an endless search, then reports an error with its position', async () => {
   await enterCounter('Naturals', 'x + 1');
   await page.click('#check');
   await page.click('#stop');

@@ -3,15 +3,18 @@ import { runProgram } from '../../cli/program.ts';
 import { checkedModels, walkedModels } from './models.ts';
 import { systems } from './mutants/files.ts';
 
-// `make mc`, `make sim` and `make check-mutants`: runs what is listed, prints a table, and fails if something is not as it must be.
+// Implements `make mc`, `make sim` and `make check-mutants`. It runs the listed checks, prints a table, and fails on
+// any unexpected result.
+//
 //   check-models.ts models | walks | mutants [system]
-// What finds a mutant must find nothing in the spec itself, as far as it went.
+//
+// A check that catches a mutant must pass on the original spec, up to the same depth.
 
 interface Row {
   readonly what: string;
   readonly args: readonly string[];
   isExpected(report: Report): boolean;
-  /** The same for a spec without the defect; given the states of the trace. */
+  /** The arguments for the same check on the original spec, given the length of the mutant's trace. */
   readonly withoutDefect?: (traceLength: number) => readonly string[];
 }
 

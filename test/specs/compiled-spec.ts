@@ -9,7 +9,7 @@ export function specText(path: string): string {
   return readFileSync(new URL(`../../specs/${path}`, import.meta.url), 'utf8');
 }
 
-/** `text` with the one place where `find` occurs replaced. */
+/** Replaces `find`, which must occur exactly once. */
 export function edited(text: string, find: string, replace: string): string {
   const parts = text.split(find);
   if (parts.length !== 2)
@@ -17,7 +17,7 @@ export function edited(text: string, find: string, replace: string): string {
   return parts.join(replace);
 }
 
-/** Compiles a spec and loads what comes out. */
+/** Compiles a spec and imports the generated module. */
 export async function loadCompiled(name: string, text: string): Promise<unknown> {
   const { value, diagnostics } = compile(new Source(`${name}.tla`, text), {
     fileName: `${name}.ts`,
@@ -25,7 +25,7 @@ export async function loadCompiled(name: string, text: string): Promise<unknown>
   });
   if (value === undefined || hasErrors(diagnostics))
     throw new Error(renderDiagnostics(diagnostics, { color: false }));
-  // Inside the project, so that `mpcal-ts/runtime` is what it is elsewhere.
+  // The folder must be inside the project, so that `mpcal-ts/runtime` resolves to the same modules.
   const place = mkdtempSync(`${folder}.compiled-`);
   try {
     writeFileSync(`${place}/${name}.ts`, value.typescript);

@@ -26,7 +26,7 @@ interface Received {
   readonly item: string;
 }
 
-/** Runs until nothing can go on; answers what each consumer put out, in order. */
+/** Runs until every process is blocked, and returns each consumer's output in order. */
 async function run(module: typeof dqueue, seed: number): Promise<Received[][]> {
   const random = seededRandom(seed);
   const environment = { clock: new VirtualClock(), random, defer: () => undefined, print: () => undefined };
@@ -100,11 +100,11 @@ function check(outputs: readonly Received[][]): void {
 }
 
 describe('the compiled distributed queue under a random schedule', () => {
-  it('brings every item once, in the order of its producer, through bounded mailboxes', async () => {
+  it('delivers every item once, in producer order, through bounded mailboxes', async () => {
     for (let seed = 1; seed <= 20; seed += 1) check(await run(dqueue, seed));
   });
 
-  it('is caught keeping an item it has sent', async () => {
+  it('a mutant that keeps a sent item is caught', async () => {
     const twice = 'if (sent % 5 # 4) { item := stream[self]; };';
     const mutant = edited(specText('dqueue/dqueue.tla'), 'item := stream[self];', twice);
     const module = (await loadCompiled('dqueue', mutant)) as typeof dqueue;
@@ -112,7 +112,7 @@ describe('the compiled distributed queue under a random schedule', () => {
     expect(() => check(outputs)).toThrow();
   });
 
-  it('is caught losing what it holds', async () => {
+  it('a mutant that loses held items is caught', async () => {
     const mutant = edited(
       specText('dqueue/dqueue.tla'),
       'out[self] := net[self];',

@@ -17,7 +17,7 @@ import { RandomChooser, RandomScheduler, VirtualClock } from './simulated-kernel
 
 const numClients = 4;
 
-/** Runs the lock service for some steps; answers how often each client had the lock. Rejects if two had it at once. */
+/** Runs the lock service and returns the number of times each client held the lock. Rejects if two held it at once. */
 async function run(module: typeof locksvc, seed: number): Promise<number[]> {
   const random = seededRandom(seed);
   const environment = { clock: new VirtualClock(), random, defer: () => undefined, print: () => undefined };
@@ -63,20 +63,20 @@ async function run(module: typeof locksvc, seed: number): Promise<number[]> {
 }
 
 describe('the compiled lock service under a random schedule', () => {
-  it('gives the lock to one client at a time, and to every client again and again', async () => {
+  it('grants the lock to one client at a time, and repeatedly to each', async () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const turns = await run(locksvc, seed);
       expect(Math.min(...turns), `seed ${seed}`).toBeGreaterThan(20);
     }
   });
 
-  it('is caught giving the lock to whoever asks', async () => {
+  it('a mutant that grants every request is caught', async () => {
     const mutant = edited(specText('locksvc/locksvc.tla'), 'if (waiting = <<>>) {', 'if (TRUE) {');
     const module = (await loadCompiled('locksvc', mutant)) as typeof locksvc;
     await expect(run(module, 1)).rejects.toThrow();
   });
 
-  it('is caught waking nobody', async () => {
+  it('a mutant that wakes no waiter is caught', async () => {
     const mutant = edited(specText('locksvc/locksvc.tla'), 'if (waiting # <<>>) {', 'if (FALSE) {');
     const module = (await loadCompiled('locksvc', mutant)) as typeof locksvc;
     expect(Math.min(...(await run(module, 1)))).toBeLessThan(2);

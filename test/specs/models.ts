@@ -1,12 +1,12 @@
-/** A configuration under specs/<system>/models/ and what it must show. */
+/** A configuration under specs/<system>/models/ and its expected result. */
 export interface CheckedModel {
   readonly system: string;
   readonly config: string;
   readonly result: 'ok' | 'property' | 'incomplete';
   readonly violated?: string;
-  /** Random walks instead of all states. */
+  /** Simulate instead of searching exhaustively. */
   readonly walks?: { readonly num: number; readonly depth: number; readonly seed: number };
-  /** Ends within seconds, so that tests check it. */
+  /** Finishes within seconds, so the test suite runs it. */
   readonly isQuick: boolean;
 }
 

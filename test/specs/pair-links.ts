@@ -11,8 +11,8 @@ interface Change {
 }
 
 /**
- * Mailboxes fed by one bounded connection from each sender: messages of one sender stay in order, those of different senders come in any
- * order. One resource for all nodes of a simulation; index = the node.
+ * Mailboxes with one bounded connection per sender. Each sender's messages stay in order, but senders interleave
+ * freely. One resource serves the whole simulation, indexed by node.
  */
 export class PairLinks extends Resource {
   private readonly random: Random;

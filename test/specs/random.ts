@@ -5,7 +5,7 @@ export function below(random: Random, ceiling: number): number {
   return Math.floor(random() * ceiling);
 }
 
-/** Takes a random element out of an array; the order of the others is not kept. Undefined if there is none. */
+/** Removes and returns a random element, if there is one. The others may be reordered. */
 export function takeAny<T>(random: Random, from: T[]): T | undefined {
   if (from.length === 0) return undefined;
   const position = below(random, from.length);

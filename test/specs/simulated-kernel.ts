@@ -3,7 +3,7 @@ import type { Chooser, Clock, Environment, Runnable, Timer } from '../../runtime
 import { takeAny } from './random.ts';
 import type { Random } from '../seeded-random.ts';
 
-/** Time that passes only when the simulation says so. */
+/** A clock that only the simulation advances. */
 export class VirtualClock implements Clock {
   private now = 0;
   private readonly timers = new Set<{ readonly due: number; readonly action: () => void }>();
@@ -18,7 +18,7 @@ export class VirtualClock implements Clock {
     return { cancel: () => void this.timers.delete(timer) };
   }
 
-  /** Lets time pass, at most until the next timer is due, which then fires. */
+  /** Advances the clock, but no further than the next timer, which then fires. */
   advance(milliseconds: number): void {
     const next = this.nextTimer();
     if (next === undefined || next.due > this.now + milliseconds) {
@@ -37,7 +37,7 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** Runs nothing by itself: the simulation asks for one section, of any ready context, at a time. */
+/** A scheduler that the simulation drives. Each call runs one section of a random ready context. */
 export class RandomScheduler extends Scheduler {
   private readonly runnables: Runnable[] = [];
   private readonly sliceEnds: (() => void)[] = [];
@@ -72,7 +72,7 @@ export class RandomScheduler extends Scheduler {
     for (const action of this.sliceEnds.splice(0)) action();
   }
 
-  /** What was to run never does: the process has crashed. */
+  /** Simulates a crash: nothing that is scheduled will run. */
   halt(): void {
     this.halted = true;
     this.runnables.length = 0;
@@ -80,7 +80,7 @@ export class RandomScheduler extends Scheduler {
   }
 }
 
-/** Tries the combinations of choices in an order that is random each time. */
+/** Tries the combinations of choices in a new random order each time. */
 export class RandomChooser implements Chooser {
   private readonly random: Random;
   private inner: FairChooser;

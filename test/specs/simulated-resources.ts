@@ -13,7 +13,7 @@ import type { Clock, Listener, Witness } from '../../runtime/tracing/index.ts';
 import { takeAny } from './random.ts';
 import type { Random } from '../seeded-random.ts';
 
-/** A message under way. */
+/** A message in flight. */
 export interface Packet {
   readonly source: number;
   readonly dest: number;
@@ -25,7 +25,7 @@ export interface Packet {
 export class SimulatedNetwork {
   private readonly random: Random;
   private readonly underWay: Packet[] = [];
-  /** Packets that are much later than others. */
+  /** Packets with a long delay. */
   private readonly stragglers: Packet[] = [];
   private readonly mailboxes = new Map<number, Mailboxes>();
   /** The nodes on one side of a partition; empty if there is none. */
@@ -41,7 +41,7 @@ export class SimulatedNetwork {
     this.mailboxes.set(id, mailboxes);
   }
 
-  /** What comes for the node is lost from now on. */
+  /** Drops all further packets to the node. */
   detach(id: number): void {
     this.mailboxes.delete(id);
   }
@@ -55,7 +55,7 @@ export class SimulatedNetwork {
     this.cutOff = nodes;
   }
 
-  /** Delivers any packet; false if there is none. */
+  /** Delivers a random packet. Returns false if there is none. */
   deliverAny(): boolean {
     return this.deliver(takeAny(this.random, this.underWay));
   }
@@ -64,7 +64,7 @@ export class SimulatedNetwork {
     return this.deliver(takeAny(this.random, this.stragglers));
   }
 
-  /** Any packet becomes a straggler. */
+  /** Turns a random packet into a straggler. */
   delayAny(): void {
     const packet = takeAny(this.random, this.underWay);
     if (packet !== undefined) this.stragglers.push(packet);
@@ -92,7 +92,7 @@ export class Mailboxes extends Resource {
   private readonly received: Pick<Packet, 'message' | 'clock'>[] = [];
   private taken = 0;
   private written: Packet[] = [];
-  /** The last message that a section has read and kept. */
+  /** The last message that a committed section read. */
   lastRead: Value | undefined = undefined;
 
   constructor(network: SimulatedNetwork, id: number) {
@@ -143,7 +143,7 @@ export class Mailboxes extends Resource {
   }
 }
 
-/** Another view of state that no section changes by it. */
+/** A read-only view of other state. */
 abstract class View extends Resource {
   override commit(): void {
     return;
@@ -168,7 +168,7 @@ class MailboxLength extends View {
   }
 }
 
-/** Whom one node suspects; the simulation decides. */
+/** One node's failure detector, controlled by the simulation. */
 export class Detector extends View {
   private readonly suspected = new Set<number>();
 
@@ -213,7 +213,7 @@ export class Output extends Resource {
   }
 }
 
-/** A disk of named values, written as the simulation lets it. */
+/** A disk of named values. The simulation decides when writes complete. */
 export class SimulatedDisk implements Storage {
   private durable = new Map<string, Value>();
   private staged = new Map<string, Value>();
@@ -242,7 +242,7 @@ export class SimulatedDisk implements Storage {
     return Promise.resolve([]);
   }
 
-  /** The answer is told when `completeWrite` is called, at once and not in a later turn. */
+  /** `completeWrite` delivers the result synchronously, not in a later turn. */
   write(): Promise<void> {
     const batch = this.staged;
     this.staged = new Map();
@@ -263,7 +263,7 @@ export class SimulatedDisk implements Storage {
     finish?.();
   }
 
-  /** What was not written is gone; what was being written may or may not be. */
+  /** Discards unwritten data. `wasWritten` decides whether the write in progress survives. */
   crash(wasWritten: boolean): void {
     if (wasWritten) this.completeWrite();
     this.finishWrite = undefined;
@@ -319,7 +319,7 @@ export class DurableValue extends Resource implements DurableParticipant {
   }
 }
 
-/** The commands a durable log obeys. */
+/** The commands of a durable log. */
 export const logCommands = { concat: 'concat', pop: 'pop', drop: 'drop', reset: 'reset' } as const;
 
 /** A log on the disk, written by commands: `[dropped, entries]`. */

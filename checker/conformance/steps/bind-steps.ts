@@ -28,7 +28,7 @@ export interface BoundStep {
 }
 
 export interface BoundSteps {
-  /** By file. */
+  /** The lines of each file. */
   readonly lanes: readonly (readonly BoundStep[])[];
   /** The steps of the model that may happen without a line. */
   readonly unlogged: readonly number[];

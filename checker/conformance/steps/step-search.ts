@@ -30,7 +30,7 @@ export class StepSearch {
   private readonly bound: BoundSteps;
   private readonly maxUnlogged: number;
   private readonly isLenient: boolean;
-  /** By positions and state, the fewest unlogged steps with which the search came there. */
+  /** Maps a state and file positions to the fewest unlogged steps with which the search reached them. */
   private readonly visited = new Map<string, number>();
 
   /** A lenient search accepts known differences. */
@@ -113,7 +113,7 @@ export class StepSearch {
     }
   }
 
-  /** A step that fails has only the successors that it produced before. */
+  /** Returns the successors of a step. If it fails, those found before the failure still count. */
   successors(state: State, step: number, onFailure?: (failure: StepFailure) => void): readonly State[] {
     const found: State[] = [];
     try {

@@ -22,12 +22,15 @@ import { loadProgram } from '../machine/program.ts';
 import { StepOracle } from '../machine/step-oracle.ts';
 import { Unfolding } from '../plan/unfold.ts';
 
-/** A specification in the form that tells where steps wait, and with which any part of a formula can be evaluated. */
+/**
+ * A spec compiled for explanations. Its steps report the conditions that block them, and any subformula can be
+ * evaluated.
+ */
 export interface CompiledReasons {
   readonly population: Population;
   readonly operators: readonly LoweredOperator[];
   readonly unfolding: Unfolding;
-  /** The places where sections tell that they wait, by number. */
+  /** The blocking statements, indexed by the number that sections report. */
   readonly waits: ModelProgram['waits'];
   /** The formula to explain. */
   readonly formula: Core | undefined;
@@ -37,12 +40,12 @@ export interface CompiledReasons {
   expressions(expressions: readonly ModelExpression[]): Program | undefined;
 }
 
-/** A formula from the configuration or the command line, or the assumption at a place. */
+/** A formula from the configuration or the command line, or an assumption identified by its position. */
 export type Explicable =
   | { readonly formula: string }
   | { readonly assumption: { readonly file: string; readonly line: number; readonly column: number } };
 
-/** Compiles a specification that a model has been made of before. Undefined if that fails now. */
+/** Recompiles a spec that has already been built as a model. Returns undefined if that fails. */
 export function compileReasons(
   options: FrontEndOptions,
   wanted: Explicable | undefined,

@@ -13,39 +13,39 @@ import type { DecisivePart, NamedValue } from '../machine/explanation.ts';
 import { subjectsOf } from './subjects.ts';
 import type { Unfolding } from '../plan/unfold.ts';
 
-/** The values of the names around a part of a formula. */
+/** The names in scope at a subformula, with their values. */
 export interface Scope {
   readonly names: readonly object[];
   readonly values: readonly unknown[];
-  /** Definitions of the LETs around. */
+  /** The definitions of the enclosing LETs. */
   readonly lets: readonly CoreDefinition[];
-  /** Elements that quantifiers around have found. */
+  /** The witnesses of the enclosing quantifiers. */
   readonly found: readonly NamedValue[];
 }
 
 export const emptyScope: Scope = { names: [], values: [], lets: [], found: [] };
 
-/** Makes code of expressions, which gives their values where the formula was evaluated: undefined where there is none. */
+/** Compiles expressions for evaluation in the state being explained. An expression that fails evaluates to undefined. */
 export type Compile = (
   expressions: readonly ModelExpression[],
 ) => (bound: readonly unknown[]) => readonly (Value | undefined)[];
 
-/** A part of a formula, what it is, and where. */
+/** A subformula with its truth value and scope. */
 interface Part {
   readonly core: Core;
   readonly value: boolean;
   readonly scope: Scope;
 }
 
-/** The place where a formula is FALSE: the first state of a behaviour, a later one, or a step. */
+/** The point at which a formula is FALSE: the first state of a behaviour, a later state, or a step. */
 export type FormulaPlace = 'initial' | 'later' | 'step';
 
-/** Recursive definitions are followed no deeper. */
+/** The depth limit for following recursive definitions. */
 const deepest = 200;
 
 /**
- * Finds out why a formula is TRUE or FALSE, from the outside in: the conjunct that is FALSE, the element for which a quantified formula is, through the
- * definitions that it names. Each level is compiled and evaluated when it is reached, which is no matter for the one state that is explained.
+ * Finds the subformula that makes a formula TRUE or FALSE. It descends through definitions, into the false conjunct or
+ * the witness of a quantifier. Each level is compiled when it is reached, which is fast enough for a single state.
  */
 export class Explainer {
   private readonly compile: Compile;
@@ -66,8 +66,8 @@ export class Explainer {
   }
 
   /**
-   * Explains why `core` is what it is, which is `value`. Of `[]P`, the state (or the step) is one where P is FALSE. Undefined if the part that decides is
-   * about behaviours, or about steps where there is none.
+   * Explains why `core` evaluates to `value`. For `[]P`, P must be FALSE in the current state or step. Returns
+   * undefined if the deciding part is temporal, or is an action and there is no step.
    */
   explain(core: Core, value: boolean, scope: Scope = emptyScope): DecisivePart | undefined {
     let part: Part = { core, value, scope };
@@ -103,11 +103,11 @@ export class Explainer {
     return this.compile(expressions)(scope.values);
   }
 
-  /** The place of the first of the expressions that has the value. */
+  /** The index of the first expression that evaluates to `value`. */
   private firstThatIs(value: boolean, cores: readonly Core[], scope: Scope): number | undefined {
-    // One after the other, as they were evaluated: what follows may have no value.
+    // Evaluate from left to right, because earlier operands may guard later ones.
     const place = cores.findIndex((core) => {
-      // A conjunct []P of a property is FALSE where P is.
+      // A conjunct []P of a property is FALSE if P is FALSE here.
       return this.evaluate([isAlways(core) ? (core.args[0] as Core) : core], scope)[0] === value;
     });
     return place < 0 ? undefined : place;
@@ -139,7 +139,7 @@ export class Explainer {
       case 'apply':
         return this.definition(core, value, scope);
       case 'action':
-        // A step violates [A]_v by not being an A.
+        // A step that violates [A]_v is not an A step.
         return this.place === 'step' && core.box && !value ? { core: core.action, value, scope } : undefined;
       default:
         return undefined;
@@ -165,7 +165,7 @@ export class Explainer {
     return decisive && { core: decisive, value, scope };
   }
 
-  /** The body of a quantified formula, for the first elements for which it is `value`. */
+  /** The body of a quantifier, bound to the first elements that make it evaluate to `value`. */
   private element(
     { bounds, body }: Extract<Core, { kind: 'quantifier' }>,
     value: boolean,
@@ -217,7 +217,7 @@ function isAlways(core: Core): core is Extract<Core, { kind: 'primitive' }> {
   return core.kind === 'primitive' && core.operator === '[]';
 }
 
-/** TRUE and FALSE explain nothing: the condition in front of them does. */
+/** A literal TRUE or FALSE explains nothing, so stop at the conditional that selects it. */
 function branch(core: Core, value: boolean, scope: Scope): Part | undefined {
   return core.kind === 'boolean' ? undefined : { core, value, scope };
 }
@@ -234,7 +234,7 @@ export function textOf({ span }: Core): string {
   return spanText(span).replace(/\s+/g, ' ');
 }
 
-/** The values of all names that the bounds introduce, for each choice of elements, in the order in which they are tried. */
+/** Yields every assignment to the bound names, in evaluation order. */
 function* combinations(
   bounds: readonly CoreBound[],
   sets: readonly (Value | undefined)[],

@@ -12,8 +12,8 @@ import type { SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
 
 /**
- * Says of single states why they are wrong. Compiles the specification again, in a form that tells more, so it is asked only when a check has found
- * something. States are given by the values of their slots, which are the same for every model of the same texts.
+ * Explains the violation in a single state. It recompiles the spec with instrumentation, so it is used only after a
+ * check has failed. States are passed as slot values, which are the same in every model of the same source.
  */
 export class Reasons {
   private readonly compiled: CompiledReasons;
@@ -27,7 +27,10 @@ export class Reasons {
     return compiled && new Reasons(compiled);
   }
 
-  /** The part that makes the formula FALSE in a state, or in the step from it to `next`; undefined if that is about behaviours. */
+  /**
+   * The subformula that makes the formula FALSE in a state, or on its step to `next`. Undefined if that part is
+   * temporal.
+   */
   whyFalse(place: FormulaPlace, state: SlotValues, next: SlotValues = state): DecisivePart | undefined {
     const { formula } = this.compiled;
     if (formula === undefined) return undefined;
@@ -87,14 +90,14 @@ export class Reasons {
     return { ...part, kind, attempts: 1 };
   }
 
-  /** Explains formulas as they are evaluated in the present state of a machine. */
+  /** An explainer for the machine's current state. */
   private explainer(outer: Machine, place?: FormulaPlace): Explainer {
     const { operators, unfolding } = this.compiled;
     const { state, self, base } = outer;
     const next = [...outer.next];
     const compile: Compile = (expressions) => {
       const program = this.compiled.expressions(expressions);
-      // Each program remembers the values of its definitions in the machine.
+      // Each program needs its own machine, in which it caches the values of its definitions.
       const machine = this.compiled.newMachine();
       machine.self = self;
       machine.base = base;
@@ -110,7 +113,7 @@ export class Reasons {
   }
 }
 
-/** Names that are evaluated on demand are functions. */
+/** Forces a lazy binding, which is stored as a function. */
 function evaluated(value: unknown): unknown {
   return typeof value === 'function' ? valueOr(undefined, value as () => unknown) : value;
 }

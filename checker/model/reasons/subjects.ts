@@ -2,8 +2,8 @@ import type { Core, CoreArgument } from '../../../compiler/internals.ts';
 import { coreChildren, patternSymbols, spanText } from '../../../compiler/internals.ts';
 
 /**
- * The expressions whose values say why a condition is what it is: in `Len(queue) > Max` the length and Max, in `log[i].term = term` both sides and i. Each
- * text once, in the order of the condition.
+ * Selects the subexpressions whose values explain a condition, in source order and without duplicates. For `Len(queue)
+ * > Max` they are the two sides. The argument of a function application is included too, such as i in `log[i] = entry`.
  */
 export function subjectsOf(condition: Core): readonly Core[] {
   const inner = new Set<object>();
@@ -21,7 +21,7 @@ export function subjectsOf(condition: Core): readonly Core[] {
   return [...found.values()];
 }
 
-/** Names that the condition binds itself: they have no value outside of it. */
+/** Collects the names bound inside the condition, which have no value outside it. */
 function collectBound(core: CoreArgument, bound: Set<object>): void {
   if ('bounds' in core)
     for (const { patterns } of core.bounds)
@@ -54,10 +54,10 @@ function isName({ kind }: Core): boolean {
   return kind === 'name' || kind === 'temporary' || kind === 'special';
 }
 
-/** Operations whose values say more than those of their operands. */
+/** Operators whose result is more informative than their operands. */
 const telling: ReadonlySet<string> = new Set(["'", 'DOMAIN', '\\cap', '\\intersect', '\\', 'UNION']);
 
-/** True if the value of a part says more than those of what it consists of. */
+/** True if the value of an expression is more informative than those of its operands. */
 function isTelling(core: Core): boolean {
   switch (core.kind) {
     case 'functionApplication':
@@ -72,7 +72,7 @@ function isTelling(core: Core): boolean {
     case 'primitive':
       return telling.has(core.operator);
     case 'apply':
-      // `<`, `+` and `..` are operators of modules.
+      // Skip symbolic operators such as `<`, `+` and `..`, which come from standard modules.
       return /\w/.test(core.operator.name);
     default:
       return false;

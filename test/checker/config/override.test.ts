@@ -12,22 +12,22 @@ INVARIANT Inv`;
 const overridden = (...constants: readonly string[]): string =>
   withConstants(new Source('Spec.cfg', text), constants);
 
-describe('the text of a configuration with other constants', () => {
-  it('is the same text if there are none', () => {
+describe('overriding constants in a configuration', () => {
+  it('without overrides the text is unchanged', () => {
     expect(overridden()).toBe(text);
   });
 
-  it('has them in the places of those that it had', () => {
+  it('an existing constant is replaced in place', () => {
     expect(overridden('Max=4', 'Twice = 2')).toBe(
       text.replace('Max = 3', 'Max=4').replace('Twice <- Double', 'Twice = 2'),
     );
   });
 
-  it('has those that it did not mention at the end', () => {
+  it('a new constant is appended', () => {
     expect(overridden('Min <- Zero')).toBe(`${text}\nCONSTANT Min <- Zero`);
   });
 
-  it('has each once, as it was said last', () => {
+  it('the last override of a constant wins', () => {
     expect(overridden('Max=4', 'Max = 5')).toBe(text.replace('Max = 3', 'Max = 5'));
     const twice = new Source('Spec.cfg', 'CONSTANT Max = 1\nCONSTANT Max <- [M] Other\nINVARIANT Inv');
     const { value, diagnostics } = parseConfig(new Source('New.cfg', withConstants(twice, ['Max = 2'])));

@@ -59,7 +59,7 @@ describe('configuration files', () => {
     ).toEqual(['T = <<1, <<2>>>>', 'F = (a :> 1 @@ b :> 2)', 'R = [x |-> 1, y |-> {2}]', 'I = 1..3']);
   });
 
-  test('definitions stand for others, in all modules or in one', () => {
+  test('a replacement applies to all modules or to one', () => {
     const { replacements } = read('CONSTANTS N <- MyN\n Nat <- [Deep] Small');
     expect(replacements.map(({ name, by, module }) => [name.text, by.text, module?.text])).toEqual([
       ['N', 'MyN', undefined],
@@ -67,23 +67,23 @@ describe('configuration files', () => {
     ]);
   });
 
-  test('comments are left out, nested ones too', () => {
+  test('comments are skipped, including nested ones', () => {
     expect(values('\\* one\n(* two (* three *) CONSTANT X = 1 *) CONSTANT N = 1 \\* CONSTANT M = 2')).toEqual(
       ['N = 1'],
     );
   });
 
-  test('a backslash in a string stands for itself', () => {
+  test('a backslash in a string is literal', () => {
     const [first, second, third] = read(String.raw`CONSTANTS A = "C:\temp" B = "a\"b" C = "C:\"`).values;
     expect([first, second, third].map((given) => given?.value)).toEqual(['C:\\temp', 'a\\"b', 'C:\\']);
   });
 
-  test('infix operators are names of constants', () => {
+  test('an infix operator can name a constant', () => {
     const { replacements } = read(String.raw`CONSTANTS \prec <- Less ++ <- Add N <- [M] Three`);
     expect(replacements.map(({ name }) => name.text)).toEqual(['\\prec', '++', 'N']);
   });
 
-  test('a module file has its configuration behind the module', () => {
+  test('a configuration can follow the module in a .tla file', () => {
     const block = (name: string, most: number): string =>
       `---- CONFIG ${name} ----\nCONSTANT N = ${most}\n====\n`;
     const parsed = (text: string) =>
@@ -98,7 +98,7 @@ describe('configuration files', () => {
     expect(parsed('').diagnostics[0]?.message).toBe('This file has no configuration for spec.');
   });
 
-  test('statements without an effect on a check are told', () => {
+  test('a statement without effect gets a warning', () => {
     const { diagnostics } = parseConfig(new Source('M.cfg', '_PERIODIC P _RL_REWARD R'));
     expect(diagnostics.map(({ severity, span }) => [severity, span.start])).toEqual([
       ['warning', 0],
@@ -106,19 +106,19 @@ describe('configuration files', () => {
     ]);
   });
 
-  test('a statement whose names are all commented out has none', () => {
+  test('a statement may have all its names commented out', () => {
     const config = read('INVARIANTS\n\\* TypeOK\nPROPERTIES\nSPECIFICATION Spec\nCONSTRAINT');
     expect([config.invariants, config.properties, config.constraints]).toEqual([[], [], []]);
     expect(config.specification?.text).toBe('Spec');
   });
 
-  test('the last word of CHECK_DEADLOCK counts, and its absence is told', () => {
+  test('the last CHECK_DEADLOCK wins, and the default is unset', () => {
     expect(read('CHECK_DEADLOCK TRUE').checkDeadlock).toBe(true);
     expect(read('').checkDeadlock).toBeUndefined();
   });
 });
 
-describe('what is wrong with a configuration file is told with its place', () => {
+describe('configuration errors are reported with their position', () => {
   const cases: readonly (readonly [text: string, ...problems: readonly string[]])[] = [
     ['INVARIANTZ A', '1:1 MP110 Expected a statement such as CONSTANTS or INVARIANT, but found INVARIANTZ. (Did you mean INVARIANT?)'],
     ['CONSTANT N', '1:11 MP110 Expected = or <- after N, but found the end of the file. (Write N = 3, or N <- Definition.)'],
@@ -157,32 +157,32 @@ describe('what is wrong with a configuration file is told with its place', () =>
     ['INVARIANT x # 0', '1:13 MP110', 'Define the formula in the spec'],
     ['CHECK_DEADLOCK false', '1:16 MP110', 'Write CHECK_DEADLOCK FALSE.'],
   ];
-  test.each(habits)('the habit %j gets one answer, with a remedy', (text, place, remedy) => {
+  test.each(habits)('the common mistake %j gets one diagnostic, with a hint', (text, place, remedy) => {
     const [only, ...others] = problems(text);
     expect(only).toMatch(new RegExp(`^${place} `));
     expect(only).toContain(remedy);
     expect(others).toEqual([]);
   });
 
-  test('operators of other modules are replaced though their signs begin comments elsewhere', () => {
+  test('operators that look like foreign comments can be replaced', () => {
     const { replacements } = read('CONSTANT # <- Differs // <- Half -- <- Less');
     expect(replacements.map(({ name }) => name.text)).toEqual(['#', '//', '--']);
   });
 
-  test('what stands after a problem is read', () => {
+  test('parsing continues after an error', () => {
     const { value, diagnostics } = parseConfig(new Source('M.cfg', 'CONSTANT N = = 3\nINVARIANT A'));
     expect(diagnostics).toHaveLength(1);
     expect(value.invariants.map(({ text }) => text)).toEqual(['A']);
   });
 });
 
-describe('constants of the command line', () => {
-  test('a value and a replacement are told apart', () => {
+describe('constants on the command line', () => {
+  test('a value is distinguished from a replacement', () => {
     expect(parseConstant(new Source('--const', 'N = 3')).value.values).toHaveLength(1);
     expect(parseConstant(new Source('--const', 'N <- M')).value.replacements).toHaveLength(1);
   });
 
-  test('more than one is a problem', () => {
+  test('a second assignment in one argument is an error', () => {
     expect(parseConstant(new Source('--const', 'N = 3 M = 4')).diagnostics).toHaveLength(1);
   });
 });

@@ -1,16 +1,16 @@
-/** One attempt at a label, in short. */
+/** Shorthand for one attempt at a label. */
 export interface Attempt {
   /** `AClient(1)` */
   readonly of: string;
-  /** `draw -> enter`; an attempt that was given up has no arrow. */
+  /** `draw -> enter`. An aborted attempt has no arrow. */
   readonly step: string;
-  /** `read next = 0`, `write net[2] = <<>>`; variables of a procedure with its name: `read report.job = 1`. */
+  /** `read next = 0`, `write net[2] = <<>>`. A procedure's variables are qualified: `read report.job = 1`. */
   readonly does?: readonly string[];
-  /** How many events of others are known: `AClient(2)` to 3. */
+  /** The clock entries for other processes, such as `{ 'AClient(2)': 3 }`. */
   readonly knows?: Readonly<Record<string, number>>;
 }
 
-/** The logs of attempts as PGo writes them, by file name. The attempts of one process are in their order. */
+/** Writes attempts as PGo logs, keyed by file name. Each process's attempts must be in order. */
 export function logsOf(attempts: readonly Attempt[]): ReadonlyMap<string, string> {
   const lines = new Map<string, string[]>();
   for (const attempt of attempts) {

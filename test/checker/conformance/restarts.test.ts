@@ -90,21 +90,21 @@ describe('a restarted process', () => {
   const rules: RestartRules = { durable: ['stored'], recovery: '[cached |-> stored]' };
 
   it.each([
-    ['keeps all its writes', 2, 2, 'conforms'],
-    ['may lose a write that nobody heard of', 1, 1, 'conforms'],
-    ['must not lose a write that another node heard of', 0, 0, 'differs'],
+    ['may keep all its writes', 2, 2, 'conforms'],
+    ['may lose a write that no other node observed', 1, 1, 'conforms'],
+    ['must not lose a write that another node observed', 0, 0, 'differs'],
     ['must recover its cache from its disk', 2, 1, 'differs'],
-  ])('%s', async (_name, disk, cache, result) => {
+  ])('a restarted process %s', async (_name, disk, cache, result) => {
     expect(validateRun(spec, await restartedWith(disk, cache), { restarts: rules }).result).toBe(result);
   });
 
-  it('may lose any write under rollback', async () => {
+  it('rollback allows any write to be lost', async () => {
     expect(validateRun(spec, await restartedWith(0), { restarts: { ...rules, rollback: true } }).result).toBe(
       'conforms',
     );
   });
 
-  it('needs rules for restarts', async () => {
+  it('a restart without restart rules is an error', async () => {
     const logs = await restartedWith(2);
     expect(() => validateRun(spec, logs)).toThrow('ACounter("c") starts a second time');
   });

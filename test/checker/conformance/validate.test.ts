@@ -39,7 +39,7 @@ describe('validation', () => {
     });
   });
 
-  it('names the message that was never sent, with the place in the spec', () => {
+  it('names a message that was never sent, with the position in the spec', () => {
     const report = validated([send(a, 1), take(7, 0, { [a]: 1 })]);
     expect(report.result).toBe('differs');
     expect(report.differences[0]).toMatchObject({
@@ -56,7 +56,7 @@ describe('validation', () => {
     });
   });
 
-  it('rejects what only another order than that of the clocks would allow', () => {
+  it('rejects a run that only works in an order the clocks forbid', () => {
     const early = validated([send(a, 1), take(1, 0)]);
     expect(early.result).toBe('conforms');
     const late = validated([{ ...send(a, 1), knows: { [box]: 1 } }, take(1, 0)]);
@@ -85,7 +85,7 @@ describe('validation', () => {
     expect(firstDifference(validated([send(a, 1), seen(2), take(1, 0)]))).toMatch(/box"\)\.log:1: /);
   });
 
-  it('does not judge what depends on events that no log has', () => {
+  it('does not judge events that depend on missing ones', () => {
     const report = validated([send(a, 1), take(1, 0), take(9, 1, { [b]: 1 }), take(9, 10)]);
     expect(report).toMatchObject({ result: 'conforms', events: 2 });
     expect(report.notes).toEqual([
@@ -94,7 +94,7 @@ describe('validation', () => {
     ]);
   });
 
-  it('says how many events each label has', () => {
+  it('counts the events of each label', () => {
     const { coverage } = validated([send(a, 1), send(a, 2), { of: box, step: 'take' }]);
     expect(coverage.map(({ process, label, events }) => `${process}.${label} ${events}`)).toEqual([
       'ASender.send 2',
@@ -163,13 +163,13 @@ EXTENDS Naturals
     );
   });
 
-  it('fails where there is nothing to check', () => {
+  it('reports that empty logs checked nothing', () => {
     expect(validated([]).result).toBe('nothing-checked');
   });
 });
 
-describe('a process that was killed', () => {
-  it('may have taken the step that made room for others', () => {
+describe('a killed process', () => {
+  it('an unlogged last read may have made room in a queue', () => {
     const sent = [send(a, 1), send(a, 2), take(1, 0, { [a]: 1 }), send(a, 3), send(b, 1)];
     const report = validated(sent);
     expect(report).toMatchObject({ result: 'conforms', events: 5 });
@@ -177,7 +177,7 @@ describe('a process that was killed', () => {
     expect(validated([...sent, send(b, 2)]).result).toBe('differs');
   });
 
-  it('has not sent what others have read without knowing of it', () => {
+  it('an unlogged send cannot explain a read whose clock omits it', () => {
     expect(validated([send(a, 1), take(1, 0, { [a]: 1 }), take(2, 1)]).result).toBe('differs');
   });
 });
@@ -186,20 +186,20 @@ describe('a known difference', () => {
   const duplicate = [send(a, 1), take(1, 0, { [a]: 1 }), take(1, 1), send(a, 2), take(2, 2, { [a]: 2 })];
   const known = { variable: 'AReceiver.net', value: '1', reason: 'The first message is retried.' };
 
-  it('is accepted and counted', () => {
+  it('a known difference is accepted and counted', () => {
     expect(validated(duplicate)).not.toConform();
     const report = validated(duplicate, 'Fifo', { knownDifferences: [known] });
     expect(report.message).toContain('all 5 events, 1 of them by known differences');
     expect(report.knownDifferences).toEqual([{ ...known, count: 1, first: { file: `${box}.log`, line: 2 } }]);
   });
 
-  it('does not excuse another value', () => {
+  it('a known difference does not excuse another value', () => {
     expect(
       firstDifference(validated([...duplicate, take(2, 4)], 'Fifo', { knownDifferences: [known] })),
     ).toContain('.log:4');
   });
 
-  it('is not used if some order works without it', () => {
+  it('a known difference is not used if some order works without it', () => {
     expect(
       validated([take(1, 0), send(a, 1)], 'Fifo', { knownDifferences: [known] }).knownDifferences[0]?.count,
     ).toBe(0);
@@ -207,13 +207,13 @@ describe('a known difference', () => {
 });
 
 describe('the test helpers', () => {
-  it('fail with the explanation', () => {
+  it('a failed assertion includes the explanation', () => {
     const report = validated([send(a, 1), take(7, 0, { [a]: 1 })]);
     expect(() => assertConforms(report)).toThrow(/the log has 7[^]*mapping macro Fifo/);
     expect(() => expect(report).toConform()).toThrow('the log has 7');
   });
 
-  it('do not take empty logs for a rejection', () => {
+  it('empty logs do not count as a rejection', () => {
     expect(() => expect(validated([])).not.toConform()).toThrow('Nothing was checked');
   });
 });

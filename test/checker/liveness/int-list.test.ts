@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { IntList, PairIndex } from '../../../checker/liveness/int-list.ts';
 
-describe('a list of integers', () => {
-  it('has what was pushed, beyond its first size', () => {
+describe('IntList', () => {
+  it('the list keeps its items when it grows', () => {
     const list = new IntList();
     for (let item = 0; item < 5000; item += 1) list.push(-item);
     expect(list.length).toBe(5000);
@@ -12,8 +12,8 @@ describe('a list of integers', () => {
   });
 });
 
-describe('an index of pairs', () => {
-  it('numbers pairs in the order they come, each once', () => {
+describe('PairIndex', () => {
+  it('each pair is numbered once, in order of first use', () => {
     const pair = fc.tuple(fc.nat({ max: 299 }), fc.nat({ max: 40 }));
     fc.assert(
       fc.property(fc.array(pair, { maxLength: 3000, size: 'max' }), (pairs) => {

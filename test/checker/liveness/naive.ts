@@ -2,13 +2,13 @@ import type { Counterexample } from '../../../checker/liveness/index.ts';
 import type { Formula } from '../../../checker/model/index.ts';
 import type { Toy } from './toy.ts';
 
-/** A step of a behaviour as formulas see it: from one state to the next, by stuttering if they are the same. */
+/** A step as a pair of states. Equal states mean stuttering. */
 export type Letter = readonly [before: number, after: number];
 
-/** The truth values of a formula and of all its parts at a place of a behaviour, parts first. */
+/** The truth values of all subformulas at one position of a behaviour, in post-order. */
 type Truth = readonly boolean[];
 
-/** The parts of a formula, operands before what they are operands of; the formula itself is last. */
+/** The subformulas in post-order, ending with the formula itself. */
 function partsOf(formula: Formula): Formula[] {
   switch (formula.kind) {
     case 'constant':
@@ -31,14 +31,17 @@ type TemporalPart =
   | { readonly kind: 'always' | 'eventually'; readonly operand: Formula }
   | { readonly kind: 'leadsTo'; readonly left: Formula; readonly right: Formula };
 
-/** Parts of a formula, each once, and right before every P ~> Q in it <>Q; the formula is the last. */
+/** The distinct subformulas in post-order, with <>Q inserted before each P ~> Q. */
 function allParts(formula: Formula): Formula[] {
   return [...new Set(partsOf(formula))].flatMap((part): Formula[] =>
     part.kind === 'leadsTo' ? [{ kind: 'eventually', operand: part.right }, part] : [part],
   );
 }
 
-/** The semantics of formulas, as literally as possible; `temporal` gives the truth of a temporal part, if its operands are as given. */
+/**
+ * The semantics of formulas, written as literally as possible. `temporal` evaluates a temporal operator, given its
+ * operands.
+ */
 function truthAt(
   parts: readonly Formula[],
   [before, after]: Letter,
@@ -75,8 +78,8 @@ function truthAt(
 }
 
 /**
- * What is true where exactly the letters of `cycle` happen again and again: with [] and <> alone that depends on the letter and on the set of
- * letters, not on their order. By letter.
+ * The truth values at each letter when `cycle` repeats for ever. With only [] and <>, the order of the letters does not
+ * matter.
  */
 function truthOnCycle(parts: readonly Formula[], cycle: readonly Letter[]): Truth[] {
   let truths: Truth[] = cycle.map(() => []);
@@ -94,7 +97,7 @@ function truthOnCycle(parts: readonly Formula[], cycle: readonly Letter[]): Trut
   return truths;
 }
 
-/** The truth at the place before one where `next` is true. */
+/** The truth values at a position, given those at the next position. */
 function truthBefore(parts: readonly Formula[], letter: Letter, next: Truth): Truth {
   return truthAt(parts, letter, (part, number, of) => {
     const soon = next[number] === true;
@@ -106,7 +109,7 @@ function truthBefore(parts: readonly Formula[], letter: Letter, next: Truth): Tr
   });
 }
 
-/** Whether a formula is true of the behaviour that makes the steps `prefix` and then those of `cycle` for ever. */
+/** Evaluates a formula on the behaviour that follows `prefix` and then repeats `cycle`. */
 export function evaluateOnLasso(
   formula: Formula,
   prefix: readonly Letter[],
@@ -149,7 +152,7 @@ function allLetters(toy: Toy): Letter[] {
   return [...letters.values()];
 }
 
-/** States as bits: the letters lead from each state they touch to every other. */
+/** True if the letters connect each of their states to every other. Sets of states are bit masks. */
 function isStronglyConnected(letters: readonly Letter[]): boolean {
   const touched = letters.reduce((bits, [before, after]) => bits | (1 << before) | (1 << after), 0);
   const reaches = (from: 0 | 1, to: 0 | 1): boolean => {
@@ -163,15 +166,15 @@ function isStronglyConnected(letters: readonly Letter[]): boolean {
   return reaches(0, 1) && reaches(1, 0);
 }
 
-/** Ways to be wrong: leaves out steps, or sets of steps that can be repeated. */
+/** A deliberate bug in the reference checker: it drops some steps or some cycles. */
 export interface CarelessRule {
   readonly letters?: (letters: Letter[]) => Letter[];
   readonly cycles?: (cycles: Letter[][]) => Letter[][];
 }
 
 /**
- * Whether a toy has a fair behaviour of which a formula is true, by the definition: for every set of steps that can be repeated for ever, what
- * is true there, and from there backwards to the initial states. Exponential in the number of steps.
+ * Decides by brute force whether a fair behaviour of a toy satisfies a formula. It evaluates the formula on every set
+ * of steps that can repeat for ever, then works backwards to the initial states. Exponential in the number of steps.
  */
 export function hasBehaviour(toy: Toy, formula: Formula, rule: CarelessRule = {}): boolean {
   const parts = allParts(formula);
@@ -192,7 +195,7 @@ export function hasBehaviour(toy: Toy, formula: Formula, rule: CarelessRule = {}
       add(cycle[at]?.[0] ?? -1, truth);
     });
   }
-  // A map's iteration goes on with what is added meanwhile.
+  // Iterating a Map also visits entries that are added during the loop.
   for (const [state, truth] of seen.values()) {
     for (const letter of letters) {
       if (letter[1] === state) add(letter[0], truthBefore(parts, letter, truth));

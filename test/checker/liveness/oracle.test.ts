@@ -14,7 +14,7 @@ interface Expected {
   readonly cfg: string;
   readonly result: string;
   readonly violated?: string;
-  /** Of liveness violations. */
+  /** Liveness violations only. */
   readonly counterexample?: 'lasso' | 'stuttering';
   readonly propertyKind?: 'liveness' | 'action';
   readonly distinct?: number;
@@ -38,13 +38,13 @@ function modelOf({ spec, cfg }: Expected): Model {
   return model.value;
 }
 
-/** The model as one without properties, so that the search explores everything. */
+/** Removes the model's properties, so that the search explores everything. */
 function withoutProperties(model: Model): Model {
   return Object.create(model, { properties: { value: [] } }) as Model;
 }
 
-describe('on the oracle', () => {
-  it.each(withProperties)('the properties of $cfg are $result', (entry) => {
+describe('liveness compared with TLC', () => {
+  it.each(withProperties)('checking the properties of $cfg gives $result', (entry) => {
     const model = modelOf(entry);
     const { graph } = search(withoutProperties(model), { recordGraph: true });
     if (graph === undefined) throw new Error('no state graph');
@@ -62,7 +62,7 @@ describe('on the oracle', () => {
     expect(violated[0]?.counterexample.kind).toBe(entry.counterexample ?? 'finite');
   });
 
-  it('has lassos, stuttering and steps that are not allowed', () => {
+  it('the oracle covers lassos, stuttering and forbidden steps', () => {
     const kinds = withProperties.map(({ counterexample, propertyKind }) => counterexample ?? propertyKind);
     expect(new Set(kinds)).toEqual(new Set([undefined, 'lasso', 'stuttering', 'action']));
   });

@@ -34,7 +34,7 @@ const pairs = fc.uniqueArray(fc.tuple(state, state), { minLength: 1, maxLength: 
 const statePredicate = fc
   .uniqueArray(state, { minLength: 1, maxLength: STATES - 1 })
   .map((states) => inStates(...states));
-/** Step predicates only as TLA+ has them, under [] and <>: only then does stuttering not matter. */
+/** As in TLA+, actions appear only under [] and <>, which keeps formulas invariant under stuttering. */
 const stepPredicate = pairs.chain((chosen) =>
   fc.constantFrom(always(box(...chosen)), eventually(diamond(...chosen)), not(always(box(...chosen)))),
 );
@@ -65,8 +65,8 @@ const fairness = fc
   .tuple(fc.boolean(), fc.array(stepSet, { maxLength: 2 }))
   .map(([progress, sets]) => (progress ? [weak(0, 1, 2, 3, 4, 5, 6), ...sets] : sets));
 /**
- * State n > 0 is reached by an edge from a lower one: only what can be reached is part of a state graph. Some graphs have a step of its own for
- * every edge, so that fairness can tell them apart.
+ * Every state n > 0 has an edge from a lower state, because a state graph holds only reachable states. Some graphs give
+ * each edge its own step, so that fairness can distinguish them.
  */
 const toy: fc.Arbitrary<Toy> = fc
   .tuple(
@@ -101,7 +101,7 @@ function expectRightVerdict(model: Toy, property: Formula, assumed: readonly For
   expect(evaluateOnLasso(violation, prefix, cycle)).toBe(true);
 }
 
-/** The forms in which properties mostly come. */
+/** The most common shapes of properties. */
 const common = fc
   .tuple(statePredicate, statePredicate, pairs)
   .chain(([p, q, steps]) =>
@@ -119,8 +119,8 @@ const common = fc
     ),
   );
 
-describe('on random state graphs', () => {
-  it('finds a counterexample to any formula exactly if there is one, and it is one', () => {
+describe('liveness on random state graphs', () => {
+  it('a random formula gets a valid counterexample exactly when one exists', () => {
     fc.assert(
       fc.property(toy, formula, (model, property) => {
         expectRightVerdict(model, property);
@@ -129,7 +129,7 @@ describe('on random state graphs', () => {
     );
   });
 
-  it('finds a counterexample to a common formula exactly if there is one, and it is one', () => {
+  it('a common formula gets a valid counterexample exactly when one exists', () => {
     fc.assert(
       fc.property(toy, common, (model, property) => {
         expectRightVerdict(model, property);
@@ -138,7 +138,7 @@ describe('on random state graphs', () => {
     );
   });
 
-  it('takes account of assumed formulas', () => {
+  it('verdicts respect assumed formulas', () => {
     fc.assert(
       fc.property(
         toy,
@@ -152,7 +152,7 @@ describe('on random state graphs', () => {
     );
   });
 
-  it('gives the same verdict when the automaton has to do everything', () => {
+  it('verdicts are the same without splitting into branches', () => {
     fc.assert(
       fc.property(
         toy,
@@ -172,7 +172,7 @@ describe('on random state graphs', () => {
 });
 
 describe('the random state graphs', () => {
-  /** How many of the random cases a checker that uses another rule gets wrong. */
+  /** Counts the random cases that a faulty checker gets wrong. */
   function mistakes(violates: (model: Toy, violation: Formula) => boolean, toys = toy): number {
     const cases = fc.sample(fc.tuple(toys, common), { seed: 5, numRuns: 300 });
     return cases.filter(
@@ -180,7 +180,7 @@ describe('the random state graphs', () => {
     ).length;
   }
 
-  it('show when weak fairness is ignored', () => {
+  it('a checker that ignores weak fairness is caught', () => {
     const careless = (model: Toy): Toy => ({
       ...model,
       fairness: model.fairness.filter(({ strong }) => strong),
@@ -188,7 +188,7 @@ describe('the random state graphs', () => {
     expect(mistakes((model, violation) => hasBehaviour(careless(model), violation))).toBeGreaterThan(5);
   });
 
-  it('show when strong fairness is taken for weak', () => {
+  it('a checker that treats strong fairness as weak is caught', () => {
     const careless = (model: Toy): Toy => ({
       ...model,
       fairness: model.fairness.map((each) => ({ ...each, strong: false })),
@@ -203,12 +203,12 @@ describe('the random state graphs', () => {
     ).toBeGreaterThan(5);
   });
 
-  it('show when stuttering is forgotten', () => {
+  it('a checker that omits stuttering is caught', () => {
     const rule = { letters: (letters: Letter[]) => letters.filter(([before, after]) => before !== after) };
     expect(mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(5);
   });
 
-  it('show when a component is given up that has a fair one inside', () => {
+  it('a checker that misses fair subcomponents is caught', () => {
     const rule = {
       cycles: (cycles: Letter[][]) =>
         cycles.filter(
@@ -219,7 +219,7 @@ describe('the random state graphs', () => {
     expect(mistakes((model, violation) => hasBehaviour(model, violation, rule))).toBeGreaterThan(3);
   });
 
-  it('show when only the first component with a cycle is looked at', () => {
+  it('a checker that tries only the first cyclic component is caught', () => {
     const rule = {
       cycles: (cycles: Letter[][]) => cycles.filter((cycle) => cycle.includes(cycles[0]?.[0] ?? [0, 0])),
     };

@@ -54,7 +54,7 @@ const failing = (state: number): Formula => ({
 });
 
 describe('verdicts', () => {
-  it('end with the first property that does not hold', () => {
+  it('checking stops at the first violated property', () => {
     const { verdicts } = check(line, [arrives, always(inStates(0)), arrives]);
     expect(verdicts.map(({ kind, property }) => [property.name, kind])).toEqual([
       ['Property0', 'holds'],
@@ -62,16 +62,16 @@ describe('verdicts', () => {
     ]);
   });
 
-  it('go on to the last property if asked to', () => {
+  it('checkAll continues to the last property', () => {
     const { verdicts } = check(line, [always(inStates(0)), arrives], { checkAll: true });
     expect(verdicts.map(({ kind }) => kind)).toEqual(['violated', 'holds']);
   });
 
-  it('are none, without warnings, for a model without properties', () => {
+  it('a model without properties has no verdicts or warnings', () => {
     expect(check(cut, [])).toEqual({ verdicts: [], warnings: [] });
   });
 
-  it('say where a predicate of states has no value', () => {
+  it('an error in a state predicate is reported with its state', () => {
     const [verdict] = check(line, [eventually(failing(1))]).verdicts;
     expect(verdict).toMatchObject({
       kind: 'error',
@@ -87,7 +87,7 @@ describe('verdicts', () => {
     });
   });
 
-  it('say on which step a predicate of steps has no value', () => {
+  it('an error in an action is reported with its step', () => {
     const action: Formula = {
       kind: 'action',
       text: '[Next]_s',
@@ -103,7 +103,7 @@ describe('verdicts', () => {
     });
   });
 
-  it('let mistakes in predicates of ours pass', () => {
+  it('an internal error in a predicate propagates', () => {
     const broken: Formula = {
       kind: 'state',
       text: 'P',
@@ -114,12 +114,12 @@ describe('verdicts', () => {
     expect(() => check(line, [eventually(broken)])).toThrow(RangeError);
   });
 
-  it('do not need a predicate where one to its left decides', () => {
+  it('junctions short-circuit from left to right', () => {
     const guarded = always(or(inStates(1), not(failing(1))));
     expect(check(line, [guarded]).verdicts[0]?.kind).toBe('holds');
   });
 
-  it('cost one evaluation of a predicate per state', () => {
+  it('a predicate is evaluated once per state', () => {
     let count = 0;
     const counted: Formula = {
       kind: 'state',
@@ -135,27 +135,27 @@ describe('verdicts', () => {
 });
 
 describe('constraints', () => {
-  it('do not make a step disabled that would leave them', () => {
-    // Stuttering in 1 is unfair, though nothing can be done there inside the constraint.
+  it('a step that leaves the constraints still counts as enabled', () => {
+    // Stuttering in 1 is unfair, although no step from there stays inside the constraint.
     expect(check(cut, [arrives]).verdicts[0]?.kind).toBe('holds');
     expect(check({ ...cut, fairness: [weak(a)] }, [arrives]).verdicts[0]?.kind).toBe('violated');
   });
 
-  it('are warned of where they cut behaviours off', () => {
+  it('a constraint that cuts off behaviours gets a warning', () => {
     expect(check({ ...cut, fairness: [] }, [always(inStates(0, 1))]).warnings).toEqual(['constraint']);
   });
 
-  it('that leave no fair behaviour are warned of', () => {
+  it('a constraint that leaves no fair behaviour gets a warning', () => {
     expect(check(cut, [arrives]).warnings).toEqual(['constraint', 'no-behaviour']);
   });
 });
 
 describe('warnings', () => {
-  it('are none where the verdict says it all', () => {
+  it('an unrestricted check has no warnings', () => {
     expect(check(line, [arrives]).warnings).toEqual([]);
   });
 
-  it('mention symmetry, views and searches that did not end', () => {
+  it('symmetry, views and incomplete searches get warnings', () => {
     const folded = { ...line, hasSymmetry: true, hasView: true };
     expect(check(folded, [arrives], { isIncomplete: true }).warnings).toEqual([
       'symmetry',
@@ -164,15 +164,15 @@ describe('warnings', () => {
     ]);
   });
 
-  it('mention assumptions that no behaviour satisfies', () => {
+  it('unsatisfiable assumptions get a warning', () => {
     const impossible = { ...line, assumedFormulas: [always(eventually(inStates(0)))] };
     expect(check(impossible, [arrives]).warnings).toEqual(['no-behaviour']);
     expect(check({ ...line, assumedFormulas: [arrives] }, [arrives]).warnings).toEqual([]);
   });
 });
 
-describe('a search that did not end', () => {
-  it('leaves states of which it is not known that they have no step', () => {
+describe('an incomplete search', () => {
+  it('an unexpanded state is not treated as a dead end', () => {
     // State 1 was found, but not expanded: stuttering there is unfair.
     const model = toyModel(line, [arrives]);
     const found = toyGraph({ ...line, stateCount: 2, edges: line.edges.slice(0, 1) });
@@ -180,7 +180,7 @@ describe('a search that did not end', () => {
     expect(checkProperties(model, found).verdicts[0]?.kind).toBe('violated');
   });
 
-  it('has counterexamples among the states that were expanded', () => {
+  it('counterexamples among the expanded states are found', () => {
     const model = toyModel({ ...line, fairness: [weak(b)] }, [arrives]);
     const found = toyGraph({ ...line, stateCount: 2, edges: line.edges.slice(0, 1) });
     const [verdict] = checkProperties(model, found, { isIncomplete: true }).verdicts;
@@ -188,7 +188,7 @@ describe('a search that did not end', () => {
   });
 });
 
-describe('notes', () => {
+describe('vacuity notes', () => {
   function notes(formula: Formula): string[] {
     const [verdict] = check(line, [formula]).verdicts;
     if (verdict?.kind !== 'holds') throw new Error('expected a property that holds');
@@ -196,39 +196,39 @@ describe('notes', () => {
   }
   const nowhere = inStates(7);
 
-  it('say that the left side of a ~> is never true', () => {
+  it('a ~> whose left side is never true gets a note', () => {
     expect(notes(leadsTo(nowhere, inStates(2)))).toEqual(['s \\in {7} ~>']);
     expect(notes(leadsTo(inStates(1), inStates(2)))).toEqual([]);
   });
 
-  it('say that an implication is never triggered', () => {
+  it('an implication that is never triggered gets a note', () => {
     expect(notes(always(implies(nowhere, inStates(2))))).toEqual(['s \\in {7} =>']);
     expect(notes(and(arrives, always(implies(inStates(0), arrives))))).toEqual([]);
   });
 
-  it('consider only initial states where no [] stands before', () => {
+  it('an implication outside [] is tested only in initial states', () => {
     expect(notes(implies(inStates(1), always(inStates(7))))).toEqual(['s \\in {1} =>']);
   });
 
-  it('say that no fair behaviour satisfies what an implication asks for', () => {
+  it('an antecedent that no fair behaviour satisfies gets a note', () => {
     const often = (state: number): Formula => always(eventually(inStates(state)));
     expect(notes(implies(often(0), often(1)))).toEqual(['[](<>(s \\in {0})) =>']);
     expect(notes(implies(often(2), arrives))).toEqual([]);
   });
 
-  it('are not made of implications under a negation, nor if they are not wanted', () => {
+  it('there is no note under a negation or with skipVacuity', () => {
     expect(notes(not(eventually(not(implies(nowhere, arrives)))))).toEqual([]);
     const [verdict] = check(line, [leadsTo(nowhere, arrives)], { skipVacuity: true }).verdicts;
     expect(verdict).toMatchObject({ kind: 'holds', notes: [] });
   });
 
-  it('are left out where the left side has no value', () => {
+  it('there is no note if the left side fails to evaluate', () => {
     expect(notes(or(arrives, leadsTo(failing(2), arrives)))).toEqual([]);
   });
 });
 
 describe('formulas as text', () => {
-  it('have all operators in TLA+ notation', () => {
+  it('every operator is printed in TLA+ notation', () => {
     const p: Formula = { kind: 'state', text: 'P', holds: () => true };
     const q: Formula = { kind: 'state', text: 'x = 1', holds: () => true };
     expect(describeFormula(always(implies(p, eventually(q))))).toBe('[](P => (<>(x = 1)))');
@@ -242,10 +242,10 @@ describe('formulas as text', () => {
 describe('large graphs', () => {
   const size = 200_000;
 
-  it('are taken apart without recursion', () => {
+  it('a large graph does not overflow the stack', () => {
     const edges = Array.from({ length: size }, (_, state): ToyEdge => [state, a, (state + 1) % size]);
     const ring: Toy = { stateCount: size, initialStates: [0], edges: [], fairness: [weak(a)] };
-    // As toyGraph would make it, in linear time.
+    // The same graph as toyGraph builds, but in linear time.
     const graph = {
       ...toyGraph({ ...ring, stateCount: 0 }),
       stateCount: size,

@@ -27,7 +27,10 @@ function verdictOn(toy: Toy, formula: Formula): PropertyVerdict {
   return verdict;
 }
 
-/** `holds`, or the violating behaviour: `0 -a-> 1 -b-> (0)` goes back to 0, `0 ...` stutters. Steps are called a, b, c, ... */
+/**
+ * Returns `holds` or the counterexample. `0 -a-> 1 -b-> (0)` loops back to 0, and `0 ...` stutters. Steps are named a,
+ * b, c, ...
+ */
 function shown(toy: Toy, formula: Formula): string {
   const verdict = verdictOn(toy, formula);
   if (verdict.kind === 'holds') return 'holds';
@@ -72,28 +75,28 @@ const exit = (...fairness: Toy['fairness']): Toy =>
 describe('<>P', () => {
   const arrives = eventually(inStates(2));
 
-  it('is violated by stuttering from the start without fairness', () => {
+  it('<>P is violated by initial stuttering without fairness', () => {
     expect(shown(line(), arrives)).toBe('0 ...');
   });
-  it('is violated by stuttering where an unfair step has to be taken', () => {
+  it('<>P is violated by stuttering before an unfair step', () => {
     expect(shown(line(weak(a)), arrives)).toBe('0 -a-> 1 ...');
   });
-  it('holds if every step on the way is weakly fair', () => {
+  it('<>P holds if every step on the way is weakly fair', () => {
     expect(shown(line(weak(a), weak(b)), arrives)).toBe('holds');
   });
-  it('holds if one fair step or another is taken until the goal', () => {
+  it('<>P holds if some fair step is always taken until the goal', () => {
     expect(shown(line(weak(a, b)), arrives)).toBe('holds');
   });
-  it('is violated if weak fairness is of a step that is enabled only now and then', () => {
+  it('<>P is violated if an intermittently enabled step is only weakly fair', () => {
     expect(shown(exit(weak(a, b), weak(c)), arrives)).toBe('0 -a-> 1 -b-> (0)');
   });
-  it('holds if strong fairness is', () => {
+  it('<>P holds if an intermittently enabled step is strongly fair', () => {
     expect(shown(exit(weak(a, b), strong(c)), arrives)).toBe('holds');
   });
-  it('is violated by stuttering where the strongly fair step is not enabled', () => {
+  it('<>P is violated by stuttering while the strongly fair step is disabled', () => {
     expect(shown(exit(strong(c)), arrives)).toBe('0 -a-> 1 ...');
   });
-  it('is violated where the fair step changes nothing', () => {
+  it('<>P is violated if the fair step changes nothing', () => {
     const waiting = toy(
       [
         [0, a, 0],
@@ -103,10 +106,10 @@ describe('<>P', () => {
     );
     expect(shown(waiting, eventually(inStates(1)))).toBe('0 ...');
   });
-  it('of a state already true at the start holds', () => {
+  it('<>P holds if P is true initially', () => {
     expect(shown(line(), eventually(inStates(0)))).toBe('holds');
   });
-  it('is checked from every initial state', () => {
+  it('<>P is checked from every initial state', () => {
     const two: Toy = { ...line(weak(a)), initialStates: [0, 1] };
     expect(shown({ ...two, fairness: [weak(a, b)], initialStates: [0, 2] }, eventually(inStates(1)))).toBe(
       '2 ...',
@@ -115,7 +118,7 @@ describe('<>P', () => {
 });
 
 describe('<><<A>>_v', () => {
-  it('asks for the step, not for the state it leads to', () => {
+  it('<><<A>>_v requires the step, not just its target state', () => {
     const two = toy(
       [
         [0, a, 1],
@@ -130,13 +133,13 @@ describe('<><<A>>_v', () => {
 });
 
 describe('[]P', () => {
-  it('is violated at the end of a shortest path', () => {
+  it('[]P gets a shortest counterexample', () => {
     expect(shown(line(), always(inStates(0, 1)))).toBe('0 -a-> 1 -b-> 2');
   });
-  it('holds if it does in every state', () => {
+  it('[]P holds if P holds in every state', () => {
     expect(shown(line(), always(inStates(0, 1, 2)))).toBe('holds');
   });
-  it('with an assumption is violated only if a behaviour goes on to satisfy that', () => {
+  it('[]P is violated only by a behaviour that also satisfies the assumptions', () => {
     const fork = toy([
       [0, a, 1],
       [0, b, 2],
@@ -148,20 +151,20 @@ describe('[]P', () => {
 });
 
 describe('[][A]_v', () => {
-  it('is violated by the step that is not A', () => {
+  it('[][A]_v is violated by a step that is not an A step', () => {
     expect(shown(line(), always(box([0, 1])))).toBe('0 -a-> 1 -b-> 2');
   });
-  it('does not mind stuttering', () => {
+  it('[][A]_v allows stuttering', () => {
     expect(shown(line(), always(box([0, 1], [1, 2])))).toBe('holds');
   });
 });
 
 describe('P as a property', () => {
-  it('is a matter of the initial states', () => {
+  it('a state predicate is checked only in initial states', () => {
     expect(shown(line(), inStates(0))).toBe('holds');
     expect(shown({ ...line(), initialStates: [0, 2] }, inStates(0))).toBe('2');
   });
-  it('that is FALSE is violated from the start', () => {
+  it('the property FALSE is violated in the initial state', () => {
     expect(shown(line(weak(a, b)), { kind: 'constant', value: false })).toBe('0');
   });
 });
@@ -169,7 +172,7 @@ describe('P as a property', () => {
 describe('[]<>P', () => {
   const again = always(eventually(inStates(0)));
 
-  it('holds on a fair ring', () => {
+  it('[]<>P holds on a fair ring', () => {
     const ring = toy(
       [
         [0, a, 1],
@@ -180,7 +183,7 @@ describe('[]<>P', () => {
     expect(shown(ring, again)).toBe('holds');
     expect(shown(ring, always(eventually(diamond([1, 0]))))).toBe('holds');
   });
-  it('is violated by a cycle that is reached after P', () => {
+  it('[]<>P is violated by a cycle after the last P', () => {
     const trap = toy(
       [
         [0, a, 1],
@@ -191,32 +194,32 @@ describe('[]<>P', () => {
     );
     expect(shown(trap, again)).toBe('0 -a-> 1 -b-> 2 -c-> (1)');
   });
-  it('is violated by termination elsewhere', () => {
+  it('[]<>P is violated by termination outside P', () => {
     expect(shown(line(weak(a, b)), again)).toBe('0 -a-> 1 -b-> 2 ...');
   });
 });
 
 describe('<>[]P', () => {
-  it('holds where behaviours end in P', () => {
+  it('<>[]P holds if all behaviours end in P', () => {
     expect(shown(line(weak(a, b)), eventually(always(inStates(2))))).toBe('holds');
   });
-  it('is violated by a cycle that leaves P again and again', () => {
+  it('<>[]P is violated by a cycle that keeps leaving P', () => {
     expect(shown(exit(weak(a, b)), eventually(always(inStates(0, 2))))).toBe('0 -a-> 1 -b-> (0)');
   });
 });
 
 describe('P ~> Q', () => {
-  it('holds where no P occurs without a later Q', () => {
+  it('P ~> Q holds if every P is followed by Q', () => {
     expect(shown(line(weak(a, b)), leadsTo(inStates(0), inStates(2)))).toBe('holds');
   });
-  it('holds where P and Q are true at once', () => {
+  it('P ~> Q holds if P and Q are true together', () => {
     expect(shown(line(), leadsTo(inStates(1), inStates(1, 2)))).toBe('holds');
   });
-  it('is violated by P after the last Q', () => {
+  it('P ~> Q is violated by a P after the last Q', () => {
     expect(shown(line(weak(a, b)), leadsTo(inStates(2), inStates(1)))).toBe('0 -a-> 1 -b-> 2 ...');
   });
-  it('is violated at a join that was reached after Q on another path', () => {
-    // A search that visits state 3 once, coming from 1 where Q has been, and not again from 2 where P is pending.
+  it('P ~> Q is violated at a join that another path reaches after Q', () => {
+    // Catches a search that visits state 3 only from 1, where Q held, and not again from 2, where P is pending.
     const diamondGraph = toy(
       [
         [0, a, 1],
@@ -229,7 +232,7 @@ describe('P ~> Q', () => {
     expect(shown(diamondGraph, leadsTo(inStates(2), inStates(1)))).toBe('0 -b-> 2 -d-> 3 ...');
     expect(shown(diamondGraph, leadsTo(inStates(1), inStates(2)))).toBe('0 -a-> 1 -c-> 3 ...');
   });
-  it('is violated on a cycle that shares its states with one through Q', () => {
+  it('P ~> Q is violated on a cycle that shares states with a cycle through Q', () => {
     const eight = toy(
       [
         [0, a, 1],
@@ -244,7 +247,7 @@ describe('P ~> Q', () => {
       shown({ ...eight, fairness: [weak(a, b, c, d), strong(c)] }, leadsTo(inStates(1), inStates(2))),
     ).toBe('holds');
   });
-  it('may be about behaviours, not only states', () => {
+  it('the operands of ~> may be temporal formulas', () => {
     const fromZero = leadsTo(inStates(0), always(inStates(1, 2)));
     expect(shown(line(weak(a)), fromZero)).toBe('holds');
     expect(shown(exit(weak(a, b)), fromZero)).toBe('0 -a-> 1 -b-> (0)');
@@ -252,7 +255,7 @@ describe('P ~> Q', () => {
 });
 
 describe('combinations', () => {
-  it('[]<>A => []<>B compares what happens for ever', () => {
+  it('[]<>A => []<>B depends only on the cycle', () => {
     const eight = toy(
       [
         [0, a, 1],
@@ -272,12 +275,12 @@ describe('combinations', () => {
     const both = and(always(inStates(0, 1, 2)), eventually(inStates(2)));
     expect(shown(line(weak(a)), both)).toBe('0 -a-> 1 ...');
   });
-  it('<>(P /\\ <>Q) asks for P before Q', () => {
+  it('<>(P /\\ <>Q) requires P before Q', () => {
     const [zero, two] = [inStates(0), inStates(2)];
     expect(shown(line(weak(a, b)), eventually(and(zero, eventually(two))))).toBe('holds');
     expect(shown(line(weak(a, b)), eventually(and(two, eventually(zero))))).toBe('0 -a-> 1 -b-> 2 ...');
   });
-  it('needs a cycle through several conditions', () => {
+  it('a counterexample may need a cycle through several conditions', () => {
     const star = toy(
       [1, 2, 3].flatMap((leaf): ToyEdge[] => [
         [0, leaf - 1, leaf],
@@ -292,7 +295,7 @@ describe('combinations', () => {
 });
 
 describe('fairness', () => {
-  it('is satisfied by a step that another one takes too', () => {
+  it('fairness is satisfied by another step that makes the same change', () => {
     // The same change of state by an unfair step and by a fair one.
     const parallel = toy(
       [
@@ -304,8 +307,8 @@ describe('fairness', () => {
     );
     expect(shown(parallel, not(always(eventually(inStates(1)))))).toMatch(/^0 -.-> 1 -c-> \(0\)$/);
   });
-  it('looks for a fair cycle inside a component that is unfair as a whole', () => {
-    // Strong fairness of c makes cycles through 1 leave the component; 0 <-> 2 goes on.
+  it('a fair cycle is found inside an unfair component', () => {
+    // Strong fairness of c forces cycles through 1 out of the component, but 0 <-> 2 remains.
     const inner = toy(
       [
         [0, a, 1],
@@ -318,7 +321,7 @@ describe('fairness', () => {
     );
     expect(shown(inner, eventually(inStates(3)))).toBe('0 -b-> 2 -b-> (0)');
   });
-  it('of forty processes is kept apart', () => {
+  it('forty fairness conditions are tracked separately', () => {
     const processes = Array.from({ length: 40 }, (_, process) => process);
     const hub = {
       stateCount: 41,
@@ -336,7 +339,7 @@ describe('fairness', () => {
       expect(verdictOn({ ...hub, fairness }, visited).kind).toBe('violated');
     }
   });
-  it('as an assumed formula does what fairness of steps does', () => {
+  it('fairness as an assumed formula is equivalent to step fairness', () => {
     const strongC = or(always(eventually(diamond([0, 2]))), not(always(eventually(inStates(0)))));
     const model = { ...exit(weak(a, b)), assumedFormulas: [strongC] };
     expect(shown(model, eventually(inStates(2)))).toBe('holds');
@@ -345,8 +348,8 @@ describe('fairness', () => {
 });
 
 describe('many conjuncts', () => {
-  it('that are assumed cost no more than what happens', () => {
-    // A ring in which state n asks for n + 1: each of the assumptions is met by going round.
+  it('many assumed conjuncts do not blow up the automaton', () => {
+    // A ring in which state n must lead to n + 1. Going round satisfies every assumption.
     const size = 24;
     const states = Array.from({ length: size }, (_, state) => state);
     const ring: Toy = {

@@ -29,8 +29,8 @@ function normal(formula: Formula): string {
 
 describe('a formula as a term', () => {
   it.each([
-    ['negations stand at leaves', not(leadsTo(p, q)), 'eventually((p & always(~q)))'],
-    ['repeated operators are one', always(always(eventually(eventually(p)))), 'recurs(p)'],
+    ['negations move to the leaves', not(leadsTo(p, q)), 'eventually((p & always(~q)))'],
+    ['repeated operators collapse', always(always(eventually(eventually(p)))), 'recurs(p)'],
     ['[]<>[]p is <>[]p', always(eventually(always(p))), 'persists(p)'],
     ['<>[]<>p is []<>p', eventually(always(eventually(p))), 'recurs(p)'],
     ['[] of a conjunction keeps one []', and(always(p), always(q)), 'always((p & q))'],
@@ -50,7 +50,7 @@ describe('a formula as a term', () => {
       'recurs((~p | q))',
     ],
     ['contradictions are FALSE', and(eventually(p), not(eventually(p))), 'false'],
-    ['what is always so is TRUE', implies(leadsTo(p, q), leadsTo(p, q)), 'true'],
+    ['a tautology becomes TRUE', implies(leadsTo(p, q), leadsTo(p, q)), 'true'],
     ['p <=> p is TRUE', equivalent(p, p), 'true'],
   ] as const)('%s', (_, formula, expected) => {
     // The order of operands that are not propositional does not matter.
@@ -58,7 +58,7 @@ describe('a formula as a term', () => {
     expect(parts(normal(formula))).toBe(parts(expected));
   });
 
-  it('keeps the order of predicates, for one may guard the next', () => {
+  it('predicates keep their order, because one may guard the next', () => {
     expect(normal(implies(p, or(q, r)))).toBe('(~p | q | r)');
     expect(normal(not(implies(p, or(q, r))))).toBe('(p & ~q & ~r)');
   });
@@ -79,23 +79,23 @@ describe('branches', () => {
   }
   const often = (each: Formula): Formula => always(eventually(each));
 
-  it('need no initial state where only what happens in the end matters', () => {
+  it('a prefix-independent branch may start in any state', () => {
     expect(branches(often(p))).toEqual(['anywhere, recurs p']);
     expect(branches(not(leadsTo(p, q)))).toEqual(['anywhere, (p & always(~q))']);
     expect(branches(always(p))).toEqual(['initially, always(p)']);
     expect(branches(and(eventually(p), always(q)))[0]).toMatch(/^initially/);
   });
 
-  it('have implications between limits as pairs', () => {
+  it('an implication between limits becomes a Streett pair', () => {
     expect(branches(implies(often(p), often(q)))).toEqual(['anywhere, p -> q']);
   });
 
-  it('are as many as there are ways', () => {
+  it('each disjunct becomes a branch', () => {
     expect(branches(or(often(p), always(q)))).toHaveLength(2);
     expect(branches(and(or(often(p), always(q)), or(often(q), always(r))))).toHaveLength(4);
   });
 
-  it('are left to the automaton where they would be too many', () => {
+  it('disjuncts beyond the branch limit are left to the automaton', () => {
     expect(branches(and(or(often(p), always(q)), or(often(q), always(r))), 0)).toHaveLength(1);
   });
 });

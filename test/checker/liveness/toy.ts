@@ -3,7 +3,7 @@ import type { Formula, StepFairness, TemporalProperty } from '../../../checker/m
 import type { StateGraph } from '../../../checker/search/state-graph.ts';
 import { NO_PARENT, OUTSIDE } from '../../../checker/search/state-graph.ts';
 
-/** An edge of a toy graph: from, step, to. `undefined`: to a state that a constraint cuts off. */
+/** An edge of a toy graph. `to` is undefined if a constraint cuts it off. */
 export type ToyEdge = readonly [from: number, step: number, to: number | undefined];
 
 export interface Toy {
@@ -18,7 +18,7 @@ export interface Toy {
 
 const span = { source: 0, start: 0, end: 0 } as unknown as TemporalProperty['span'];
 
-/** A state of a toy is its number. */
+/** Builds the state graph of a toy. Each state holds only its own number. */
 export function toyGraph(toy: Toy): StateGraph {
   const firstEdge = new Uint32Array(toy.stateCount);
   const edgeCount = new Uint32Array(toy.stateCount);

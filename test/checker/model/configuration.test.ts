@@ -9,35 +9,35 @@ const head = 'CONSTANTS N, M, Op(_)\nDouble(a) == 2 * a\nThree == 3';
 const spec = pluscal('variable x = 0; begin l: x := Op(N) + M;', '', head);
 
 describe('constants', () => {
-  test('have values, or stand for definitions', () => {
+  test('a constant takes a value or is replaced by a definition', () => {
     const model = modelOf({ spec, config: 'CONSTANTS N = 1 M <- Three Op <- Double' });
     expect(finalValuesOf(model, 'x')).toEqual(['5']);
   });
 
-  test('without a value are reported all at once', () => {
+  test('all unassigned constants are reported together', () => {
     expect(problemsOf({ spec, config: 'CONSTANT M = 1' })).toEqual([
       'MP210: Constants have no value: N, Op.',
     ]);
   });
 
-  test('that do not exist are reported with what was meant', () => {
+  test('an unknown constant is reported with a suggestion', () => {
     const [first] = problemsOf({ spec, config: 'CONSTANTS N = 1 M = 2 Op <- Duoble' });
     expect(first).toBe('MP201: The spec has no constant or definition Duoble.');
   });
 
-  test('must have as many parameters as what stands for them', () => {
+  test('a replacement must have the same arity', () => {
     expect(problemsOf({ spec, config: 'CONSTANTS N <- Double M = 2 Op <- Double' })[0]).toMatch(/^MP202/);
     expect(problemsOf({ spec, config: 'CONSTANTS N = 1 M = 2 Op = 3' })[0]).toMatch(/^MP110/);
   });
 
-  test('of the command line come instead of those of the file', () => {
+  test('command-line constants override the file', () => {
     const config = 'CONSTANTS N = 1 M = 2 Op <- Double';
     expect(finalValuesOf(modelOf({ spec, config, overrides: { constants: ['N = 10'] } }), 'x')).toEqual([
       '22',
     ]);
   });
 
-  test('definitions can be given other values and stand for others, standard ones too', () => {
+  test('definitions can be overridden, including standard ones', () => {
     const text = pluscal(
       'variable x = 0; begin l: with n \\in Nat do x := n + Three; end with;',
       '',
@@ -47,14 +47,14 @@ describe('constants', () => {
     expect(finalValuesOf(model, 'x')).toEqual(['100', '101']);
   });
 
-  test('a replacement may hold in one module only', () => {
+  test('a replacement can be limited to one module', () => {
     const modules = { Deep: '---- MODULE Deep ----\nEXTENDS Naturals\nK == 1\nInner == K\n====' };
     const text = `---- MODULE Spec ----\nEXTENDS Deep\nTen == 10\n(* --algorithm A\nvariable x = 0; begin l: x := K + 100 * Inner;\nend algorithm; *)\n====`;
     const model = modelOf({ spec: text, modules, config: 'CONSTANT K <- [Deep] Ten' });
     expect(finalValuesOf(model, 'x')).toEqual(['1001']);
   });
 
-  test('a replacement in a module holds in its instances, and in nested modules', () => {
+  test('a replacement in a module applies to its instances and nested modules', () => {
     const modules = {
       Plan: '---- MODULE Plan ----\nEXTENDS Integers\nCONSTANT K\nDays == 1\nTwice(n) == n\nAll == Twice(Days) + K - K\n====',
     };
@@ -72,7 +72,7 @@ describe('constants', () => {
     );
   });
 
-  test('a constant given in another module only has no value elsewhere', () => {
+  test('a constant assigned for one module has no value elsewhere', () => {
     const modules = { Deep: '---- MODULE Deep ----\nEXTENDS Naturals\nCONSTANT K\nMore == K + 1\n====' };
     const text = `---- MODULE Spec ----\nEXTENDS Deep\nCONSTANT N\nTen == 10\n(* --algorithm A\nvariable x = 0; begin l: x := N + K + More;\nend algorithm; *)\n====`;
     expect(problemsOf({ spec: text, modules, config: 'CONSTANTS K = 1 N = [Deep] 2' })[0]).toBe(
@@ -82,7 +82,7 @@ describe('constants', () => {
     expect(finalValuesOf(modelOf({ spec: text, modules, config }), 'x')).toEqual(['22']);
   });
 
-  test('that the spec does not have are passed over with a warning, unless the command line gives them', () => {
+  test('an unknown constant is a warning in the file and an error on the command line', () => {
     const text = pluscal('begin l: skip;');
     expect(modelOf({ spec: text, config: 'CONSTANTS green = green Coats = 3' }).name).toBe('Spec');
     expect(problemsOf({ spec: text, config: '', overrides: { constants: ['Coats = 3'] } })[0]).toMatch(
@@ -91,7 +91,7 @@ describe('constants', () => {
     expect(problemsOf({ spec: text, config: 'CONSTANT Coats <- Spec' })[0]).toMatch(/^MP201/);
   });
 
-  test('defaultInitValue may be declared, as TLC wants it', () => {
+  test('defaultInitValue may be declared, as TLC requires', () => {
     const text = pluscal('variable x; begin l: x := 1;');
     expect(
       valuesOf(modelOf({ spec: text, config: 'CONSTANT defaultInitValue = defaultInitValue' }), 'x'),
@@ -99,7 +99,7 @@ describe('constants', () => {
     expect(problemsOf({ spec: text, config: 'CONSTANT defaultInitValue = 3' })[0]).toMatch(/^MP110/);
   });
 
-  test('problems of constants and of names are told together', () => {
+  test('errors in constants and names are reported together', () => {
     expect(problemsOf({ spec, config: 'CONSTANT M = 1\nINVARIANT Nothing' })).toHaveLength(2);
   });
 });
@@ -130,17 +130,17 @@ describe('a name of the wrong kind', () => {
     ['PROPERTY Ends\nINVARIENT Low', 'INVARIANT'],
     ['INVARIANT Low\nCHECK_DEADLOK FALSE', 'CHECK_DEADLOCK'],
     ['PROPERTY Ends\ninvariant Low', 'INVARIANT'],
-  ])('%j gets a remedy that works: %s', (config, remedy) => {
+  ])('%j gets a hint that works: %s', (config, remedy) => {
     expect(hintOf(config)).toContain(remedy);
   });
 
-  test('on the command line gets an option as its remedy', () => {
+  test('the hint for a command-line name suggests an option', () => {
     expect(hintOf('', { invariants: ["x' > x"] })).toContain("--prop '[][x' > x]_vars'");
   });
 });
 
 describe('an MC module', () => {
-  test('extends the module with the algorithm and adds to it', () => {
+  test('an MC module can extend the module with the algorithm', () => {
     const modules = {
       Base: `---- MODULE Base ----\nEXTENDS Naturals\nCONSTANT N\n(* --algorithm A\nvariable x = 0; begin l: while x < N do x := x + 1; end while;\nend algorithm; *)\n====`,
     };
@@ -157,7 +157,7 @@ describe('an MC module', () => {
 describe('constraints, views and symmetry', () => {
   const counter = 'variable x = 0, y = 0; begin l: while x < 10 do x := x + 1; y := y + 2; end while;';
 
-  test('a state outside of a constraint is not expanded, and checked all the same', () => {
+  test('a state outside a constraint is checked but not expanded', () => {
     const model = modelOf({
       spec: pluscal(counter, 'Low == x < 3\nNever == x # 3'),
       config: 'CONSTRAINT Low\nINVARIANT Never',
@@ -165,7 +165,7 @@ describe('constraints, views and symmetry', () => {
     expect(explore(model)).toMatchObject({ distinct: 3, violated: 'Never' });
   });
 
-  test('a step outside of an action constraint is not taken', () => {
+  test('a step outside an action constraint is not taken', () => {
     const model = modelOf({
       spec: pluscal(counter, "Small == x' < 5"),
       config: 'ACTION_CONSTRAINT Small\nCHECK_DEADLOCK FALSE',
@@ -173,7 +173,7 @@ describe('constraints, views and symmetry', () => {
     expect(explore(model).distinct).toBe(5);
   });
 
-  test('states with one view are one state', () => {
+  test('states with the same view are merged', () => {
     const model = modelOf({
       spec: pluscal(counter, 'Parity == x % 2'),
       config: 'VIEW Parity\nCHECK_DEADLOCK FALSE',
@@ -187,14 +187,14 @@ describe('constraints, views and symmetry', () => {
     'CONSTANT P',
   );
 
-  test('symmetry identifies states with exchanged processes', () => {
+  test('symmetry merges states that permute processes', () => {
     const all = explore(modelOf({ spec: processes, config: 'CONSTANT P = {a, b, c}' }));
     const some = explore(modelOf({ spec: processes, config: 'CONSTANT P = {a, b, c}\nSYMMETRY Sym' }));
     expect(all.distinct).toBe(27);
     expect(some.distinct).toBe(10);
   });
 
-  test('what is no symmetry is reported', () => {
+  test('an invalid symmetry set is reported', () => {
     expect(problemsOf({ spec: processes, config: 'CONSTANT P = {a, b}\nSYMMETRY Bad' })[0]).toMatch(
       /^MP110: .* no permutation/,
     );
@@ -205,7 +205,7 @@ describe('constraints, views and symmetry', () => {
 });
 
 describe('assumptions', () => {
-  test('the first that is not TRUE is found', () => {
+  test('the first assumption that is not TRUE is reported', () => {
     const model = modelOf({
       spec: pluscal('begin l: skip;', '', 'CONSTANT N\nASSUME N > 0\nASSUME N > 5'),
       config: 'CONSTANT N = 3',
@@ -215,8 +215,8 @@ describe('assumptions', () => {
   });
 });
 
-describe('what a model tells besides', () => {
-  test('the choices of a step are found again', () => {
+describe('model introspection', () => {
+  test('the choices of a step can be recovered', () => {
     const model = modelOf({
       spec: pluscal(
         'variable x = 0; begin l: with a \\in 1..3 do either x := a; or x := 10 * a; end either; end with;',
@@ -242,7 +242,7 @@ describe('what a model tells besides', () => {
     expect(() => model.traceExpression('<>(x = 1)')).toThrow(/temporal/);
   });
 
-  test('slots, variables and steps are those of pcal.trans', () => {
+  test('slots, variables and steps match pcal.trans', () => {
     const model = modelOf({
       spec: pluscal(
         'variable x = 1; procedure P() begin q: return; end procedure; process p \\in 1..2 variable v = 0; begin l: call P(); end process;',
@@ -257,7 +257,7 @@ describe('what a model tells besides', () => {
     ]); // prettier-ignore
   });
 
-  test('a configuration to begin with names constants, invariants and properties', () => {
+  test('a starter configuration lists constants, invariants and properties', () => {
     const source = new Source(
       'Spec.tla',
       pluscal(

@@ -6,7 +6,7 @@ const countdown =
   'variable x = 3; fair process p \\in {1, 2} begin l: while x > 0 do x := x - 1; end while; end process;';
 const tick = 'variable x = 0; begin l: while TRUE do x := (x + 1) % 4; end while;';
 
-/** The formula in one line, leaves by their text. */
+/** Prints a formula on one line, using the source text of its leaves. */
 function shape(formula: Formula): string {
   switch (formula.kind) {
     case 'constant':
@@ -33,7 +33,7 @@ const property = (after: string, algorithm = countdown): string => {
   return shape(model.properties[0]?.formula as Formula);
 };
 
-/** The pairs of states that the steps of a model make. */
+/** All transitions of a model, as pairs of states. */
 function pairsOf(model: Model): readonly (readonly [State, State])[] {
   return explore(model).states.flatMap((state) => {
     const pairs: (readonly [State, State])[] = [];
@@ -42,7 +42,7 @@ function pairsOf(model: Model): readonly (readonly [State, State])[] {
   });
 }
 
-/** Whether the first leaf about steps holds of all steps. */
+/** True if the first action leaf holds on every step. */
 function holdsOfSteps(after: string, algorithm = tick): boolean {
   const model = modelOf({ spec: pluscal(algorithm, after), config: 'PROPERTY Prop' });
   const formula = model.properties[0]?.formula;
@@ -58,7 +58,7 @@ describe('properties', () => {
     );
   });
 
-  test('definitions are unfolded as far as they are about behaviours', () => {
+  test('only temporal definitions are unfolded', () => {
     expect(property('Low == x < 2\nSoon(P) == <>P\nProp == Soon(Low)')).toBe('<>(Low)');
   });
 
@@ -67,7 +67,7 @@ describe('properties', () => {
     expect(property('Prop == \\E <<a, b>> \\in {<<1, 2>>} : [](x = a + b)')).toBe('([](x = a + b))');
   });
 
-  test('each element of an expanded quantifier is meant by its own leaves', () => {
+  test('each leaf of an expanded quantifier binds its own element', () => {
     const model = modelOf({
       spec: pluscal(countdown, 'Prop == \\A v \\in 0..1 : <>(x = v)'),
       config: 'PROPERTY Prop',
@@ -101,18 +101,18 @@ describe('properties', () => {
     expect(holdsOfSteps(after, countdown)).toBe(true);
   });
 
-  test('UNCHANGED looks through tuples and definitions', () => {
+  test('UNCHANGED unfolds tuples and definitions', () => {
     expect(holdsOfSteps('all == <<x, pc>>\nProp == [][~UNCHANGED all]_vars')).toBe(true);
     expect(holdsOfSteps('Prop == [][UNCHANGED <<pc>>]_vars')).toBe(true);
   });
 
-  test('the actions that pcal.trans defines hold of their steps', () => {
+  test('the actions that pcal.trans defines hold on their steps', () => {
     expect(holdsOfSteps('Prop == [][\\E i \\in {1, 2} : l(i)]_vars', countdown)).toBe(true);
     expect(holdsOfSteps('Prop == [][p(1)]_vars', countdown)).toBe(false);
     expect(holdsOfSteps('Prop == [][Next]_vars', countdown)).toBe(true);
   });
 
-  test('ENABLED says whether there is such a step', () => {
+  test('ENABLED is true if the step is possible', () => {
     const after = 'Inv == (ENABLED p(1)) <=> pc[1] # "Done"\nStuck == ENABLED <<Next>>_vars';
     const model = modelOf({ spec: pluscal(countdown, after), config: 'INVARIANT Inv' });
     expect(explore(model).violated).toBeUndefined();
@@ -121,12 +121,12 @@ describe('properties', () => {
     );
   });
 
-  test('Termination is a property without being defined', () => {
+  test('Termination is predefined', () => {
     const model = modelOf({ spec: pluscal(countdown), config: 'PROPERTY Termination' });
     expect(shape(model.properties[0]?.formula as Formula)).toBe('<>(Termination)');
   });
 
-  test('Init holds of initial states only', () => {
+  test('Init holds only in initial states', () => {
     const model = modelOf({ spec: pluscal(countdown, 'Inv == x = 3 => Init'), config: 'INVARIANT Inv' });
     expect(explore(model).violated).toBeUndefined();
   });
@@ -146,7 +146,7 @@ describe('formulas of the wrong kind are reported', () => {
     ],
     ['an unknown name', '', 'INVARIANT Nothing', /^MP201: Nothing is not defined/],
     ['an operator with parameters', 'Inv(a) == x = a', 'INVARIANT Inv', /^MP202/],
-    ['a view about steps', "V == x'", 'VIEW V', /^MP211: V is about steps/],
+    ['a view with primes', "V == x'", 'VIEW V', /^MP211: V is about steps/],
     [
       'a specification without steps',
       'Only == Init',
@@ -178,11 +178,11 @@ describe('specifications', () => {
   const two = (fairness: string, label = 'b:'): string =>
     `variable x = 0; ${fairness} process p \\in {1, 2} begin a: skip; ${label} skip; end process;`;
 
-  test('a fair process is weakly fair, each for itself', () => {
+  test('each fair process has its own weak fairness condition', () => {
     expect(fairnessOf(two('fair'))).toEqual(['WF a0 b0', 'WF a1 b1']);
   });
 
-  test('a label marked - is left out, one marked + is strongly fair besides', () => {
+  test('a label marked - is excluded from fairness, and one marked + adds strong fairness', () => {
     expect(fairnessOf(two('fair', 'b:-'))).toEqual(['WF a0', 'WF a1']);
     expect(fairnessOf(two('fair', 'b:+'))).toEqual(['WF a0 b0', 'SF b0', 'WF a1 b1', 'SF b1']);
   });
@@ -195,7 +195,7 @@ describe('specifications', () => {
     expect(fairnessOf(two(''))).toEqual([]);
   });
 
-  test('a specification of the user adds fairness of steps to what it names', () => {
+  test('a user-defined specification can add step fairness', () => {
     const after = 'Mine == Init /\\ [][Next]_vars /\\ \\A i \\in {1, 2} : WF_vars(p(i)) /\\ SF_vars(b(i))';
     expect(fairnessOf(two(''), after, 'SPECIFICATION Mine')).toEqual([
       'WF a0 b0',
@@ -205,7 +205,7 @@ describe('specifications', () => {
     ]);
   });
 
-  test('fairness in the form of pcal.trans is fairness of steps', () => {
+  test('fairness written as pcal.trans writes it becomes step fairness', () => {
     const after = 'Mine == Spec /\\ WF_vars((pc[1] # "a") /\\ p(1))';
     expect(fairnessOf(two(''), after, 'SPECIFICATION Mine')).toEqual(['WF b0']);
   });
@@ -219,7 +219,7 @@ describe('specifications', () => {
     expect(model.assumedFormulas).toHaveLength(1);
   });
 
-  test('what a specification says besides restricts initial states and steps', () => {
+  test('extra conjuncts of a specification restrict initial states and steps', () => {
     const spec = pluscal(
       'variable x \\in 1..3; process p = 1 begin l: x := x + 1; end process; process q = 2 begin m: x := x * 2; end process;',
       "Mine == Init /\\ x > 1 /\\ [][Next /\\ x' < 6]_vars",

@@ -30,7 +30,7 @@ const violated = all.filter(
 const modelFor = ({ spec, cfg }: Expected): ReturnType<typeof modelOf> =>
   modelOf({ spec: read(spec), config: read(cfg) });
 
-describe('the states of a model are those that TLC finds', () => {
+describe('a model has the same states as in TLC', () => {
   test.each(explored.map((expected) => [expected.cfg, expected] as const))('%s', (_, expected) => {
     const { distinct, depth, initial, violated: found } = explore(modelFor(expected));
     expect({ distinct, depth, initial }).toEqual({
@@ -46,7 +46,7 @@ describe('the states of a model are those that TLC finds', () => {
   });
 });
 
-describe('what TLC finds wrong is found', () => {
+describe('a model has the same violations as in TLC', () => {
   const cases = violated.filter(({ cfg }) => !cfg.includes('QuorumRegister') && !cfg.includes('_hasty'));
   test.each(cases.map((expected) => [expected.cfg, expected] as const))('%s', (_, expected) => {
     const model = modelFor(expected);

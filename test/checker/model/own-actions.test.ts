@@ -11,24 +11,24 @@ Up == x < 3 /\\ x' = x + 1 /\\ UNCHANGED pc
 Zero == <>(x = 0)
 AtLeastOne == x > 0`;
 
-describe('fairness of actions of the user', () => {
-  it('makes happen what it asks for', async () => {
+describe('fairness of user-defined actions', () => {
+  it('a fair action eventually happens', async () => {
     const spec = pluscal(countdown, `${actions}\nMine == Init /\\ [][Next \\/ Down]_vars /\\ WF_vars(Down)`);
     expect((await checked(spec, 'SPECIFICATION Mine\nPROPERTY Zero')).result).toBe('ok');
   });
 
-  it('is needed: without it nothing need happen', async () => {
+  it('without fairness an action may never happen', async () => {
     const spec = pluscal(countdown, `${actions}\nMine == Init /\\ [][Next \\/ Down]_vars`);
     const { result, trace } = await checked(spec, 'SPECIFICATION Mine\nPROPERTY Zero');
     expect([result, trace?.end?.kind]).toEqual(['property', 'stuttering']);
   });
 
-  it('is about steps that are one with it, whoever takes them', async () => {
+  it('any step that satisfies the action counts, whichever process takes it', async () => {
     const spec = pluscal(countdown, `${actions}\nMine == Init /\\ [][Next]_vars /\\ WF_vars(Down)`);
     expect((await checked(spec, 'SPECIFICATION Mine\nPROPERTY Zero')).result).toBe('ok');
   });
 
-  it('weak, does not hurry what is disabled again and again', async () => {
+  it('weak fairness does not force an action that is repeatedly disabled', async () => {
     const both = (fairness: string): string =>
       pluscal(
         'variable x = 3; process p = 1 begin l: await FALSE; end process;',
@@ -42,21 +42,21 @@ Mine == Init /\\ [][Hop \\/ Leave]_vars /\\ ${fairness}_vars(Leave) /\\ WF_vars(
   });
 });
 
-describe('fairness where the specification leaves out steps of the algorithm', () => {
+describe('fairness when the specification excludes algorithm steps', () => {
   const withNext = (next: string, fairness: string): string =>
     pluscal(countdown, `${actions}\nMine == Init /\\ [][${next}]_vars /\\ ${fairness}`);
 
   it.each([
-    { what: 'by what they lead to', spec: withNext("Next /\\ x' > 1", 'WF_vars(Next)') },
-    { what: 'by who takes them', spec: withNext("p(1) /\\ x' > 1", 'WF_vars(p(2))') },
+    { what: 'excluded by successor', spec: withNext("Next /\\ x' > 1", 'WF_vars(Next)') },
+    { what: 'excluded by process', spec: withNext("p(1) /\\ x' > 1", 'WF_vars(p(2))') },
     { what: 'which Spec is fair to', spec: withNext("p(2) /\\ x' > 1", '(\\A i \\in 1..2 : WF_vars(p(i)))') },
-  ])('asks for steps that cannot be taken: no behaviour is fair ($what)', async ({ spec }) => {
+  ])('no behaviour is fair if fairness requires excluded steps ($what)', async ({ spec }) => {
     const { result, notes } = await checked(spec, 'SPECIFICATION Mine\nPROPERTY Zero\nCHECK_DEADLOCK FALSE');
     expect(result).toBe('incomplete');
     expect(notes.join()).toContain('no behaviour satisfies the fairness');
   });
 
-  it('holds where they are disabled in the end', async () => {
+  it('fairness holds if the excluded steps are eventually disabled', async () => {
     const spec = withNext('p(1)', 'WF_vars(p(1)) /\\ WF_vars(p(2))');
     const config = 'SPECIFICATION Mine\nPROPERTY Zero\nCHECK_DEADLOCK FALSE';
     expect((await checked(spec, config)).result).toBe('incomplete');
@@ -67,8 +67,8 @@ describe('fairness where the specification leaves out steps of the algorithm', (
   });
 });
 
-describe('a step of the specification’s own', () => {
-  it('may begin anew, by the Init of the algorithm with a prime', async () => {
+describe('a user-defined step', () => {
+  it('a primed Init restarts the algorithm', async () => {
     const again = pluscal(
       'variable x \\in {1, 2}; begin l: x := 0;',
       "Again == x = 0 /\\ Init'\nMine == Init /\\ x = 1 /\\ [][Next \\/ Again]_vars\nLow == x < 2",
@@ -82,7 +82,7 @@ describe('a step of the specification’s own', () => {
     ]);
   });
 
-  it('may be enabled where an initial state fits, and leads to no other', async () => {
+  it('a primed Init leads only to matching initial states', async () => {
     const again = pluscal(
       'variable x \\in {1, 2}; begin l: x := 0;',
       "Again == x = 0 /\\ x' = 2 /\\ Init'\nNever == x' = 3 /\\ Init'\nMine == Init /\\ x = 1 /\\ [][Next \\/ Again]_vars\nFits == x = 0 => ENABLED Again /\\ ~ENABLED Never",
@@ -93,7 +93,7 @@ describe('a step of the specification’s own', () => {
 
   const spec = pluscal(countdown, `${actions}\nMine == Init /\\ [][Next \\/ Down]_vars`);
 
-  it('is shown by its name', async () => {
+  it('a trace shows a user-defined step by name', async () => {
     const { trace, coverage } = await checked(
       spec
         .replace('AtLeastOne == x > 0', 'AtLeastOne == x > 0 \\/ pc[1] = "Done"')
@@ -110,13 +110,13 @@ describe('a step of the specification’s own', () => {
     ]);
   });
 
-  it('has no row of its own where it consists of labels', async () => {
+  it('an action made of labels has no coverage row of its own', async () => {
     const alone = pluscal(countdown, "Mine == Init /\\ [][(l(1) /\\ x' > 0) \\/ p(2)]_vars");
     const report = await checked(alone, 'SPECIFICATION Mine\nCHECK_DEADLOCK FALSE');
     expect(reportToJson(report).coverage.map(({ label }) => label)).toEqual(['l', 'l']);
   });
 
-  it('that cannot be evaluated is named', async () => {
+  it('an evaluation error names the action', async () => {
     const failing = pluscal(
       countdown,
       'Bad == x = "a" /\\ x\' = 1 /\\ UNCHANGED pc\nMine == Init /\\ [][Next \\/ Bad]_vars',
@@ -127,23 +127,23 @@ describe('a step of the specification’s own', () => {
   });
 });
 
-describe('an algorithm that has ended, under a Next of the user', () => {
+describe('a terminated algorithm under a user-defined Next', () => {
   const ended = pluscal(
     'variable x = 0; begin l: x := 1;',
     'Leave == pc = "l" /\\ x\' = 1 /\\ pc\' = "Done"\nMore == Next \\/ (x = 7 /\\ UNCHANGED vars)\nEnds == <>(x = 1)',
   );
 
-  it('is in a deadlock where that has no step', async () => {
+  it('termination is a deadlock if Next has no step', async () => {
     const { result, depth } = await checked(ended, 'INIT Init\nNEXT Leave');
     expect([result, depth]).toEqual(['deadlock', 2]);
   });
 
-  it('stutters where the Next of the algorithm is a part of it', async () => {
+  it("termination stutters if Next includes the algorithm's Next", async () => {
     expect((await checked(ended, 'INIT Init\nNEXT More')).result).toBe('ok');
   });
 });
 
-describe('another name of a variable', () => {
+describe('an alias of a variable', () => {
   const inner = "---- MODULE Up ----\nEXTENDS Naturals\nVARIABLE v\nUp == v < 2 /\\ v' = v + 1\n====";
   const units = `L(a) == INSTANCE Up WITH v <- a
 Same == x
@@ -153,12 +153,12 @@ Can == ENABLED L(x)!Up <=> x < 2
 Two == <>(x = 2)`;
   const spec = pluscal('variable x = 0; begin l: await FALSE;', units, inner);
 
-  it('by the parameter of an instance is primed as the variable is', async () => {
+  it('priming an instance parameter primes the variable', async () => {
     const config = 'SPECIFICATION Fair\nINVARIANT Can\nPROPERTY Two\nCHECK_DEADLOCK FALSE';
     expect(await checked(spec, config)).toMatchObject({ result: 'ok', distinct: 3 });
   });
 
-  it('by a definition is, too', async () => {
+  it('priming a definition primes the variable', async () => {
     const report = await checked(spec, 'INIT Init\nNEXT Set');
     expect(report).toMatchObject({ result: 'ok', distinct: 2 });
   });

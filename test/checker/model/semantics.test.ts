@@ -11,16 +11,16 @@ const initialValues = (spec: string, variable: string): readonly string[] => {
 };
 
 describe('initial states', () => {
-  test('every combination of elements is one, and later sets may depend on earlier variables', () => {
+  test('every combination of elements is an initial state, and sets may depend on earlier variables', () => {
     const spec = pluscal('variables x \\in 1..3, y \\in 1..x; begin l: skip;');
     expect(initialValues(spec, 'y')).toEqual(['1', '1', '2', '1', '2', '3']);
   });
 
-  test('an empty set gives none', () => {
+  test('an empty set gives no initial state', () => {
     expect(explore(modelOf({ spec: pluscal('variables x \\in {}; begin l: skip;') })).initial).toBe(0);
   });
 
-  test('each process chooses its own', () => {
+  test('each process chooses its own initial values', () => {
     const spec = pluscal('process p \\in 1..2 variables v \\in {0, 1}; begin l: skip; end process;');
     expect(initialValues(spec, 'v')).toEqual(['<<0, 0>>', '<<0, 1>>', '<<1, 0>>', '<<1, 1>>']);
   });
@@ -36,7 +36,7 @@ describe('initial states', () => {
     expect(initialValues(pluscal('variable x; begin l: skip;'), 'x')).toEqual(['defaultInitValue']);
   });
 
-  test('pc is a string without processes, and else a function on ProcSet', () => {
+  test('pc is a function on ProcSet, or a string without processes', () => {
     expect(initialValues(pluscal('begin l: skip;'), 'pc')).toEqual(['"l"']);
     const two = pluscal(
       'process a = "x" begin l: skip; end process; process b = "y" begin m: skip; end process;',
@@ -44,7 +44,7 @@ describe('initial states', () => {
     expect(initialValues(two, 'pc')).toEqual(['[x |-> "l", y |-> "m"]']);
   });
 
-  test('the local of a process with one identity is no function', () => {
+  test('a local of a single process is not a function', () => {
     const spec = pluscal('process a = 7 variable v = 3; begin l: skip; end process;');
     expect(initialValues(spec, 'v')).toEqual(['3']);
   });
@@ -59,7 +59,7 @@ describe('initial states', () => {
 });
 
 describe('steps', () => {
-  test('assignments made at once swap', () => {
+  test('simultaneous assignments can swap variables', () => {
     expect(
       finalValuesOf(modelOf({ spec: pluscal('variables x = 1, y = 2; begin l: x := y || y := x;') }), 'x'),
     ).toEqual(['2']);
@@ -70,19 +70,19 @@ describe('steps', () => {
     expect(finalValuesOf(modelOf({ spec }), 'y')).toEqual(['6']);
   });
 
-  test('an operator of define speaks of the state in which the step began', () => {
+  test('an operator from define reads the state at the start of the step', () => {
     const spec = pluscal('variables x = 1, y = 0; define Seen == x end define; begin l: x := 5; y := Seen;');
     expect(finalValuesOf(modelOf({ spec }), 'y')).toEqual(['1']);
   });
 
-  test('every branch and every element is tried, and a blocked combination is no step', () => {
+  test('every branch and element is tried, and blocked combinations have no successor', () => {
     const spec = pluscal(
       'variable x = 0; begin l: with a \\in 1..4, b \\in 1..a do await a + b = 5; either x := a; or x := 10 * b; end either; end with;',
     );
     expect(finalValuesOf(modelOf({ spec }), 'x')).toEqual(['10', '20', '3', '4']);
   });
 
-  test('a step whose await fails after a write leaves nothing behind', () => {
+  test('a failed await discards the earlier writes of its step', () => {
     const spec = pluscal(
       'variables x = 0, y = 0; process p \\in 1..2 begin l: x := x + self; await x # 1; m: y := x; end process;',
     );
@@ -90,19 +90,19 @@ describe('steps', () => {
     expect(valuesOf(model, 'x')).toEqual(['0', '2', '3']);
   });
 
-  test('a while loop that ends goes on in the same step', () => {
+  test('the statements after a while loop run in the step that exits it', () => {
     const spec = pluscal('variable x = 0; begin l: while x < 2 do x := x + 1; end while; x := 10;');
     expect(explore(modelOf({ spec })).distinct).toBe(4);
   });
 
-  test('a function that is computed on demand keeps the values of its step', () => {
+  test('a lazy function captures the values of its step', () => {
     const spec = pluscal(
       'variables n = 2, f = 0, g = 0; begin l: f := [i \\in 1..n |-> i + n]; n := 7; m: g := f[2];',
     );
     expect(finalValuesOf(modelOf({ spec }), 'g')).toEqual(['4']);
   });
 
-  test('two processes of one identity are an error', () => {
+  test('two processes with the same id are an error', () => {
     const spec = pluscal(
       'variable seen = 0; process p \\in 1..2 variable v = self * 10; begin l: skip; end process; process q = 2 begin m: seen := v; end process;',
     );
@@ -129,7 +129,7 @@ describe('steps', () => {
     expect(explore(modelOf({ spec: pluscal('begin l: print "x";') })).distinct).toBe(2);
   });
 
-  test('a failed assertion tells the step', () => {
+  test('a failed assertion names its step', () => {
     const model = modelOf({ spec: pluscal('begin l: skip; m: assert 1 = 2;') });
     expect(() => explore(model)).toThrow(StepFailure);
     try {
@@ -139,7 +139,7 @@ describe('steps', () => {
     }
   });
 
-  test('termination is no deadlock, and waiting for ever is', () => {
+  test('blocking for ever is a deadlock, but termination is not', () => {
     expect(explore(modelOf({ spec: pluscal('begin l: skip;') })).violated).toBeUndefined();
     expect(explore(modelOf({ spec: pluscal('begin l: await FALSE;') })).violated).toBe('deadlock');
   });
@@ -179,7 +179,7 @@ describe('procedures', () => {
     expect(finalValuesOf(model, 'm')).toEqual(['defaultInitValue']);
   });
 
-  test('initial values of locals may read what the caller passes by reference, and have none before a call', () => {
+  test('local initialisers may read reference arguments, and have no value before a call', () => {
     const spec = mpcal(`procedure Down(ref counter) variables now = counter, twice = 2 * now; {
         d: if (now > 0) { counter := now - 1; call Down(ref counter); return; };
         e: counter := twice + 7; return;
@@ -211,7 +211,7 @@ describe('instances of archetypes', () => {
     expect(finalValuesOf(model, 'n')).toEqual(['<<0, 0, 0>>']);
   });
 
-  test('two parameters mapped to one variable stay apart', () => {
+  test('two parameters mapped to one variable remain distinct', () => {
     const spec = mpcal(`
       mapping macro Plus { read { yield $variable + 100; } write { yield $value; } }
       archetype A(ref a, ref b) { l: a := b; }
@@ -245,7 +245,7 @@ describe('instances of archetypes', () => {
     expect(finalValuesOf(model, 'x')).toEqual(['{11}', '{12}', '{1}', '{2}', '{}']);
   });
 
-  test('an expression given to a reference is a local of the process', () => {
+  test('an expression passed by reference becomes a local of the process', () => {
     const spec = mpcal(`
       archetype A(ref n) { l: n := n + 1; }
       process (P \\in 1..2) == instance A(P * 10);
@@ -270,7 +270,7 @@ describe('instances of archetypes', () => {
     expect(finalValuesOf(model, 'queues')).toEqual(['<<<<>>, <<>>>>']);
   });
 
-  test('a procedure changes what its reference parameter stands for, a local of the caller too', () => {
+  test('a procedure writes through its reference parameter, even to a local of the caller', () => {
     const spec = mpcal(`
       procedure Add(ref to, n) { a: to := to + n; return; }
       procedure Outer(ref g) variables mine = 1; { o: call Add(ref mine, 5); p: g := g + mine; return; }
@@ -281,7 +281,7 @@ describe('instances of archetypes', () => {
     expect(finalValuesOf(modelOf({ spec }), 'total')).toEqual(['214']);
   });
 
-  test('under recursion a reference stands for the variable of the activation that made it', () => {
+  test('under recursion a reference points into the frame that created it', () => {
     const spec = mpcal(`
       procedure Down(ref up, n) variables mine = 0;
       {
@@ -297,7 +297,7 @@ describe('instances of archetypes', () => {
   });
 });
 
-describe('values that are infinite', () => {
+describe('infinite values', () => {
   test.each([
     { value: '{k \\in Nat : k > 3}', message: 'Attempted to enumerate {x \\in Nat :' },
     {
@@ -305,7 +305,7 @@ describe('values that are infinite', () => {
       message: 'Attempted to tell the function [x \\in Nat |-> ...] from others',
     },
     { value: '<<1, {k \\in Nat : k > 3}>>', message: 'Attempted to enumerate {x \\in Nat :' },
-  ])('cannot be those of variables: $value', ({ value, message }) => {
+  ])('a variable cannot hold $value', ({ value, message }) => {
     const model = modelOf({ spec: pluscal(`variable f = {}; begin a: f := ${value}; b: skip;`) });
     const failures: string[] = [];
     model.initialStates((state) => {

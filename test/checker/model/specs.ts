@@ -12,7 +12,7 @@ export interface SpecTexts {
   readonly overrides?: ModelOverrides;
 }
 
-/** Builds a model and answers it with everything that was reported. */
+/** Builds a model and returns it with all diagnostics. */
 export function build({ spec, config = 'SPECIFICATION Spec', modules = {}, overrides = {} }: SpecTexts): {
   readonly model: Model | undefined;
   readonly diagnostics: readonly Diagnostic[];
@@ -37,7 +37,7 @@ export function modelOf(texts: SpecTexts): Model {
   return model;
 }
 
-/** What is wrong, as `code at text: message`. */
+/** The diagnostics, as `code at text: message`. */
 export function problemsOf(texts: SpecTexts): readonly string[] {
   const { model, diagnostics } = build(texts);
   const errors = diagnostics.filter(({ severity }) => severity === 'error');
@@ -73,7 +73,7 @@ export interface NaiveResult {
   readonly distinct: number;
   readonly depth: number;
   readonly initial: number;
-  /** The first thing found wrong, in breadth-first order. */
+  /** The first violation in breadth-first order. */
   readonly violated: string | undefined;
   readonly states: readonly State[];
 }
@@ -84,7 +84,10 @@ function fingerprintText(model: Model, state: State): string {
   return `${print.high} ${print.low}`;
 }
 
-/** The plainest breadth-first search: states told apart by fingerprint, everything kept. Violations do not stop it; errors are thrown. */
+/**
+ * A minimal breadth-first search that keeps every state, keyed by fingerprint. It continues after violations and throws
+ * errors.
+ */
 export function explore(model: Model): NaiveResult {
   const seen = new Set<string>();
   const states: State[] = [];

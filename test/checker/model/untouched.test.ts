@@ -45,7 +45,7 @@ CONSTANT Given <- GivenBy
 INVARIANTS OfX OfY OfBoth OfN OfF OfPc OfGiven OfNone OfEnabled
 PROPERTIES Stays Moves Anything Always`;
 
-/** By label, the names of the predicates that its step leaves alone. */
+/** Maps each label to the predicates that its step leaves untouched. */
 function untouchedByLabel(model: Model): Readonly<Record<string, readonly string[]>> {
   const { always, actions } = safetyChecksOf(model);
   const found: Record<string, readonly string[]> = {};
@@ -63,8 +63,8 @@ function untouchedByLabel(model: Model): Readonly<Record<string, readonly string
   return found;
 }
 
-describe('the predicates that a step leaves alone', () => {
-  it('are those that read nothing it writes, through definitions, arguments and constants that stand for them', () => {
+describe('untouched predicates', () => {
+  it('a predicate is untouched if the step writes nothing that it reads, even indirectly', () => {
     expect(untouchedByLabel(modelOf({ spec, config }))).toEqual({
       a: ['OfY', 'OfN', 'OfF', 'OfNone', 'Always'],
       b: ['OfX', 'OfN', 'OfF', 'OfGiven', 'OfNone', 'Always', 'Stays', 'Always'],
@@ -73,13 +73,13 @@ describe('the predicates that a step leaves alone', () => {
     });
   });
 
-  it('exclude one that uses an impure operator', () => {
+  it('a predicate with an impure operator is never untouched', () => {
     const noisy = spec.replace('OfNone == 1 + 1 = 2', 'OfNone == TLCGet("level") > 0');
     for (const names of Object.values(untouchedByLabel(modelOf({ spec: noisy, config }))))
       expect(names).not.toContain('OfNone');
   });
 
-  it('are none of an initial state, and none after the successors', () => {
+  it('no predicate is untouched in an initial state or after the expansion', () => {
     const model = modelOf({ spec, config });
     const untouched = (): boolean => model.invariants.some(({ isUntouched }) => isUntouched?.() === true);
     const initial: State[] = [];

@@ -5,7 +5,7 @@ import { Source } from '../../../compiler/index.ts';
 import { checked } from '../checked.ts';
 import { mpcal, pluscal, problemsOf } from './specs.ts';
 
-/** Two processes that add and double; `log` is what each of their steps does besides. */
+/** Two processes that add and double. Each step also runs the statement `log`. */
 function counting(log: string, variables = '', fair = ''): string {
   return `variables n = 0${variables};
 ${fair} process p \\in 1..2
@@ -20,7 +20,7 @@ const inside = pluscal(
   'Short == Len(h) < 4\nSeen == [](Len(h) = 4 => n > 3)\nAll == <>(Len(h) = 4)\nView == <<h, pc>>\nFirst == Len(h) > 0 => h[1] = 0',
 );
 const algorithm = pluscal(counting('')).replace('MODULE Spec', 'MODULE Alg');
-/** A root module that extends that of the algorithm. */
+/** A root module that extends the algorithm's module. */
 const outside = (units: string): string => `---- MODULE Spec ----
 EXTENDS Alg
 VARIABLE h
@@ -43,14 +43,14 @@ function figures({ result, initial, distinct, generated, depth }: CheckReport): 
   return [result, initial, distinct, generated, depth];
 }
 
-describe('a variable beside the algorithm', () => {
+describe('an extra variable, declared outside the algorithm', () => {
   it.each([
     ['an invariant', 'INVARIANT First'],
     ['a view', 'VIEW View'],
     ['a safety property', 'PROPERTY Seen'],
     ['a violated invariant', 'INVARIANT Short'],
     ['a property that needs fairness', 'PROPERTY All'],
-  ])('gives as many states as one in it: %s', async (_, config) => {
+  ])('an extra variable gives as many states as an algorithm variable: %s', async (_, config) => {
     const within = await checked(inside, `SPECIFICATION Spec\n${config}`);
     const report = await beside(`SPECIFICATION MCSpec\n${config}`);
     expect(figures(report)).toEqual(figures(within));
@@ -62,14 +62,14 @@ describe('a variable beside the algorithm', () => {
   it.each([
     ['depth-first', { order: 'depth-first' }],
     ['by two threads', { workers: 2 }],
-  ] as const)('is searched %s as well', async (_, options) => {
+  ] as const)('a spec with an extra variable can be searched %s', async (_, options) => {
     const within = await checked(inside, 'SPECIFICATION Spec\nPROPERTY Seen', options);
     const report = await beside('SPECIFICATION MCSpec\nPROPERTY Seen', '', options);
     expect([report.result, report.distinct]).toEqual([within.result, within.distinct]);
     expect(report.workers).toBe(within.workers);
   });
 
-  it('is under SYMMETRY what another variable is', async () => {
+  it('SYMMETRY applies to an extra variable', async () => {
     const set = 'process p \\in Ps';
     const of = (text: string): string =>
       text
@@ -86,14 +86,14 @@ describe('a variable beside the algorithm', () => {
     expect([report.initial, report.distinct]).toEqual([within.initial, within.distinct]);
   });
 
-  it('is shown in traces, last of all, with what each step makes of it', async () => {
+  it('traces list an extra variable last, with its changes', async () => {
     const { trace } = await beside('SPECIFICATION MCSpec\nINVARIANT Short');
     expect(trace?.variables).toEqual(['n', 'pc', 'h']);
     expect(trace && renderTrace(trace)).toContain('State 2: p(1) at a');
     expect(trace && renderTrace(trace)).toContain('h: <<>> -> <<0>>');
   });
 
-  it('is read by expressions shown with a trace, and by an ALIAS', async () => {
+  it('trace expressions and ALIAS can read an extra variable', async () => {
     const { trace } = await beside(
       'SPECIFICATION MCSpec\nINVARIANT Short\nALIAS Al',
       'Al == [m |-> Len(h)]',
@@ -105,7 +105,7 @@ describe('a variable beside the algorithm', () => {
     expect(trace && renderTrace(trace)).toContain('m: 0 -> 1');
   });
 
-  it('may be declared in the module of the algorithm, whose steps and define section may read it', async () => {
+  it('steps and define can read an extra variable of the same module', async () => {
     const spec = pluscal(
       'variable n = 0; define Small == h < 2 end define; begin l: while h < 3 do await Small \\/ n > 1; n := n + 1; end while;',
       'Mine == Init /\\ h = 0\nStep == Next /\\ h\' = n\nEnd == pc = "Done" => h \\in {3, 4}',
@@ -116,7 +116,7 @@ describe('a variable beside the algorithm', () => {
     expect(report).toMatchObject({ result: 'ok', initial: 1, distinct: 6 });
   });
 
-  it('may have several initial values and several next ones', async () => {
+  it('an extra variable may have several initial and next values', async () => {
     const spec = pluscal(
       'variable n = 0; begin l: n := 1;',
       "Mine == h \\in {1, 2} /\\ Init\nStep == l /\\ h' \\in h..3",
@@ -126,7 +126,7 @@ describe('a variable beside the algorithm', () => {
     expect([report.initial, report.distinct]).toEqual([2, 2 + 3]);
   });
 
-  it('may be said otherwise by each alternative, and by UNCHANGED', async () => {
+  it('each disjunct may assign an extra variable or leave it UNCHANGED', async () => {
     const spec = pluscal(
       counting(''),
       `Mine == Init /\\ h = 0
@@ -145,7 +145,7 @@ process two = 2 begin c: n := n + 1; h := IF h = 0 THEN 0 ELSE 2; d: n := n * 2;
     expect([report.result, report.distinct]).toEqual(['ok', same.distinct]);
   });
 
-  it('is a part of what makes states differ, though the algorithm does nothing', async () => {
+  it('states that differ only in an extra variable are distinct', async () => {
     const spec = pluscal(
       'variable n = 0; begin l: await FALSE;',
       "Mine == Init /\\ h = 0\nTick == h < 5 /\\ h' = h + 1 /\\ UNCHANGED vars",
@@ -154,7 +154,7 @@ process two = 2 begin c: n := n + 1; h := IF h = 0 THEN 0 ELSE 2; d: n := n * 2;
     expect((await checked(spec, 'INIT Mine\nNEXT Tick\nCHECK_DEADLOCK FALSE')).distinct).toBe(6);
   });
 
-  it('may go on changing when the algorithm has terminated', async () => {
+  it('an extra variable may keep changing after termination', async () => {
     const spec = pluscal(
       'variable n = 0; begin l: n := 1;',
       "Mine == Init /\\ h = 0\nStep == Next /\\ h' = IF h < 3 THEN h + 1 ELSE h\nLow == h < 3",
@@ -169,7 +169,7 @@ process two = 2 begin c: n := n + 1; h := IF h = 0 THEN 0 ELSE 2; d: n := n * 2;
     ]);
   });
 
-  it('may forbid steps, to a deadlock', async () => {
+  it('an extra variable can disable steps and cause a deadlock', async () => {
     const spec = pluscal(
       counting(''),
       "Mine == Init /\\ h = 0\nStep == Next /\\ h < 2 /\\ h' = h + 1",
@@ -179,7 +179,7 @@ process two = 2 begin c: n := n + 1; h := IF h = 0 THEN 0 ELSE 2; d: n := n * 2;
     expect([result, depth]).toEqual(['deadlock', 3]);
   });
 
-  it('is no part of vars', async () => {
+  it('vars excludes an extra variable', async () => {
     const units = `Quiet == [][FALSE]_vars
 Tick == UNCHANGED vars /\\ h' = Append(h, 1)
 Ticks == MCInit /\\ [][Len(h) < 3 /\\ Tick]_<<vars, h>>
@@ -190,7 +190,7 @@ Still == [][FALSE]_h`;
     expect((await beside(`${config} Still`, units)).result).toBe('property');
   });
 
-  it('is walked through by simulation', async () => {
+  it('simulation supports an extra variable', async () => {
     const { value } = prepareModel({
       source: new Source('Spec.tla', outside('')),
       findModule: () => new Source('Alg.tla', algorithm),
@@ -201,7 +201,7 @@ Still == [][FALSE]_h`;
     expect([result, trace?.states.at(-1)?.values.size]).toEqual(['invariant', 3]);
   });
 
-  it('belongs to Modular PlusCal as well', async () => {
+  it('Modular PlusCal supports an extra variable', async () => {
     const spec = mpcal(
       'archetype A(ref x) { a: x := x + 1; b: x := x * 2; }\nvariables n = 0;\nprocess (P = 1) == instance A(ref n);',
       'Mine == Init /\\ h = 0\nStep == Next /\\ h\' = n\nBehind == pc[1] = "b" => h = 0',
@@ -213,14 +213,14 @@ Still == [][FALSE]_h`;
   });
 });
 
-describe('fairness with a variable beside the algorithm', () => {
-  it('of the whole next step makes all happen', async () => {
+describe('fairness with an extra variable', () => {
+  it('fairness of the whole next-state action ensures progress', async () => {
     const fair = 'Fair == MCSpec /\\ WF_<<vars, h>>(MCNext)';
     expect((await beside('SPECIFICATION Fair\nPROPERTY All', fair)).result).toBe('ok');
     expect((await beside('SPECIFICATION MCSpec\nPROPERTY All', fair)).result).toBe('property');
   });
 
-  it('of labels, and that of the algorithm, is what it is without the variable', async () => {
+  it('an extra variable does not affect the fairness of labels or the algorithm', async () => {
     const labels = 'Fair == MCSpec /\\ \\A q \\in 1..2 : WF_vars(a(q)) /\\ WF_vars(b(q))';
     expect((await beside('SPECIFICATION Fair\nPROPERTY All', labels)).result).toBe('ok');
     const one = 'Fair == MCSpec /\\ \\A q \\in 1..2 : WF_vars(a(q))';
@@ -232,8 +232,8 @@ describe('fairness with a variable beside the algorithm', () => {
     expect((await checked(outside(own), config, { modules: { Alg: algorithm } })).result).toBe('property');
   });
 
-  it('asks for what the variable forbids: then there is no behaviour that does it', async () => {
-    // a(q) stays enabled, but the specification takes no step any more: nothing is fair.
+  it('no behaviour is fair if the variable forbids a required step', async () => {
+    // a(q) stays enabled, but the specification allows no further step, so no behaviour is fair.
     const blocked = `Blocked == MCInit /\\ [][Len(h) < 1 /\\ MCNext]_<<vars, h>> /\\ WF_vars(Next)
 Never == [](Len(h) = 0)`;
     const { result } = await beside('SPECIFICATION Blocked\nPROPERTY All\nCHECK_DEADLOCK FALSE', blocked);
@@ -242,18 +242,18 @@ Never == [](Len(h) = 0)`;
 });
 
 describe('a specification of several formulas', () => {
-  it('has the steps that fit them all: of the algorithm, of what is beside it, and of both', async () => {
+  it("a step may change the algorithm's variables, the extra ones, or both", async () => {
     const spec = pluscal(
       'variable n = 0; begin l: n := 1;',
       "Both == Spec /\\ h = 0 /\\ [][h < 2 /\\ h' = h + 1]_h",
       'VARIABLE h',
     );
-    // n and pc have two values together, h three: each change alone or both at once.
+    // n and pc together have two values, and h has three. They change separately or together.
     const report = await checked(spec, 'SPECIFICATION Both\nCHECK_DEADLOCK FALSE');
     expect([report.initial, report.distinct]).toEqual([1, 6]);
   });
 
-  it('refines another over the variable', async () => {
+  it('refinement over an extra variable can be checked', async () => {
     const clock = `---- MODULE Clock ----
 EXTENDS Naturals
 VARIABLE t
@@ -268,14 +268,14 @@ Spec == t = 0 /\\ [][t' = t + 1]_t
   });
 });
 
-describe('a variable beside the algorithm that nothing gives a value', () => {
+describe('an unassigned extra variable', () => {
   const free = pluscal(
     'variable n = 0; begin l: n := 1;',
     'Mine == Init /\\ h = 0\nSome == Init /\\ (n = 1 => h = 0)',
     'VARIABLE h',
   );
 
-  it('is told of the text where no initial state says it', () => {
+  it('a variable that the initial predicate never mentions gets a diagnostic', () => {
     const expected =
       'MP211: Nothing says what h may be in the initial states: VARIABLE declares it beside the algorithm, which says nothing of it.';
     expect(problemsOf({ spec: free })).toEqual([expected]);
@@ -283,7 +283,7 @@ describe('a variable beside the algorithm that nothing gives a value', () => {
     expect(problemsOf({ spec: free, config: 'INIT Init\nNEXT Next' })).toEqual([expected]);
   });
 
-  it('fails where an initial state does not say it', async () => {
+  it('an initial state that leaves the variable unassigned is an error', async () => {
     const { result, message } = await checked(free, 'INIT Some\nNEXT Next');
     expect(result).toBe('error');
     expect(message).toContain(
@@ -291,7 +291,7 @@ describe('a variable beside the algorithm that nothing gives a value', () => {
     );
   });
 
-  it('fails where a step does not say it', async () => {
+  it('a step that leaves the variable unassigned is an error', async () => {
     const { result, message } = await checked(free, 'INIT Mine\nNEXT Next');
     expect(result).toBe('error');
     expect(message).toContain(
@@ -299,7 +299,7 @@ describe('a variable beside the algorithm that nothing gives a value', () => {
     );
   });
 
-  it('cannot decide what the algorithm begins with', () => {
+  it("the algorithm's initial values cannot read an extra variable", () => {
     const spec = pluscal(
       'variables n = Twice, m = 1; process p \\in 1..h begin l: n := m; end process;',
       'Mine == h = 1 /\\ Init',
@@ -311,7 +311,7 @@ describe('a variable beside the algorithm that nothing gives a value', () => {
     ]);
   });
 
-  it('cannot be given to an archetype by reference', () => {
+  it('an extra variable cannot be passed to an archetype by reference', () => {
     const spec = mpcal('archetype A(ref x) { a: x := 1; }\nprocess (P = 1) == instance A(ref h);').replace(
       '(*',
       'VARIABLE h\n(*',

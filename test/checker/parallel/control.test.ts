@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Control, newControlMemory } from '../../../checker/parallel/control.ts';
 
-describe('the control of a search', () => {
-  it('lets a worker wait for what it was promised when the search is stopped, so that it is not lost', () => {
+describe('worker synchronisation', () => {
+  it('a worker still receives promised states after a stop', () => {
     const memory = newControlMemory(2);
     const [giver, receiver] = [new Control(memory, 0), new Control(memory, 1)];
     giver.join();
@@ -15,7 +15,7 @@ describe('the control of a search', () => {
     expect(receiver.waitFor(awaited, 0)).toBe('take');
   });
 
-  it('ends the wait of a worker that was promised nothing when the search is stopped', () => {
+  it('a stop wakes a worker that was promised nothing', () => {
     const memory = newControlMemory(2);
     const [other, waiting] = [new Control(memory, 0), new Control(memory, 1)];
     other.join();

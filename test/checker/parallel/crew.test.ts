@@ -25,8 +25,8 @@ function textsOf(algorithmText: string, modules: Readonly<Record<string, string>
 
 const bounds = { Bounds: '---- MODULE Bounds ----\nMost == 4\n====' };
 
-describe('threads that are started before the model is made', () => {
-  it('take part in the search', async () => {
+describe('a crew of threads started before the model is built', () => {
+  it('the crew joins the search', async () => {
     const texts = textsOf(algorithm, bounds);
     const crew = startCrew(texts, 2);
     try {
@@ -34,7 +34,7 @@ describe('threads that are started before the model is made', () => {
       if (value === undefined) throw new Error('no model');
       const { report } = await checkModel(value, { workers: 2, crew });
       expect(report).toMatchObject({ result: 'ok', distinct: 36, workers: 2 });
-      // They belong to that search.
+      // The search has taken the threads.
       expect(crew?.take(value.recipe, 2)).toBeUndefined();
     } finally {
       await crew?.end();
@@ -54,7 +54,7 @@ describe('threads that are started before the model is made', () => {
       workers: 2,
     },
     { what: 'by more workers', texts: textsOf(algorithm, bounds), workers: 3 },
-  ])('are not used for a search $what', async ({ texts, workers }) => {
+  ])('the crew is not used for a search $what', async ({ texts, workers }) => {
     const crew = startCrew(textsOf(algorithm, bounds), 2);
     try {
       const { value } = prepareModel(texts);
@@ -65,7 +65,7 @@ describe('threads that are started before the model is made', () => {
     }
   });
 
-  it('are none where one thread searches, or where modules cannot be read', () => {
+  it('no crew starts for one worker or for unreadable modules', () => {
     const texts = textsOf(algorithm, bounds);
     expect(startCrew(texts, 1)).toBeUndefined();
     const findModule = (): never => {
@@ -75,8 +75,8 @@ describe('threads that are started before the model is made', () => {
   });
 });
 
-describe('the modules that a text may use', () => {
-  it('are all that can be found by the names behind EXTENDS and INSTANCE, of them too', () => {
+describe('modulesNamed', () => {
+  it('EXTENDS and INSTANCE are followed transitively', () => {
     const modules: Readonly<Record<string, string>> = {
       A: 'EXTENDS Naturals,\n B',
       B: 'I(x) == INSTANCE C WITH y <- x',

@@ -12,8 +12,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-describe('a store of blocks in a file', () => {
-  it('gives every block back as it was, also from places that were used before', () => {
+describe('FileBlockStore', () => {
+  it('blocks are read back unchanged, even from reused space', () => {
     const store = new FileBlockStore(directory, 'test');
     const block = (length: number, fill: number) => new Uint8Array(length).fill(fill);
     const first = store.write(block(1000, 1));
@@ -29,21 +29,21 @@ describe('a store of blocks in a file', () => {
     store.close();
   });
 
-  it('leaves no file behind', () => {
+  it('the store leaves no file behind', () => {
     const store = new FileBlockStore(directory, 'test');
     store.write(new Uint8Array(10));
     store.close();
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  it('lets a search end as it does in memory', () => {
+  it('spilling does not change the outcome of a search', () => {
     const store = new FileBlockStore(directory, 'test');
     const spill = { store, memoryIsShort: () => true, blockLength: 20 };
     expect(search(toyModel(lattice(4, 6)), { spill })).toEqual(search(toyModel(lattice(4, 6))));
     store.close();
   });
 
-  it('says where states cannot be kept', () => {
+  it('a storage error names the path', () => {
     const file = join(directory, 'file');
     writeFileSync(file, '');
     expect(() => new FileBlockStore(join(file, 'below'), 'test')).toThrow(BlockStoreFailure);

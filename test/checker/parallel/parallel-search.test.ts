@@ -13,8 +13,8 @@ function inParallel(workers: number, ...toy: [string, ...number[]]): Promise<Sea
   return parallelSearch(namedToyModel(toy), toyRecipe(...toy), options, supervision);
 }
 
-describe('a search by several threads', () => {
-  it.each([1, 3])('counts what one thread counts, with %i workers', async (workers) => {
+describe('a parallel search', () => {
+  it.each([1, 3])('%i workers get the same counts as one thread', async (workers) => {
     const { verdict, statistics } = await inParallel(workers, 'lattice', 5, 6);
     const alone = search(namedToyModel(['lattice', 5, 6])).statistics;
     expect(verdict).toEqual({ kind: 'ok' });
@@ -45,7 +45,7 @@ describe('a search by several threads', () => {
     expect(verdict.path.states).toHaveLength(6);
   });
 
-  it('says nothing is established without initial states', async () => {
+  it('is incomplete without initial states', async () => {
     expect((await inParallel(2, 'counter', 5, 1)).verdict).toEqual({
       kind: 'incomplete',
       reason: 'constrained-away',
@@ -56,7 +56,7 @@ describe('a search by several threads', () => {
     });
   });
 
-  it('says what the obvious search says about random graphs', async () => {
+  it('matches the reference search on random graphs', async () => {
     for (let seed = 1; seed <= 2; seed++) {
       const toy: [string, ...number[]] = ['random', seed, 300, 3, 0.001];
       const expected = referenceSearch(randomGraph(seed, 300, 3, 0.001));
@@ -74,7 +74,7 @@ describe('a search by several threads', () => {
     }
   });
 
-  it('counts the same whenever the other threads join', async () => {
+  it('gets the same counts no matter when threads join', async () => {
     const toy: [string, ...number[]] = ['lattice', 5, 7];
     const options = { workers: 2, aloneMilliseconds: 0 };
     const outcome = await parallelSearch(namedToyModel(toy), toyRecipe(...toy), options, supervision);
@@ -83,14 +83,14 @@ describe('a search by several threads', () => {
     expect(outcome.statistics).toMatchObject({ distinct, generated, depth });
   });
 
-  it('needs no other threads if it is done before they are started', async () => {
+  it('starts no threads if it finishes quickly', async () => {
     const model = namedToyModel(['lattice', 3, 3]);
     const options = { workers: 3, aloneMilliseconds: Infinity };
     const { verdict } = await parallelSearch(model, toyRecipe('nothing of this name'), options, supervision);
     expect(verdict).toEqual({ kind: 'ok' });
   });
 
-  it('grows the set of visited states while several threads use it', async () => {
+  it('grows the visited set while several threads use it', async () => {
     const { statistics } = await inParallel(3, 'lattice', 6, 5);
     expect(statistics.distinct).toBe(6 ** 6);
   });
@@ -99,7 +99,7 @@ describe('a search by several threads', () => {
     await expect(inParallel(2, 'broken', 5)).rejects.toThrow('a defect');
   });
 
-  it('fails with the error of a worker that cannot make its model', async () => {
+  it('fails with the error of a worker that cannot build its model', async () => {
     const model = namedToyModel(['lattice', 5, 6]);
     const options = { workers: 2, waitsForAll: true };
     const running = parallelSearch(model, toyRecipe('nothing of this name'), options, supervision);
@@ -120,7 +120,7 @@ describe('a search by several threads', () => {
     expect((failure as WorkerFailure).isForeseen).toBe(false);
   });
 
-  it('tells that a worker had not enough memory from a defect', async () => {
+  it('distinguishes a worker running out of memory from a bug', async () => {
     const model = namedToyModel(['lattice', 6, 30]);
     const options = { workers: 2, waitsForAll: true };
     const failure: unknown = await parallelSearch(
@@ -133,7 +133,7 @@ describe('a search by several threads', () => {
     expect((failure as WorkerFailure).isForeseen).toBe(true);
   });
 
-  it('ends when it is asked to, and tells how far it came', async () => {
+  it('stops on request and reports its progress', async () => {
     const toy: [string, ...number[]] = ['lattice', 6, 30];
     let reports = 0;
     const { verdict, statistics } = await parallelSearch(
@@ -153,7 +153,7 @@ describe('a search by several threads', () => {
     expect(statistics.distinct).toBeGreaterThan(0);
   });
 
-  it('looks at the clock after few states where states have many successors', async () => {
+  it('checks the clock more often when states have many successors', async () => {
     const width = 1000;
     let readings = 0;
     const options = { workers: 2, aloneMilliseconds: Infinity };

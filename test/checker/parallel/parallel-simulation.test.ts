@@ -6,8 +6,8 @@ import { namedToyModel, toyRecipe } from '../toy-models.ts';
 
 const supervision = { now: () => performance.now(), pause: () => sleep(2) };
 
-describe('a simulation by several threads', () => {
-  it('finds what one thread finds', async () => {
+describe('a parallel simulation', () => {
+  it('finds the same violation as one thread', async () => {
     const options = { walks: 2000, depth: 12, seed: 11 };
     const alone = simulate(namedToyModel(['dieHard']), options);
     const together = await parallelSimulation(
@@ -21,7 +21,7 @@ describe('a simulation by several threads', () => {
     expect(together.verdict).toEqual(alone.verdict);
   });
 
-  it('makes the same walks as one thread', async () => {
+  it('runs the same walks as one thread', async () => {
     const options = { walks: 40, depth: 20, seed: 2 };
     const alone = simulate(namedToyModel(['lattice', 3, 9]), options);
     const together = await parallelSimulation(
@@ -33,7 +33,7 @@ describe('a simulation by several threads', () => {
     expect(together).toEqual(alone);
   });
 
-  it('fails with the error of a worker that fails', async () => {
+  it('propagates the error of a failed worker', async () => {
     const failure: unknown = await parallelSimulation(
       namedToyModel(['broken', 3]),
       toyRecipe('broken', 3),
@@ -44,7 +44,7 @@ describe('a simulation by several threads', () => {
     expect(String(failure)).toContain('a defect');
   });
 
-  it('ends when it is asked to', async () => {
+  it('stops on request', async () => {
     const { verdict } = await parallelSimulation(
       namedToyModel(['lattice', 3, 9]),
       toyRecipe('lattice', 3, 9),

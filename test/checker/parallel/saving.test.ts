@@ -53,8 +53,8 @@ function storeInMemory(): BlockStore {
 }
 
 /**
- * What several workers have after so many turns, saved; undefined if they have come to an end before. They take turns in one thread, in an order
- * that the seed decides, so that every run is the same.
+ * Runs several workers for a number of turns and saves the search. Returns undefined if they finish first. They take
+ * turns on one thread, in a seeded order, so the run is deterministic.
  */
 async function interrupted(
   toy: ToyName,
@@ -86,7 +86,7 @@ async function interrupted(
           spill: undefined,
           channels: own,
         },
-        // Some keep what waits elsewhere.
+        // Odd seeds spill the frontier.
         seed % 2 === 0 ? undefined : { store: storeInMemory(), memoryIsShort: () => true, blockLength: 4 },
       ),
   );
@@ -140,7 +140,7 @@ function endedByOne(toy: ToyName, saved: Pieces): SearchOutcome {
   return resumed.outcome();
 }
 
-/** Several, of which all but the first are never started: numbers have gaps all the same. */
+/** Resumes with several workers, of which only the first starts. State ids still have gaps. */
 function endedByMany(toy: ToyName, saved: Pieces, workers: number): Promise<SearchOutcome> {
   return parallelSearch(
     namedToyModel(toy),
@@ -154,7 +154,7 @@ function endedByMany(toy: ToyName, saved: Pieces, workers: number): Promise<Sear
   );
 }
 
-/** What does not depend on the order in which the states of a level were expanded. */
+/** The results that do not depend on the expansion order within a level. */
 function figuresOf({ verdict, statistics }: SearchOutcome): unknown {
   if ('path' in verdict) return { kind: verdict.kind, length: verdict.path.states.length };
   const { distinct, generated, depth, initial, coverage, collisionProbability } = statistics;
@@ -171,8 +171,8 @@ const toys: readonly ToyName[] = [
   ['random', 11, 400, 3, 0.003],
 ];
 
-describe('a search that several workers made and that was saved', () => {
-  it.each(toys)('ends as if nothing had been, whoever goes on with it: %s %j', async (...name) => {
+describe('checkpoints of a parallel search', () => {
+  it.each(toys)('any number of workers resumes to the same outcome: %s %j', async (...name) => {
     const toy = name as unknown as ToyName;
     const expected = figuresOf(search(namedToyModel(toy)));
     let interruptions = 0;
@@ -187,7 +187,7 @@ describe('a search that several workers made and that was saved', () => {
     expect(interruptions).toBeGreaterThan(0);
   });
 
-  it('can be saved again and again, by any number of workers', async () => {
+  it('a search can be saved repeatedly, by any number of workers', async () => {
     const toy: ToyName = ['lattice', 4, 5];
     const expected = figuresOf(search(namedToyModel(toy)));
     for (let seed = 1; seed <= 6; seed++) {
@@ -204,7 +204,7 @@ describe('a search that several workers made and that was saved', () => {
     }
   });
 
-  it('knows the way from the initial state over numbers of both searches', async () => {
+  it('a counterexample spans states from before and after the checkpoint', async () => {
     const saved = await interrupted(['dieHard'], 3, 12, 5);
     if (saved === undefined) throw new Error('it was not saved');
     const { verdict } = await endedByMany(['dieHard'], saved, 2);
@@ -212,7 +212,7 @@ describe('a search that several workers made and that was saved', () => {
     expect(verdict.path.states[6]).toEqual([3, 4]);
   });
 
-  it('gives states numbers without gaps', async () => {
+  it('saved state ids are contiguous', async () => {
     const saved = await interrupted(['lattice', 4, 5], 3, 60, 3);
     if (saved === undefined) throw new Error('it was not saved');
     const visited = new FingerprintSet();
@@ -226,7 +226,7 @@ describe('a search that several workers made and that was saved', () => {
     );
   });
 
-  it('is refused when a part of it is missing', async () => {
+  it('a truncated checkpoint is rejected', async () => {
     const toy: ToyName = ['lattice', 4, 5];
     const saved = await interrupted(toy, 2, 40, 1);
     if (saved === undefined) throw new Error('it was not saved');
@@ -234,7 +234,7 @@ describe('a search that several workers made and that was saved', () => {
       await expect(endedByMany(toy, saved.slice(0, count), 2)).rejects.toThrow(DamagedCheckpoint);
   });
 
-  it('is refused for another text or kind of search', async () => {
+  it('a checkpoint of a different spec or search mode is rejected', async () => {
     const toy: ToyName = ['lattice', 4, 5];
     const saved = await interrupted(toy, 2, 40, 1);
     if (saved === undefined) throw new Error('it was not saved');
@@ -253,8 +253,8 @@ describe('a search that several workers made and that was saved', () => {
   });
 });
 
-describe('a search by several threads', () => {
-  it('is saved with what all threads have, and goes on in several', async () => {
+describe('checkpoints with real threads', () => {
+  it('the states of all threads are saved and resumed in parallel', async () => {
     const toy = ['lattice', 5, 6] as const;
     const model = namedToyModel(toy);
     let saved: Uint8Array[] = [];
@@ -278,7 +278,7 @@ describe('a search by several threads', () => {
             },
           },
         },
-        // Time passes with every look at the clock, so that the stop is asked for at every slice.
+        // The clock advances on every read, so every slice checks for a stop.
         {
           now: () => (reports += 1) * 100,
           pause: () => new Promise((resolve) => setImmediate(resolve)),

@@ -13,7 +13,7 @@ const saveAfter = (states: number, options: SearchOptions = {}, toy = cube): Uin
 
 describe('a saved search', () => {
   it.each([{}, { order: 'depth-first' }, { order: 'depth-first', maximumDepth: 30 }] as const)(
-    'goes on to the same end: %j',
+    'a resumed search has the same outcome as an uninterrupted one: %j',
     (options) => {
       const expected = search(toyModel(cube), options);
       for (const states of [1, 100, 2000]) {
@@ -25,24 +25,24 @@ describe('a saved search', () => {
     },
   );
 
-  it('still knows the way from the initial state', () => {
+  it('a resumed search rebuilds a counterexample from the initial state', () => {
     const resumed = new Search(toyModel(dieHard));
     resumed.resume(saveAfter(5, {}, dieHard)[Symbol.iterator](), 'the text');
     while (!resumed.advance(Infinity));
     expect(resumed.outcome()).toEqual(search(toyModel(dieHard)));
   });
 
-  it('is refused for another text', () => {
+  it('a checkpoint of a different spec is rejected', () => {
     const other = new Search(toyModel(cube));
     expect(() => other.resume(saveAfter(10)[Symbol.iterator](), 'another text')).toThrow(CheckpointMismatch);
   });
 
-  it('is refused by a search in another order', () => {
+  it('a checkpoint of a different search order is rejected', () => {
     const other = new Search(toyModel(cube), { order: 'depth-first' });
     expect(() => other.resume(saveAfter(10)[Symbol.iterator](), 'the text')).toThrow(CheckpointMismatch);
   });
 
-  it('is refused when a part of it is missing', () => {
+  it('a truncated checkpoint is rejected', () => {
     const pieces = saveAfter(100);
     for (let count = 0; count < pieces.length; count++) {
       const resumed = new Search(toyModel(cube));

@@ -10,7 +10,7 @@ const word = fc.oneof(
 );
 
 describe('a fingerprint set', () => {
-  it('holds what was inserted, whatever its size, and finds the number of each', () => {
+  it('keeps every fingerprint and its number as it grows', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(word, word), { maxLength: 600 }),
@@ -38,7 +38,7 @@ describe('a fingerprint set', () => {
     );
   });
 
-  it('gives its fingerprints in order', () => {
+  it('visits its fingerprints in order', () => {
     const random = seededRandom(5);
     const set = new FingerprintSet();
     const keys = Array.from({ length: 30_000 }, () => ({

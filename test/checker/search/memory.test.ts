@@ -6,8 +6,8 @@ import { GraphBuilder } from '../../../checker/search/graph-builder.ts';
 import { tellingMemory } from '../../../checker/search/memory.ts';
 import { namedToyModel, toyRecipe } from '../toy-models.ts';
 
-describe('memory that is not enough', () => {
-  it('ends a search with an error that says so', async () => {
+describe('running out of memory', () => {
+  it('a failed allocation ends a search with OutOfMemory', async () => {
     const exploring = explore(namedToyModel(['greedy', 5, 1]), {
       order: 'breadth-first',
       maximumDepth: undefined,
@@ -25,7 +25,7 @@ describe('memory that is not enough', () => {
     await expect(exploring).rejects.toThrow('out of memory: what is known of the states that were found');
   });
 
-  it('is not what every error is about', async () => {
+  it('other errors are not reported as OutOfMemory', async () => {
     const failing = tellingMemory(
       () => 'states',
       () => {
@@ -35,7 +35,7 @@ describe('memory that is not enough', () => {
     await expect(failing).rejects.toThrow(new RangeError('place 3 of 2'));
   });
 
-  it('ends the recording of a graph whose edges have no numbers any more', () => {
+  it('a graph with too many edges throws OutOfMemory', () => {
     const graph = new GraphBuilder(3);
     for (let state = 0; state < 5; state++) graph.addState([state], state === 0);
     graph.beginState();
@@ -45,7 +45,7 @@ describe('memory that is not enough', () => {
     }).toThrow('out of memory: there are more than 3 steps between states');
   });
 
-  it('ends the checking of properties on more steps than have numbers', () => {
+  it('a liveness check with too many steps throws OutOfMemory', () => {
     const list = new IntList(1500);
     for (let item = 0; item < 1500; item++) list.push(item);
     expect(list.at(1499)).toBe(1499);

@@ -16,7 +16,7 @@ const graphs = (share: number): fc.Arbitrary<RandomGraph> =>
     )
     .map(([seed, nodes, steps]) => randomGraph(seed, nodes, steps, share));
 
-/** The path is a behaviour of the graph; returns its nodes. */
+/** Asserts that the path is a behaviour of the graph, and returns its nodes. */
 function checkedPath(graph: RandomGraph, outcome: SearchOutcome): number[] {
   if (!('path' in outcome.verdict)) throw new Error(`no path: ${outcome.verdict.kind}`);
   const { states, steps } = outcome.verdict.path;
@@ -28,7 +28,7 @@ function checkedPath(graph: RandomGraph, outcome: SearchOutcome): number[] {
   return nodes;
 }
 
-/** The last node or edge shows what the verdict says. */
+/** Asserts that the last node or edge has the reported violation. */
 function checkViolation(graph: RandomGraph, outcome: SearchOutcome): void {
   const nodes = checkedPath(graph, outcome);
   const last = nodes.at(-1) ?? -1;
@@ -39,7 +39,7 @@ function checkViolation(graph: RandomGraph, outcome: SearchOutcome): void {
 }
 
 describe('a search of a random graph', () => {
-  it('says what the obvious search says', () => {
+  it('matches the reference search', () => {
     fc.assert(
       fc.property(graphs(0.01), (graph) => {
         const expected = referenceSearch(graph);
@@ -50,7 +50,7 @@ describe('a search of a random graph', () => {
           checkViolation(graph, outcome);
           const length = checkedPath(graph, outcome).length;
           expect(expected.violations).toContainEqual({ kind: verdict.kind, length });
-          // Deadlocks end a path one state earlier than what is found by the expansions beside them.
+          // A deadlock's path is one state shorter than that of other violations found on the same level.
           expect(length).toBeLessThanOrEqual(shortest + 1);
           if (verdict.kind === 'deadlock') expect(length).toBe(shortest);
           return;

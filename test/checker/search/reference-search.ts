@@ -1,14 +1,14 @@
 import type { RandomGraph } from '../toy-models.ts';
 
-/** What a breadth-first search must say about a random graph, in the most obvious way: sets, lists, one level after the other. */
+/** The expected outcome of a breadth-first search of a random graph, computed naively, level by level. */
 export interface ReferenceOutcome {
-  /** All that may be reported first: a search stops at the first violation of a level, in whatever order it looks. */
+  /** Every violation that may be reported first. The order within a level is unspecified. */
   readonly violations: readonly { readonly kind: string; readonly length: number }[];
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
   readonly initial: number;
-  /** Nodes inside the constraints that can be reached. */
+  /** The reachable nodes inside the constraints. */
   readonly reached: ReadonlySet<number>;
 }
 
@@ -42,7 +42,7 @@ export function referenceSearch(graph: RandomGraph, maximumDepth = Infinity): Re
           if (graph.badEdges.has(`${node}-${target}`))
             violations.push({ kind: 'property', length: depth + 1 });
           const inside = !graph.outside.has(target) && !graph.cutEdges.has(`${node}-${target}`);
-          // A bad node that is known has been reported when it was found.
+          // A bad node that was already visited has already been reported.
           if (graph.bad.has(target) && !(inside && reached.has(target)))
             violations.push({ kind: 'invariant', length: depth + 1 });
           if (!inside || reached.has(target)) continue;

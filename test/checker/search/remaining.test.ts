@@ -4,7 +4,7 @@ import type { SearchOptions } from '../../../checker/search/index.ts';
 import { counter, lattice, toyModel } from '../toy-models.ts';
 import type { Toy } from '../toy-models.ts';
 
-/** Of every state that was about to be expanded: its depth, how many there were still, and how many were thought to be. */
+/** Records the depth before each expansion, with the actual and the estimated number of remaining states. */
 function foreseen(
   toy: Toy,
   options: SearchOptions = {},
@@ -20,22 +20,22 @@ function foreseen(
   return seen.map(({ depth, expanded, thought }) => ({ depth, left: distinct - queued - expanded, thought }));
 }
 
-describe('the states that are left', () => {
-  it('are foreseen once the levels shrink steadily, to within a tenth on a lattice', () => {
+describe('the estimate of remaining states', () => {
+  it('the estimate is within a tenth on a lattice once levels shrink steadily', () => {
     const seen = foreseen(lattice(5, 5));
     const told = seen.filter(({ thought }) => thought !== undefined);
-    // The 13th and the 14th level are the largest. Three sizes are needed to foresee anything, and two more to prove it.
+    // Levels 13 and 14 are the largest. A forecast needs three sizes, and two more to confirm it.
     expect(told[0]?.depth).toBe(18);
     for (const { left, thought = 0 } of told) expect(Math.abs(thought - left)).toBeLessThan(5 + left / 10);
   });
 
-  it('are not foreseen while levels grow or stay as they are', () => {
+  it('there is no estimate until levels shrink', () => {
     expect(foreseen(counter(50)).every(({ thought }) => thought === undefined)).toBe(true);
     const growing = foreseen(lattice(5, 5)).filter(({ depth }) => depth < 14);
     expect(growing.every(({ thought }) => thought === undefined)).toBe(true);
   });
 
-  it('are known on the last level that is expanded under a bound of the depth', () => {
+  it('the estimate is exact on the last level before the depth limit', () => {
     const toy = lattice(4, 6);
     const seen = foreseen(toy, { maximumDepth: 8 });
     const last = seen.filter(({ depth }) => depth === 7);
@@ -47,7 +47,7 @@ describe('the states that are left', () => {
     expect(seen.every(({ depth, thought }) => depth >= 7 || thought === undefined)).toBe(true);
   });
 
-  it('are not told of a search that goes depth-first, or after which the graph is looked at', () => {
+  it('there is no estimate for a depth-first search or one that keeps the graph', () => {
     for (const options of [{ order: 'depth-first' }, { recordGraph: true }] as const)
       expect(foreseen(lattice(5, 5), options).every(({ thought }) => thought === undefined)).toBe(true);
   });

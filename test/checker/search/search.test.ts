@@ -7,7 +7,7 @@ const pathOf = (verdict: Verdict) =>
   'path' in verdict ? verdict.path.states.map((state) => [...state]) : [];
 
 describe('a breadth-first search', () => {
-  it('counts states, visits and the states on the longest shortest path', () => {
+  it('counts distinct states, generated states and depth', () => {
     const { verdict, statistics } = search(toyModel(counter(9)));
     expect(verdict).toEqual({ kind: 'ok' });
     expect(statistics).toMatchObject({ distinct: 10, generated: 11, depth: 10, initial: 1 });
@@ -19,12 +19,12 @@ describe('a breadth-first search', () => {
     const { verdict, statistics } = search(toyModel(dieHard));
     expect(verdict).toMatchObject({ kind: 'invariant', name: 'NotSolved' });
     expect(pathOf(verdict)).toHaveLength(7);
-    // The state that violates counts, as it does for TLC.
+    // As in TLC, the violating state counts.
     expect(statistics.depth).toBe(7);
     expect(pathOf(verdict).at(-1)).toEqual([3, 4]);
   });
 
-  it('gives the step that leads from each state of a path to the next', () => {
+  it('records the step between each pair of states on a path', () => {
     const { verdict } = search(toyModel(dieHard));
     if (verdict.kind !== 'invariant') throw new Error(verdict.kind);
     const { states, steps } = verdict.path;
@@ -44,46 +44,46 @@ describe('a breadth-first search', () => {
     expect(search(toyModel(diamond)).verdict.kind).toBe('deadlock');
   });
 
-  it('accepts a deadlock where the configuration does', () => {
+  it('ignores a deadlock if the configuration allows it', () => {
     const { verdict, statistics } = search(toyModel({ ...diamond, checksDeadlock: false }));
     expect(verdict.kind).toBe('ok');
     expect(statistics).toMatchObject({ distinct: 4, generated: 5, depth: 3 });
   });
 
-  it('reports a step that fails with the states up to the one it failed in', () => {
+  it('reports a failing step with the path to its state', () => {
     const { verdict } = search(toyModel(failing(4)));
     expect(verdict).toMatchObject({ kind: 'assert', step: 0 });
     expect(pathOf(verdict)).toEqual([[0], [1], [2], [3], [4]]);
   });
 
-  it('ends at the bound of the depth and says so', () => {
+  it('stops at the depth limit and reports it', () => {
     const { verdict, statistics } = search(toyModel(counter(9)), { maximumDepth: 4 });
     expect(verdict).toEqual({ kind: 'incomplete', reason: 'depth-bound' });
     expect(statistics).toMatchObject({ distinct: 4, depth: 4 });
   });
 
-  it('says nothing is established when there is no initial state', () => {
+  it('is incomplete when there is no initial state', () => {
     const { verdict } = search(toyModel({ ...counter(3), initial: [] }));
     expect(verdict).toEqual({ kind: 'incomplete', reason: 'no-initial-state' });
   });
 
-  it('says nothing is established when a constraint excludes every initial state', () => {
+  it('is incomplete when a constraint excludes every initial state', () => {
     const { verdict } = search(toyModel({ ...counter(3), constraint: () => false }));
     expect(verdict).toEqual({ kind: 'incomplete', reason: 'constrained-away' });
   });
 
-  it('reports an assumption that does not hold before anything else', () => {
+  it('reports a false assumption first', () => {
     const { verdict, statistics } = search(toyModel({ ...counter(3), assumption: false }));
     expect(verdict.kind).toBe('assumption');
     expect(statistics.generated).toBe(0);
   });
 
-  it('counts the states that a view tells apart', () => {
+  it('merges states with the same view', () => {
     const parity = { ...counter(9), view: ([x = 0]: readonly number[]) => [x % 2] };
     expect(search(toyModel(parity)).statistics.distinct).toBe(2);
   });
 
-  it('counts one state for those that symmetry makes equal', () => {
+  it('merges symmetric states', () => {
     const cube = lattice(3, 2);
     const permutations = (state: readonly number[]) => {
       const [a = 0, b = 0, c = 0] = state;
@@ -102,13 +102,13 @@ describe('a breadth-first search', () => {
 });
 
 describe('a depth-first search', () => {
-  it('finds the same states', () => {
+  it('finds the same states as a breadth-first search', () => {
     const { verdict, statistics } = search(toyModel(lattice(3, 5)), { order: 'depth-first' });
     expect(verdict.kind).toBe('ok');
     expect(statistics).toMatchObject({ distinct: 216, depth: 16 });
   });
 
-  it('visits all states within the bound, also those first met on a longer path', () => {
+  it('visits all states within the depth limit, even those first reached by a longer path', () => {
     for (let bound = 1; bound <= 8; bound++) {
       const shallow = search(toyModel({ ...dieHard, invariants: {} }), { maximumDepth: bound });
       const deep = search(toyModel({ ...dieHard, invariants: {} }), {
@@ -119,7 +119,7 @@ describe('a depth-first search', () => {
     }
   });
 
-  it('gives a path to what it finds', () => {
+  it('returns a path to the violation', () => {
     const { verdict, statistics } = search(toyModel(dieHard), { order: 'depth-first' });
     expect(verdict.kind).toBe('invariant');
     expect(statistics.depth).toBeGreaterThanOrEqual(pathOf(verdict).length);

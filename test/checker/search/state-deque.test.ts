@@ -24,8 +24,8 @@ class MemoryStore implements BlockStore {
   }
 }
 
-describe('states as bytes', () => {
-  it('come back as they were, and share the values that neighbours have in common', () => {
+describe('state encoding', () => {
+  it('states round-trip and share values with their neighbours', () => {
     const common = makeTuple(1, makeSet(['a', 'b']));
     const states: State[] = [
       [1, common, modelValue('n')],
@@ -39,8 +39,8 @@ describe('states as bytes', () => {
   });
 });
 
-describe('the states that wait', () => {
-  it('are given in the order of a queue or of a stack, whether or not memory is short', () => {
+describe('StateDeque', () => {
+  it('queue and stack order hold with and without spilling', () => {
     fc.assert(
       fc.property(fc.integer(), fc.boolean(), fc.boolean(), (seed, isStack, isShort) => {
         const random = seededRandom(seed);
@@ -70,7 +70,7 @@ describe('the states that wait', () => {
     );
   });
 
-  it('go to the store when memory is short and come back from it', () => {
+  it('states are spilled when memory is low, and reloaded', () => {
     const store = new MemoryStore();
     const expected = search(toyModel(lattice(4, 8)));
     const outcome = search(toyModel(lattice(4, 8)), {
@@ -81,7 +81,7 @@ describe('the states that wait', () => {
     expect(store.blocks.size).toBe(0);
   });
 
-  it('end the search with the error of a store that is full', () => {
+  it('a full store ends the search with its error', () => {
     const store: BlockStore = {
       write: () => {
         throw new Error('no space left on device');

@@ -3,7 +3,7 @@ import { Search, search, supervise } from '../../../checker/search/index.ts';
 import type { TimedProgress } from '../../../checker/search/index.ts';
 import { lattice, toyModel } from '../toy-models.ts';
 
-/** A clock that goes on by so many milliseconds whenever it is read. */
+/** A clock that advances by `step` milliseconds on every read. */
 const clock = (step: number) => {
   let time = 0;
   return () => (time += step);
@@ -11,7 +11,7 @@ const clock = (step: number) => {
 const pause = (): Promise<void> => Promise.resolve();
 
 describe('a supervised search', () => {
-  it('reports how far it is at every interval of the clock', async () => {
+  it('reports progress at every interval', async () => {
     const reports: TimedProgress[] = [];
     const outcome = await supervise(new Search(toyModel(lattice(4, 5))), {
       now: clock(30),
@@ -30,7 +30,7 @@ describe('a supervised search', () => {
     }
   });
 
-  it('says how long it will go on, by the rate of late, once that can be foreseen', async () => {
+  it('estimates the time remaining from the recent rate', async () => {
     const reports: TimedProgress[] = [];
     await supervise(new Search(toyModel(lattice(5, 6))), {
       now: clock(25),
@@ -48,7 +48,7 @@ describe('a supervised search', () => {
     }
   });
 
-  it('ends incomplete when it is asked to stop', async () => {
+  it('stops on request with an incomplete verdict', async () => {
     let pauses = 0;
     const { verdict, statistics } = await supervise(new Search(toyModel(lattice(4, 9))), {
       now: clock(30),
@@ -59,7 +59,7 @@ describe('a supervised search', () => {
     expect(statistics.distinct).toBeLessThan(10_000);
   });
 
-  it('is asked to stop between two states that have many successors', async () => {
+  it('can stop between two states that have many successors', async () => {
     const wide = {
       variables: ['x'],
       initial: [[0]],

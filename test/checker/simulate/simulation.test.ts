@@ -20,7 +20,7 @@ const pathOf = (verdict: Verdict) => {
 };
 
 describe('a simulation', () => {
-  it('finds a violation, and the path of the walk is a behaviour that ends in it', () => {
+  it('returns a valid behaviour that ends in the violation', () => {
     const { verdict } = simulate(toyModel(dieHard), { walks: 1000, depth: 50, seed: 1 });
     expect(verdict).toMatchObject({ kind: 'invariant', name: 'NotSolved' });
     const { states, steps } = pathOf(verdict);
@@ -34,13 +34,13 @@ describe('a simulation', () => {
     }
   });
 
-  it('gives the same walks for the same seed, and others for another', () => {
+  it('repeats its walks for the same seed, but not for a different one', () => {
     const walk = (seed: number) => simulate(toyModel(dieHard), { walks: 1000, depth: 50, seed });
     expect(walk(7)).toEqual(walk(7));
     expect(pathOf(walk(7).verdict)).not.toEqual(pathOf(walk(8).verdict));
   });
 
-  it('makes the violating walk again when only that one is asked for', () => {
+  it('can rerun the violating walk alone', () => {
     const whole = simulate(toyModel(dieHard), { walks: 1000, depth: 12, seed: 3 });
     const walk = whole.violatingWalk ?? -1;
     expect(walk).toBeGreaterThan(0);
@@ -54,7 +54,7 @@ describe('a simulation', () => {
     expect(again.statistics.walks).toBe(1);
   });
 
-  it('divides its walks among several without losing or repeating any', () => {
+  it('divides its walks into shares without losing or repeating any', () => {
     const options = { walks: 30, depth: 10, seed: 5 };
     const cube = toyModel(lattice(3, 9));
     const whole = simulate(cube, options).statistics;
@@ -68,7 +68,7 @@ describe('a simulation', () => {
       );
   });
 
-  it('ends walks at the bound of the depth, and at termination', () => {
+  it('ends walks at the depth limit and at termination', () => {
     const bounded = simulate(toyModel(counter(50)), { walks: 4, depth: 10, seed: 1 });
     expect(bounded.verdict).toEqual({ kind: 'ok' });
     expect(bounded.statistics).toMatchObject({ walks: 4, states: 40, longest: 10 });
@@ -83,18 +83,18 @@ describe('a simulation', () => {
     expect(simulate(accepted, { walks: 10, depth: 10, seed: 1 }).verdict.kind).toBe('ok');
   });
 
-  it('reports a step that fails with the walk up to it', () => {
+  it('reports a failing step with the walk that led to it', () => {
     const { verdict } = simulate(toyModel(failing(4)), { walks: 1, depth: 10, seed: 1 });
     expect(verdict).toMatchObject({ kind: 'assert', step: 0 });
     expect(pathOf(verdict).states).toEqual([[0], [1], [2], [3], [4]]);
   });
 
-  it('looks at a state outside the constraints, and goes another way', () => {
+  it('checks a state outside the constraints without entering it', () => {
     const model = toyModel({ ...counter(50), constraint: ([x = 0]: readonly number[]) => x < 5 });
     expect(simulate(model, { walks: 1, depth: 100, seed: 1 }).statistics.longest).toBe(5);
   });
 
-  it('goes on by another outcome of the same step when a constraint excludes one', () => {
+  it('takes another outcome of the same step when a constraint excludes one', () => {
     // One step with a hundred outcomes, of which one is inside.
     const winds = Array.from({ length: 100 }, (_, wind) => wind);
     const sailing: Toy = {
@@ -116,7 +116,7 @@ describe('a simulation', () => {
     expect(simulate(toyModel(sailing), options)).toMatchObject({ verdict, statistics });
   });
 
-  it('violates nothing that an exhaustive look at the graph would not find', () => {
+  it('finds only violations that an exhaustive search finds', () => {
     for (let seed = 0; seed < 60; seed++) {
       const graph = randomGraph(seed, 30, 3, 0.03);
       const { verdict } = simulate(toyModel(graphToy(graph)), { walks: 20, depth: 20, seed });
@@ -130,7 +130,7 @@ describe('a simulation', () => {
     }
   });
 
-  it('says so when there is no initial state or an assumption does not hold', () => {
+  it('reports a missing initial state or a false assumption', () => {
     const options = { walks: 3, depth: 5, seed: 1 };
     expect(simulate(toyModel({ ...counter(3), initial: [] }), options).verdict).toEqual({
       kind: 'incomplete',

@@ -21,24 +21,24 @@ describe('the difference of two states', () => {
     ['an element of a sequence', '<<1, 2, 3>>', '<<1, 5, 3>>', ['v[2]: 2 -> 5']],
     ['a sequence that grew, as a whole', '<<1>>', '<<1, 2>>', ['v: <<1>> -> <<1, 2>>']],
     ['a field of a record', '[a |-> 1, b |-> 2]', '[a |-> 1, b |-> 3]', ['v.b: 2 -> 3']],
-    ['a function of strings that are no field names', '("a b" :> 1)', '("a b" :> 2)', ['v["a b"]: 1 -> 2']],
+    ['a function whose keys are not field names', '("a b" :> 1)', '("a b" :> 2)', ['v["a b"]: 1 -> 2']],
     ['a function of numbers', '(0 :> 1 @@ 1 :> 1)', '(0 :> 1 @@ 1 :> 2)', ['v[1]: 1 -> 2']],
     ['a function of pairs', '(<<0, 1>> :> 1)', '(<<0, 1>> :> 2)', ['v[0, 1]: 1 -> 2']],
-    ['an argument that came', '(0 :> 1)', '(0 :> 1 @@ 5 :> 2)', ['v[5]: nothing -> 2']],
-    ['an argument that went', '(0 :> 1 @@ 5 :> 2)', '(0 :> 1)', ['v[5]: 2 -> nothing']],
-    ['functions with nothing in common, as wholes', '(0 :> 1)', '(7 :> 1)', ['v: (0 :> 1) -> (7 :> 1)']],
+    ['an added key', '(0 :> 1)', '(0 :> 1 @@ 5 :> 2)', ['v[5]: nothing -> 2']],
+    ['a removed key', '(0 :> 1 @@ 5 :> 2)', '(0 :> 1)', ['v[5]: 2 -> nothing']],
+    ['functions with no common key, in full', '(0 :> 1)', '(7 :> 1)', ['v: (0 :> 1) -> (7 :> 1)']],
     [
-      'what is deep inside',
+      'a deeply nested change',
       '<<[log |-> <<>>, n |-> 1], [log |-> <<>>, n |-> 1]>>',
       '<<[log |-> <<[term |-> 1]>>, n |-> 1], [log |-> <<>>, n |-> 2]>>',
       ['v[1].log: <<>> -> <<[term |-> 1]>>', 'v[2].n: 1 -> 2'],
     ],
     ['model values', '(a :> 1 @@ b :> 2)', '(a :> 1 @@ b :> 3)', ['v[b]: 2 -> 3']],
-  ] as const)('gives %s', (_, before, after, expected) => {
+  ] as const)('the diff shows %s', (_, before, after, expected) => {
     expect(changed(before, after)).toEqual(expected);
   });
 
-  it('turns the one value into the other when applied', () => {
+  it('applying the diff to the old value gives the new one', () => {
     const leaf = fc.oneof(fc.integer({ min: 0, max: 3 }).map(String), fc.constant('{1}'));
     const record = fc.tuple(leaf, leaf).map(([a, b]) => `[a |-> ${a}, b |-> ${b}]`);
     const value = fc.array(record, { minLength: 2, maxLength: 2 }).map((items) => `<<${items.join(', ')}>>`);

@@ -41,7 +41,7 @@ const lasso = traceOf(
 );
 
 describe('a trace as text', () => {
-  it('says who did what where, by which choice, and what changed', () => {
+  it("shows each step's process, position, choices and changes", () => {
     expect(renderTrace(trace)).toBe(
       [
         'State 1: initial',
@@ -67,7 +67,7 @@ describe('a trace as text', () => {
     );
   });
 
-  it('shows where a lasso goes back to', () => {
+  it("marks the start of a lasso's loop", () => {
     const text = renderTrace(lasso);
     expect(text).toContain('<- the loop goes back here');
     expect(text).toContain(
@@ -80,20 +80,20 @@ describe('a trace as text', () => {
     expect(text).toContain('Stuttering: nothing happens any more');
   });
 
-  it('shows what failed', () => {
+  it('shows a failure', () => {
     const end = { kind: 'failure', step: 0, message: 'no such element\n  at q[1]' } as const;
     expect(renderTrace(traceOf(model, { ...path, end }, violation))).toContain(
       'Failure of Adder(1) at add of Toy  Toy.tla:2:1\n  | line two\n  no such element\n    at q[1]',
     );
   });
 
-  it('is painted by whoever knows the terminal', () => {
+  it('is coloured by the given painter', () => {
     const mark = (text: string): string => `«${text}»`;
     const painter = { heading: mark, label: mark, faint: mark, before: mark, after: mark, bad: mark };
     expect(renderTrace(trace, painter)).toContain('  x: «0» -> «2»');
   });
 
-  it('shows a large set by what came and went', () => {
+  it('shows only the added and removed elements of a large set', () => {
     const set = {
       ...counter(),
       variables: ['s'],
@@ -108,7 +108,7 @@ describe('a trace as text', () => {
 });
 
 describe('a trace as JSON', () => {
-  it('has every state by step, values, changes and expressions', () => {
+  it('lists the step, values, changes and expressions of every state', () => {
     expect(traceToJson(trace).states[1]).toEqual({
       step: {
         process: 'Adder',
@@ -128,7 +128,7 @@ describe('a trace as JSON', () => {
   it.each([
     ['JSON', traceToJson],
     ['ITF', traceToItf],
-  ])('is read back from %s', (_, write) => {
+  ])('a trace round-trips through %s', (_, write) => {
     const recorded = readTrace(JSON.stringify(write(lasso)));
     expect(recorded.result).toBe('property');
     expect(recorded.violated).toBe('Ends');
@@ -169,7 +169,7 @@ describe('a trace as JSON', () => {
     ]);
   });
 
-  it('is found in the report that holds it', () => {
+  it('a trace can be read from a JSON report', () => {
     const report = { result: 'invariant', trace: traceToJson(trace) };
     expect(readTrace(JSON.stringify(report)).states).toHaveLength(3);
   });
@@ -185,12 +185,12 @@ describe('a trace as JSON', () => {
       'states: expected at least one state',
     ],
     [
-      'a loop back to nowhere',
+      'a loop index out of range',
       JSON.stringify({ ...traceToJson(lasso), end: { ...traceToJson(lasso).end, backTo: 9 } }),
       'end.backTo: expected a number from 0 to 2',
     ],
     [
-      'a value that is none',
+      'a malformed value',
       JSON.stringify({ ...traceToJson(trace), states: [{ step: null, values: { x: '<<1' } }] }),
       'states[0].values.x: expected a TLA+ value',
     ],
@@ -204,7 +204,7 @@ describe('a trace as JSON', () => {
       JSON.stringify({ ...traceToItf(trace), states: [{ x: { '#set': [true, 'a'] }, y: 1 }] }),
       'states[0].x: expected a TLA+ value',
     ],
-  ])('refuses %s, saying where', (_, text, message) => {
+  ])('the reader rejects %s and names the field', (_, text, message) => {
     expect(() => readTrace(text)).toThrow(TraceFormatError);
     expect(() => readTrace(text)).toThrow(message);
   });
@@ -223,7 +223,7 @@ describe('a value in ITF', () => {
     ['("#set" :> "z")', { '#map': [['#set', 'z']] }],
     ['Nat', { '#unserializable': 'Nat' }],
     ['noValue', { '#unserializable': 'noValue' }],
-  ])('%s is what the format says', (text, expected) => {
+  ])('%s is encoded as ITF specifies', (text, expected) => {
     expect(toItf(parseTlaValue(text))).toEqual(expected);
   });
 
@@ -231,7 +231,7 @@ describe('a value in ITF', () => {
     expect(toTlaString(fromItf(new JsonReader([1, 2])))).toBe('<<1, 2>>');
   });
 
-  it('comes back as it was', () => {
+  it('values round-trip through ITF', () => {
     const { value } = fc.letrec<{ value: string; leaf: string; set: string }>((tie) => ({
       leaf: fc.oneof(fc.integer({ min: -5, max: 5 }).map(String), fc.constant('1..3')),
       // Elements of one set must be comparable.
@@ -258,7 +258,7 @@ describe('a value in ITF', () => {
 });
 
 describe('a trace as a TLA+ module', () => {
-  it('writes the states as records, and says who took each step', () => {
+  it('writes the states as records, and names the process of each step', () => {
     const { module } = traceToModule(trace, 'Found');
     expect(module).toContain(
       [
@@ -278,14 +278,14 @@ describe('a trace as a TLA+ module', () => {
     );
   });
 
-  it('goes back to where a lasso does, and stays where nothing happens any more', () => {
+  it('loops for a lasso and for stuttering', () => {
     expect(traceToModule(lasso, 'Found').module).toContain('Loop == 2\n');
     const stuttering = traceOf(model, { ...path, end: { kind: 'stuttering' } }, violation);
     expect(traceToModule(stuttering, 'Found').module).toContain('Loop == 3\n');
     expect(traceToModule(trace, 'Found').module).not.toContain('Loop');
   });
 
-  it('writes a value that has no text in TLA+ as a string that describes it', () => {
+  it('writes a value without a TLA+ literal as a descriptive string', () => {
     const squares = makeFunction(Nat, (n) => n);
     const { module } = traceToModule(
       traceOf(model, { ...path, states: [[squares, 0]], steps: [] }, violation),

@@ -21,11 +21,11 @@ const rises: Formula = {
 const states: readonly State[] = [[0], [1], [2], [3]];
 const lasso = { states, backTo: 2 };
 
-describe('a formula on a behaviour that goes round for ever', () => {
+describe('a formula on a lasso', () => {
   it.each([
-    ['a state predicate is about the first state', is(0), true],
-    ['and only that', is(1), false],
-    ['an action is about the first step', rises, true],
+    ['a state predicate is evaluated in the first state', is(0), true],
+    ['a state predicate ignores later states', is(1), false],
+    ['an action is evaluated on the first step', rises, true],
     ['<> finds what comes once', eventually(is(1)), true],
     ['<> does not find what never comes', eventually(is(7)), false],
     ['[]<> needs it in the loop', always(eventually(is(3))), true],
@@ -39,9 +39,17 @@ describe('a formula on a behaviour that goes round for ever', () => {
     ['~> fails when the answer only came before', both('leadsTo', is(2), is(1)), false],
     ['=> with a false left side holds', both('implies', is(1), is(7)), true],
     ['<=> compares', both('equivalent', is(0), is(1)), false],
-    ['a conjunction needs all', { kind: 'and', operands: [is(0), eventually(is(7))] } as Formula, false],
-    ['a disjunction needs one', { kind: 'or', operands: [is(1), eventually(is(3))] } as Formula, true],
-    ['a constant is itself', { kind: 'constant', value: false } as Formula, false],
+    [
+      'a conjunction needs every operand',
+      { kind: 'and', operands: [is(0), eventually(is(7))] } as Formula,
+      false,
+    ],
+    [
+      'a disjunction needs one operand',
+      { kind: 'or', operands: [is(1), eventually(is(3))] } as Formula,
+      true,
+    ],
+    ['a constant keeps its value', { kind: 'constant', value: false } as Formula, false],
   ])('%s', (_, formula, expected) => {
     expect(holdsOn(formula, lasso)).toBe(expected);
   });

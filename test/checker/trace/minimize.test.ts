@@ -31,8 +31,8 @@ function isBehaviour(model: Model, { states, steps }: Path): boolean {
   });
 }
 
-describe('a minimized trace', () => {
-  it('is the shortest, where that can be found', () => {
+describe('trace minimisation', () => {
+  it('a shortest trace is found within the state limit', () => {
     const { path, isShortest } = minimize(counter(), wandering, three);
     expect(path).toEqual({
       states: [
@@ -46,7 +46,7 @@ describe('a minimized trace', () => {
     expect(isShortest).toBe(true);
   });
 
-  it('leaves out what is not needed even where too many states would have to be looked at', () => {
+  it('unneeded steps are removed even beyond the state limit', () => {
     const { path, isShortest } = minimize(counter(), wandering, three, 2);
     expect(path.states).toEqual([
       [0, 0],
@@ -58,7 +58,7 @@ describe('a minimized trace', () => {
     expect(isShortest).toBe(false);
   });
 
-  it('is the same if it is shortest already', () => {
+  it('a shortest trace is unchanged', () => {
     const shortest: Path = {
       states: [
         [0, 0],
@@ -71,7 +71,7 @@ describe('a minimized trace', () => {
     expect(minimize(counter(), shortest, three)).toEqual({ path: shortest, isShortest: true });
   });
 
-  it('stays within the constraints', () => {
+  it('the shortened trace stays within the constraints', () => {
     const model = counter({
       constraints: { Follows: (state) => (state[0] as number) - (state[1] as number) < 2 },
     });
@@ -96,7 +96,7 @@ describe('a minimized trace', () => {
     ]);
   });
 
-  it('keeps the pair of states that an action is about', () => {
+  it('the step that violates an action property is kept', () => {
     const falls: Target = {
       kind: 'action',
       isBad: (before, after) => (after[1] as number) < (before[1] as number),
@@ -114,7 +114,7 @@ describe('a minimized trace', () => {
     ]);
   });
 
-  it('ends where a step fails', () => {
+  it('the shortened trace still ends in the failing step', () => {
     const model = counter({
       steps: [
         ...[1, 2].map((by) => ({
@@ -141,7 +141,7 @@ describe('a minimized trace', () => {
     });
   });
 
-  it('ends in a deadlock that is none of termination', () => {
+  it('the shortened trace ends in a deadlock, not in termination', () => {
     const stuck: Path = { states: [0, 1, 2, 3, 4, 5, 6].map((x) => [x, x]), steps: [], end: undefined };
     const model = counter({
       initial: [[0, 0]],

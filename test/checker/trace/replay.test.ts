@@ -26,19 +26,19 @@ function replayed(model: Model, behaviour: Path, result: ViolationKind, violated
   return replay(model, readTrace(JSON.stringify(traceToJson(trace))));
 }
 
-describe('a recorded trace, followed again', () => {
-  it('is reproduced, with the steps taken', () => {
+describe('replaying a trace', () => {
+  it('a violation is reproduced with its steps', () => {
     const outcome = replayed(counter({ invariants: small }), path, 'invariant', 'Small');
     expect(outcome).toEqual({ kind: 'reproduced', path });
   });
 
-  it('is reproduced from ITF', () => {
+  it('a violation is reproduced from ITF', () => {
     const model = counter({ invariants: small });
     const trace = traceOf(model, path, { result: 'invariant', violated: 'Small' });
     expect(replay(model, readTrace(JSON.stringify(traceToItf(trace)))).kind).toBe('reproduced');
   });
 
-  it('is harmless when the invariant holds meanwhile', () => {
+  it('a trace is harmless if the invariant now holds', () => {
     const model = counter({ invariants: { Small: () => true } });
     expect(replayed(model, path, 'invariant', 'Small')).toMatchObject({
       kind: 'harmless',
@@ -46,7 +46,7 @@ describe('a recorded trace, followed again', () => {
     });
   });
 
-  it('is harmless when the invariant is not there any more', () => {
+  it('a trace is harmless if the invariant was removed', () => {
     expect(replayed(counter(), path, 'invariant', 'Small')).toMatchObject({
       reason: 'the model has no invariant Small',
     });
@@ -54,7 +54,7 @@ describe('a recorded trace, followed again', () => {
 
   it.each([
     [
-      'an initial state that is none',
+      'an invalid initial state',
       { ...path, states: [[1, 0], ...path.states.slice(1)] },
       0,
       'no such initial state',
@@ -66,18 +66,18 @@ describe('a recorded trace, followed again', () => {
       'step add of Adder(1) makes x 3 or 4, not 5',
     ],
     [
-      'a step that is not possible',
+      'a disabled step',
       { ...path, steps: [1, 1, 0] },
       1,
       'step follow of Follower("f") is not possible there',
     ],
-  ])('is no behaviour with %s', (_, behaviour, state, reason) => {
+  ])('a trace with %s is rejected', (_, behaviour, state, reason) => {
     const outcome = replayed(counter({ invariants: small }), behaviour, 'invariant', 'Small');
     expect(outcome).toMatchObject({ kind: 'notABehaviour', state });
     expect(outcome.kind === 'notABehaviour' && outcome.reason).toContain(reason);
   });
 
-  it('is no behaviour of a spec with other variables', () => {
+  it('a trace with different variables is rejected', () => {
     const trace = traceOf(counter(), path, { result: 'deadlock', violated: undefined });
     const other = { ...counter(), variables: ['x', 'z'] };
     expect(replay(other, readTrace(JSON.stringify(traceToJson(trace))))).toMatchObject({
@@ -85,7 +85,7 @@ describe('a recorded trace, followed again', () => {
     });
   });
 
-  it('is no behaviour if a later state says less than the first', () => {
+  it('a trace is rejected if a later state omits a variable', () => {
     const trace = traceToJson(traceOf(counter(), path, { result: 'deadlock', violated: undefined }));
     const states = trace.states.map((state, place) =>
       place === 2 ? { ...state, values: { x: '2' } } : state,
@@ -97,7 +97,7 @@ describe('a recorded trace, followed again', () => {
     });
   });
 
-  describe('to a deadlock', () => {
+  describe('deadlocks', () => {
     const stuck: Path = {
       states: [
         [0, 0],
@@ -110,11 +110,11 @@ describe('a recorded trace, followed again', () => {
     };
     const still = counter({ steps: counterSteps() });
 
-    it('is reproduced', () => {
+    it('a deadlock is reproduced', () => {
       expect(replayed(still, stuck, 'deadlock').kind).toBe('reproduced');
     });
 
-    it('is harmless where something can happen', () => {
+    it('a deadlock trace is harmless if a step is enabled', () => {
       expect(
         replayed(still, { ...stuck, states: stuck.states.slice(0, 2), steps: [0] }, 'deadlock'),
       ).toMatchObject({
@@ -122,13 +122,13 @@ describe('a recorded trace, followed again', () => {
       });
     });
 
-    it('is harmless where everything has terminated', () => {
+    it('a deadlock trace is harmless if the spec has terminated', () => {
       const model = counter({ steps: counterSteps(), isTerminated: (state) => x(state) === 6 });
       expect(replayed(model, stuck, 'deadlock').kind).toBe('harmless');
     });
   });
 
-  describe('to a failure', () => {
+  describe('failures', () => {
     const failing = counter({
       steps: [
         ...counterSteps(),
@@ -144,16 +144,16 @@ describe('a recorded trace, followed again', () => {
       end: { kind: 'failure', step: 1, message: 'Assertion failed: x < 2' },
     };
 
-    it('is reproduced', () => {
+    it('a failure is reproduced', () => {
       expect(replayed(failing, failed, 'assert')).toEqual({ kind: 'reproduced', path: failed });
     });
 
-    it('is harmless where the step does not fail', () => {
+    it('a failure trace is harmless if the step succeeds', () => {
       const early = { ...failed, states: [[0, 0]], steps: [] };
       expect(replayed(failing, early, 'assert')).toMatchObject({ reason: 'nothing fails in the last state' });
     });
 
-    it('passes a state in which another step fails', () => {
+    it('replay passes through a state in which another step fails', () => {
       const onward: Path = {
         states: [
           [0, 0],
@@ -167,7 +167,7 @@ describe('a recorded trace, followed again', () => {
     });
   });
 
-  describe('of a property', () => {
+  describe('properties', () => {
     const ends: Formula = { kind: 'eventually', operand: leaf('x > 2', (state) => x(state) > 2) };
     const grows: Formula = {
       kind: 'always',
@@ -183,14 +183,14 @@ describe('a recorded trace, followed again', () => {
       end: { kind: 'lasso', backTo: 1, step: 2 },
     };
 
-    it('is reproduced when nothing asks the loop to end', () => {
+    it('a lasso is reproduced if fairness allows the loop', () => {
       expect(replayed(counter({ properties: { Ends: ends } }), round, 'property', 'Ends')).toEqual({
         kind: 'reproduced',
         path: round,
       });
     });
 
-    it('is harmless when the loop is unfair', () => {
+    it('a lasso is harmless if the loop is unfair', () => {
       const fairness = [{ strong: false, steps: new Set([0]) }];
       expect(
         replayed(counter({ properties: { Ends: ends }, fairness }), round, 'property', 'Ends'),
@@ -200,14 +200,14 @@ describe('a recorded trace, followed again', () => {
       });
     });
 
-    it('is harmless when the property holds of it', () => {
+    it('a lasso is harmless if it satisfies the property', () => {
       const holding: Formula = { kind: 'eventually', operand: leaf('x = 2', (state) => x(state) === 2) };
       expect(replayed(counter({ properties: { Ends: holding } }), round, 'property', 'Ends')).toMatchObject({
         reason: 'Ends holds of the behaviour',
       });
     });
 
-    it('is no behaviour when the loop does not close', () => {
+    it('a lasso is rejected if the loop does not close', () => {
       const model = counter({ properties: { Ends: ends } });
       const open: Path = { ...round, end: { kind: 'lasso', backTo: 1, step: 0 } };
       expect(replayed(model, open, 'property', 'Ends')).toMatchObject({
@@ -216,7 +216,7 @@ describe('a recorded trace, followed again', () => {
       });
     });
 
-    it('may stutter where no fairness asks for more', () => {
+    it('a trace may end in stuttering if fairness allows it', () => {
       const stuttering: Path = { states: [[0, 0]], steps: [], end: { kind: 'stuttering' } };
       const outcome = (strong: boolean, steps: number[]): ReplayOutcome =>
         replayed(
@@ -227,12 +227,12 @@ describe('a recorded trace, followed again', () => {
         );
       expect(outcome(false, [0]).kind).toBe('harmless');
       expect(outcome(true, [0]).kind).toBe('harmless');
-      // Nothing to follow, nothing to reset.
+      // Neither `follow` nor `reset` is enabled.
       expect(outcome(false, [1, 2]).kind).toBe('reproduced');
     });
 
-    it('tells strong fairness from weak', () => {
-      // `reset` is enabled in one state of this loop, and never taken there but as the step back.
+    it('replay distinguishes strong from weak fairness', () => {
+      // `reset` is enabled in only one state of this loop.
       const outcome = (strong: boolean): ReplayOutcome => {
         const never: Formula = { kind: 'always', operand: leaf('x < 3', (state) => x(state) < 3) };
         const model = counter({
@@ -261,7 +261,7 @@ describe('a recorded trace, followed again', () => {
       expect(outcome(true).kind).toBe('harmless');
     });
 
-    it('is reproduced by a finite behaviour if the property is one of safety', () => {
+    it('a finite trace can violate a safety property', () => {
       const finite: Path = { ...round, states: [...round.states, [2, 0]], steps: [0, 1, 2], end: undefined };
       const model = counter({
         properties: { Grows: grows },
@@ -270,7 +270,7 @@ describe('a recorded trace, followed again', () => {
       expect(replayed(model, finite, 'property', 'Grows').kind).toBe('reproduced');
     });
 
-    it('is not shown by a finite behaviour otherwise', () => {
+    it('a finite trace cannot violate a liveness property', () => {
       const finite: Path = { ...round, end: undefined };
       expect(replayed(counter({ properties: { Ends: ends } }), finite, 'property', 'Ends')).toMatchObject({
         reason: 'a finite behaviour cannot violate Ends',

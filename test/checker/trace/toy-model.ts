@@ -9,7 +9,7 @@ import { toyCourier } from '../toy-courier.ts';
 export interface ToyStep {
   readonly process: number;
   readonly label: string;
-  /** Undefined: the step fails by an assertion. */
+  /** Returns undefined to make the step fail an assertion. */
   next(state: State): readonly State[] | undefined;
 }
 
@@ -28,7 +28,7 @@ export interface Toy {
 const text = ['line one', 'line two', 'line three'].join('\n');
 const span: Span = { source: new Source('Toy.tla', text), start: 9, end: 13 };
 
-/** A model written by hand: every variable is one slot, and no step chooses but by `with n`. */
+/** A model written directly in TypeScript. Each variable is one slot, and the only choice is `with n`. */
 export function toyModel(toy: Toy): Model {
   const predicates = (named: Readonly<Record<string, (state: State) => boolean>> = {}): Model['invariants'] =>
     Object.entries(named).map(([name, holds]) => ({ name, span, holds }));
@@ -82,7 +82,7 @@ export function toyModel(toy: Toy): Model {
   };
 }
 
-/** Counts x from 0, by one or by two, and y along with it by another process; x reaches 3 and everything stops at 6. */
+/** One process counts x up from 0 by one or two, and another makes y follow. x can reach 3, and everything stops at 6. */
 export function counter(more: Partial<Toy> = {}): Model {
   const number = (value: Value | undefined): number => value as number;
   return toyModel({

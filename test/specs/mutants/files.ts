@@ -11,7 +11,7 @@ export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
 };
 
 export interface MutantFile {
-  /** Below specs/<system>/mutants/. */
+  /** Relative to specs/<system>/mutants/. */
   readonly name: string;
   readonly text: string;
 }

@@ -1,18 +1,18 @@
-/** One defect in a specification: specs/<system>/mutants/<name>.tla has it, and the configuration beside it finds it. */
+/** A planted defect. It is written to specs/<system>/mutants/<name>.tla, next to a configuration that catches it. */
 export interface SpecMutant {
-  /** A TLA+ identifier: the module's and the files' name. */
+  /** A TLA+ identifier that names the module and its files. */
   readonly name: string;
   readonly defect: string;
-  /** What is replaced in the specification's text, each occurring there once. */
+  /** Replacements in the spec's text. Each `find` must occur exactly once. */
   readonly edits: readonly (readonly [find: string, replace: string])[];
   /** The model under models/ that the configuration is made from. */
   readonly model: string;
   /** Constants that differ from the model's. */
   readonly constants?: Readonly<Record<string, string>>;
-  /** Invariants and properties that the configuration asks for instead of the model's. */
+  /** Invariants and properties to check instead of the model's. */
   readonly properties?: string;
-  /** Not by a search of the model, but by the simulation of the compiled archetypes (test/specs/raftkvs/mutants.test.ts). */
+  /** Caught by simulating the compiled archetypes (test/specs/raftkvs/mutants.test.ts) rather than by model checking. */
   readonly isCaughtElsewhere?: boolean;
-  /** The result, and the property or, for a failed assertion or a deadlock, nothing. */
+  /** The accepted results, each with the violated property unless it is an assertion or a deadlock. */
   readonly caughtBy: readonly string[];
 }

@@ -10,11 +10,11 @@ import { mutantFiles, systems } from './files.ts';
 const specs = fileURLToPath(new URL('../../../specs/', import.meta.url));
 
 describe.each(Object.entries(systems))('the mutants of %s', (system, mutants) => {
-  it('can be made from the spec', () => {
+  it("every mutant's edits apply to the spec", () => {
     expect(mutantFiles(system, mutants)).toHaveLength(2 * mutants.length);
   });
 
-  it('are all in the README', () => {
+  it('the README lists every mutant', () => {
     const text = readFileSync(`${specs}${system}/README.md`, 'utf8');
     for (const { name } of mutants) expect(text).toContain(`| \`${name}\` |`);
   });
@@ -36,7 +36,7 @@ describe('a mutant is caught:', () => {
   }
 });
 
-describe('a model shows what it must:', () => {
+describe('a model has its expected result:', () => {
   it.each(checkedModels.filter(({ isQuick }) => isQuick))(
     '$system $config',
     async (model) => {

@@ -1,7 +1,7 @@
 import { mutants } from '../raftkvs/mutants.ts';
 import type { SpecMutant } from './mutant.ts';
 
-/** What finds a mutant in the model, and what it may find first. */
+/** The configuration that catches a mutant, and the violations that it may report first. */
 type Found = Pick<SpecMutant, 'model' | 'constants' | 'properties' | 'caughtBy'>;
 
 const elections = { model: 'MC_election.cfg', caughtBy: ['ElectionSafety'] } as const;
@@ -12,7 +12,10 @@ const overtaking = { model: 'MC_two.cfg', constants: { BufferSize: '2' } } as co
 const diverged = { model: 'MC_diverged.cfg' } as const;
 const followed = { model: 'LIVE_follow.cfg', caughtBy: ['FollowersFollow'] } as const;
 
-/** Those that a model shows. The others take longer behaviours or a look from outside: the simulation of the compiled servers finds them. */
+/**
+ * The mutants that model checking catches. The others need longer behaviours or an outside observer, so the simulation
+ * of the compiled servers catches them.
+ */
 const found: Readonly<Record<string, Found>> = {
   'cut-always': { ...overtaking, caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'] },
   'no-sessions': { ...sessions, caughtBy: ['AppliedOnce'] },

@@ -59,14 +59,14 @@ export interface RaftkvsModule {
 
 export interface ClusterOptions {
   readonly numServers: number;
-  /** Servers that run from the start, and may be added. */
+  /** Servers that run from the start and may join the cluster later. */
   readonly numSpares?: number;
   readonly numClients: number;
   readonly maxAppendEntries: number;
   readonly maxApply: number;
 }
 
-/** What the processes of a simulation share. */
+/** The environment that all simulated processes share. */
 export interface Surroundings {
   readonly module: RaftkvsModule;
   readonly options: ClusterOptions;
@@ -81,11 +81,11 @@ export interface Surroundings {
 export interface Directory {
   readonly disk: SimulatedDisk;
   readonly incarnation: string;
-  /** It counts from the start, like one that the first version wrote. */
+  /** The directory is accepted from the start, like one that the first version wrote. */
   readonly isInherited: boolean;
 }
 
-/** The cluster has not accepted the directory, as far as its disk says. */
+/** True if the disk has no record that the cluster accepted the directory. */
 export function isUnaccepted({ disk, incarnation, isInherited }: Directory): boolean {
   return disk.value(incarnation, !isInherited) === true;
 }
@@ -123,7 +123,7 @@ function constants({
   );
 }
 
-/** A process: contexts on a scheduler of their own, so that they can crash together. */
+/** A group of contexts with their own scheduler, so that they can crash together. */
 class Process {
   readonly id: number;
   readonly scheduler: RandomScheduler;
@@ -230,12 +230,12 @@ export class Server extends Process {
     }
   }
 
-  /** Asks for a snapshot that replaces the log up to `index`, as soon as there can be one. */
+  /** Requests a snapshot that replaces the log up to `index`, as soon as that is possible. */
   compact(index: number): void {
     this.compaction.show(index);
   }
 
-  /** The message that the server has handled last. */
+  /** The last message that the server handled. */
   get lastRead(): Value | undefined {
     return this.net.lastRead;
   }
@@ -268,7 +268,7 @@ export class Client extends Process {
   private readonly session: number;
   private readonly requests: InputChannel = newInputChannel();
 
-  /** @param session Grows with every life; 0 for a guest. */
+  /** @param session Increases with every restart; 0 for a guest. */
   constructor(id: number, session: number, around: Surroundings, onAnswer: (answer: Value) => void) {
     super(id, around);
     this.session = session;

@@ -7,14 +7,14 @@ export interface Operation {
   readonly type: 'get' | 'list' | 'put' | 'delete' | 'cas';
   /** The key; for a list, the prefix. */
   readonly key: string;
-  /** No two operations have the same, so that it identifies them in the log. */
+  /** Unique, so that it identifies the operation in the log. */
   readonly value: string;
   readonly invoked: number;
   /** `found` has the pairs that a read found, as `key,value,key,value`. */
   answered?: { readonly at: number; readonly ok: boolean; readonly found: string };
 }
 
-/** An operation with its place: a write's is that of its entry in the log, a read's half a place after the entry before. */
+/** An operation with its linearization point. A write has its log index, and a read lies halfway between two entries. */
 interface Placed {
   readonly operation: Operation;
   readonly position: number;
@@ -27,9 +27,9 @@ const isRead = ({ type }: Operation): boolean => type === 'get' || type === 'lis
 const describe = (operation: Operation): string => JSON.stringify(operation);
 
 /**
- * Checks that the answers are linearizable, with the committed log as witness. A write takes effect at most once, at one of its entries; a read
- * somewhere between two entries. The answers must be those of the requests executed in that order, and the order must agree with real time.
- * Answers the problems.
+ * Checks that the responses are linearizable, using the committed log as witness, and returns the problems. A write
+ * takes effect at most once, at one of its entries. A read takes effect between two entries. The responses must match
+ * execution in that order, and the order must agree with real time.
  */
 export function checkHistory(operations: readonly Operation[], committed: readonly Value[]): string[] {
   const store = new ReferenceStore();
@@ -49,7 +49,7 @@ export function checkHistory(operations: readonly Operation[], committed: readon
   const lost = [...unplaced.values()].filter(({ answered }) => answered !== undefined);
   const problems = [...lost.map((one) => `${describe(one)} never took effect`), ...disorder(placed)];
   const reads = operations.filter((one) => isRead(one) && one.answered !== undefined);
-  // The earliest possible place for each, in the order of the answers, leaves the most room for the others.
+  // Placing each read as early as possible, in response order, leaves the most room for the others.
   for (const operation of reads.sort((a, b) => answeredAt(a) - answeredAt(b))) {
     const position = placeOfRead(operation, placed, states);
     if (position === undefined) problems.push(`${describe(operation)} was not true at any time in between`);
@@ -71,7 +71,10 @@ function disorder(placed: readonly Placed[]): string[] {
   return problems;
 }
 
-/** The first place at which a read finds its answer, after all that was answered before it began and before all that began later. */
+/**
+ * The earliest point that explains a read's result. It must follow all operations that ended before the read, and
+ * precede all that began after it.
+ */
 function placeOfRead(
   read: Operation,
   placed: readonly Placed[],

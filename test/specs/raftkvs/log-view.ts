@@ -4,9 +4,9 @@ import type { TlaTuple, Value } from '../../../runtime/tla/index.ts';
 /** A log on a disk before anything was written. */
 export const emptyDurableLog: Value = makeRecordFromObject({ dropped: 0, entries: emptyTuple });
 
-/** A log whose beginning may have been replaced by a snapshot. Positions count from 0, over all entries there ever were. */
+/** A log whose prefix may have been replaced by a snapshot. Positions count from 0 and include the dropped entries. */
 export class LogView {
-  /** Entries before this position are not there any more; they were committed. */
+  /** Entries before this position were committed and dropped. */
   readonly start: number;
   readonly length: number;
   private readonly entries: TlaTuple;
@@ -17,12 +17,12 @@ export class LogView {
     this.length = start + entries.length;
   }
 
-  /** Of the variable `log`. */
+  /** A view of the variable `log`. */
   static of(log: Value): LogView {
     return new LogView(fieldOf(log, 'index') as number, asTuple(fieldOf(log, 'entries')));
   }
 
-  /** Of what a disk holds. */
+  /** A view of the log on a disk. */
   static ofDisk(log: Value): LogView {
     return new LogView(fieldOf(log, 'dropped') as number, asTuple(fieldOf(log, 'entries')));
   }
@@ -32,7 +32,7 @@ export class LogView {
     return position < this.start ? undefined : this.entries.at(position - this.start);
   }
 
-  /** Whether two logs are the same up to a length, where both have entries. */
+  /** True if the entries that both logs still hold agree, up to `length`. */
   agrees(other: LogView, length: number): boolean {
     if (this.length < length || other.length < length) return false;
     for (let position = length - 1; position >= Math.max(this.start, other.start); position -= 1) {
@@ -42,7 +42,7 @@ export class LogView {
     return true;
   }
 
-  /** The entries that are there, up to a length. */
+  /** The retained entries, up to `length`. */
   upTo(length: number): readonly Value[] {
     return [...this.entries].slice(0, Math.max(0, length - this.start));
   }

@@ -6,7 +6,7 @@ import { violatedIn } from './trials.ts';
 
 const seeds = 400;
 
-describe('the simulation notices a specification with', () => {
+describe('the simulation catches the mutant', () => {
   const text = specText('raftkvs/raftkvs.tla');
   for (const { name, defect, edits, caughtBy, under = 'partitions', from = 1 } of mutants) {
     it(`${name}: ${defect}`, { timeout: 120_000 }, async () => {

@@ -1,16 +1,16 @@
 import type { TrialName } from './trials.ts';
 
-/** One defect in the specification, and what must notice it. */
+/** A planted defect, and the properties that must catch it. */
 export interface Mutant {
   readonly name: string;
   readonly defect: string;
-  /** What is replaced in the text, each occurring there once. */
+  /** Replacements in the spec's text. Each `find` must occur exactly once. */
   readonly edits: readonly (readonly [find: string, replace: string])[];
   /** Properties a random simulation may find violated; any of them will do. */
   readonly caughtBy: readonly string[];
-  /** The kind of trial that finds it soonest, for defects that show rarely. */
+  /** The trial that catches a rare defect soonest. */
   readonly under?: TrialName;
-  /** The first seed to be tried, where many before it show nothing. */
+  /** The first seed to try, to skip many that find nothing. */
   readonly from?: number;
 }
 

@@ -34,7 +34,7 @@ export const partitions: Events = {
   delay: 0.06,
 };
 
-/** Leaders that hold out only a short while, and few entries per term. */
+/** Short-lived leaders, and few entries per term. */
 export const elections: Events = {
   ...partitions,
   request: 0.004,
@@ -44,7 +44,7 @@ export const elections: Events = {
   delay: 0.12,
 };
 
-/** Leaders that are gone before they have done anything, and clients that never wait. */
+/** Leaders that fall before they achieve anything, and clients that never wait. */
 export const turmoil: Events = {
   ...partitions,
   request: 0.06,
@@ -56,7 +56,7 @@ export const turmoil: Events = {
   clientRestart: 0.02,
 };
 
-/** Long partitions, and clients that soon ask somebody else: two servers may think they lead, and both are asked. */
+/** Long partitions, and clients that switch servers quickly. Two servers may act as leader, and both get requests. */
 export const isolation: Events = {
   ...calm,
   request: 0.05,

@@ -13,7 +13,7 @@ export class ReferenceStore {
   private readonly sessions = new Map<Value, Session>();
   private opened = 0;
 
-  /** Applies a log entry. Answers the result of a write; undefined for other entries, and for a request that comes too late. */
+  /** Applies a log entry and returns the result of a write. Returns undefined for other entries and for stale requests. */
   apply(entry: Value): boolean | undefined {
     const [client, command] = [fieldOf(entry, 'client'), fieldOf(entry, 'cmd')];
     const type = fieldOf(command, 'type');
@@ -55,7 +55,7 @@ export class ReferenceStore {
   }
 }
 
-/** The data after a log. */
+/** The data after applying a log. */
 export function dataOf(entries: readonly Value[]): ReadonlyMap<string, string> {
   const store = new ReferenceStore();
   for (const entry of entries) store.apply(entry);

@@ -35,17 +35,17 @@ interface Seen {
 }
 
 /**
- * Watches the servers of a simulation, step by step, with a memory of its own: who led in which term, and what was committed. Only what
- * would survive a crash counts as committed, that is, what a server may tell.
+ * Checks the servers after each step, against its own record of leaders and committed entries. An entry counts as
+ * committed only once that would survive a crash, which is when a server may announce it.
  */
 export class SafetyMonitor {
   /** The committed entries, in order. */
   readonly committed: Value[] = [];
-  /** The term in which somebody knew entry k + 1 to be committed, first. */
+  /** The term in which entry k + 1 was first known to be committed. */
   private readonly committedIn: number[] = [];
   private readonly leaderOf = new Map<number, number>();
   private readonly seen = new Map<Server, Seen>();
-  /** The last configuration that is committed. */
+  /** The last committed configuration. */
   members: Value;
   /** Servers that have lost data: a leader may be wrong about their logs. */
   readonly forgetful = new Set<number>();
@@ -56,15 +56,15 @@ export class SafetyMonitor {
     this.members = fieldOf(emptySnapshot(numServers), 'members');
   }
 
-  /** Number of different leaders there were. */
+  /** The number of distinct leaders so far. */
   get elections(): number {
     return this.leaderOf.size;
   }
 
   /**
-   * To be called after each step of a server. Throws a SafetyViolation.
-   * @param alive All servers that run.
-   * @param disks The logs on the disks of all servers, whether they run or not.
+   * Call this after each step of a server. Throws a SafetyViolation.
+   * @param alive The running servers.
+   * @param disks The logs on the disks of all servers, running or not.
    */
   check(server: Server, alive: readonly Server[], disks: () => Disks): void {
     const before = this.seen.get(server);
@@ -223,7 +223,7 @@ export class SafetyMonitor {
       );
     }
     const data = fieldOf(server.variable('sm'), 'data');
-    // What a server knows and has not yet written may be lost with it; nobody has been told.
+    // State that is not yet on disk may be lost in a crash, and no other node has seen it.
     server.store.release(() => {
       for (let index = Math.max(before, log.start); index < commitIndex; index += 1)
         this.checkHolders(index, log.at(index) as Value, disks());
@@ -232,7 +232,7 @@ export class SafetyMonitor {
     });
   }
 
-  /** To be called from time to time: what is committed stays on a quorum of disks, whatever has happened since. */
+  /** Checks that committed entries are still on a quorum of disks. Call this periodically. */
   checkQuorum(disks: Disks): void {
     for (const [index, entry] of this.committed.entries()) this.checkHolders(index, entry, disks);
   }
@@ -307,7 +307,7 @@ function acceptedBy(entry: Value, index: number): number {
   );
 }
 
-/** Whether a message says that server `source` lacks entries. */
+/** True if a message reports that server `source` lacks entries. */
 function saysItLacks(message: Value | undefined, source: number): boolean {
   if (message === undefined || fieldOf(message, 'msource') !== source) return false;
   const isLearner = (asFunction(message).get('mlearner') ?? '') !== '';

@@ -58,7 +58,7 @@ describe('compiled servers under a random schedule keep the properties of Raft a
         losses += summary.dataLosses;
         voterSets = Math.max(voterSets, summary.voterSets);
       }
-      // A run in which every client is killed before its answer comes is possible; many are not.
+      // One run may kill every client before its response arrives, but not all runs can.
       expect(committed).toBeGreaterThan(0);
       expect(answered).toBeGreaterThan(0);
       expect(losses > 0).toBe(cluster.events.dataLoss > 0);

@@ -14,22 +14,22 @@ import { SafetyMonitor, SafetyViolation } from './safety.ts';
 import type { Disks } from './safety.ts';
 import { Users } from './users.ts';
 
-/** What happens besides work, and how often: the probability of the event per step. */
+/** The probability of each external event per step. */
 export interface Events {
-  /** A user without a request under way makes one. */
+  /** An idle user makes a request. */
   readonly request: number;
   readonly loss: number;
-  /** A message becomes much later than others; late ones arrive as often. */
+  /** A message is delayed for a long time. Delayed messages arrive at the same rate. */
   readonly straggling: number;
-  /** A random set of nodes is cut off from the others, or the last cut is mended. */
+  /** A random set of nodes is cut off from the others, or the last partition heals. */
   readonly partition: number;
   readonly crash: number;
   readonly restart: number;
-  /** A detector changes its mind for no reason. */
+  /** A failure detector flips at random. */
   readonly whim: number;
   /** Time passes though there is work to do. */
   readonly delay: number;
-  /** A client's process is killed, and starts anew. */
+  /** A client is killed and restarted. */
   readonly clientRestart: number;
   /** A server takes a snapshot. */
   readonly snapshot: number;
@@ -41,12 +41,15 @@ export interface Events {
 
 export interface SimulationOptions extends ClusterOptions {
   readonly seed: number;
-  /** Steps under these events; then the cluster gets the peace to answer everybody. */
+  /** The number of steps with faults. A fault-free period follows, in which the cluster must answer every request. */
   readonly steps: number;
   readonly events: Events;
-  /** Until this step the servers take each other for the first version. Without it they found a new cluster. */
+  /**
+   * Until this step, the servers treat each other as running the first version. If it is omitted, they start a new
+   * cluster.
+   */
   readonly upgradeStep?: number;
-  /** The last leader hears nothing during the peace. */
+  /** The last leader receives no messages during the fault-free period. */
   readonly leavesLeaderDeaf?: boolean;
 }
 
@@ -56,7 +59,7 @@ export interface SimulationSummary {
   readonly leaders: number;
   readonly crashes: number;
   readonly dataLosses: number;
-  /** The different sets of voters that the operator saw. */
+  /** The number of distinct voter sets that the operator saw. */
   readonly voterSets: number;
 }
 
@@ -114,7 +117,7 @@ export class Simulation {
     this.announceVersions(upgradeStep === undefined);
   }
 
-  /** Runs to the end. Rejects with what is wrong: a SafetyViolation, or a failed archetype. */
+  /** Runs to the end. Rejects with a SafetyViolation or the error of a failed archetype. */
   async run(): Promise<SimulationSummary> {
     for (; this.step < this.options.steps; this.step += 1) {
       if (this.step === this.options.upgradeStep) this.announceVersions(true);
@@ -175,7 +178,7 @@ export class Simulation {
     if (!this.work() && !this.network.deliverStraggler()) this.clock.advance(1000);
   }
 
-  /** One thing of those that are to be done; false if there was none, which may also be bad luck. */
+  /** Does one random piece of pending work. Returns false if it found none, which may be by chance. */
   private work(): boolean {
     const processes = [...this.alive(), ...this.users.clients];
     const first = below(this.random, processes.length + 2);
@@ -221,7 +224,7 @@ export class Simulation {
     if (this.step % 16 === 0) this.monitor.checkQuorum(disks());
   }
 
-  /** Lets failures of contexts, which are told by promises, come to light. */
+  /** Yields, so that the rejected promises of failed contexts are noticed. */
   private async turn(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));
     if (this.failure !== undefined) throw this.failure;

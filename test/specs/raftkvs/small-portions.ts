@@ -10,12 +10,12 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 
-/** The constants that divide what is sent, so small that everything takes many messages. */
+/** Constants that split transfers into tiny portions, so that each needs many messages. */
 
 /** `Fitting`: two entries. */
 export const twoEntries = (entries: Value): Value => Math.min(2, len(entries));
 
-/** `SnapshotPart`: one key, or one session; `after` is how many of both have been sent. */
+/** `SnapshotPart`: one key or one session. `after` is the number already sent. */
 export function oneElement(stateMachine: Value, after: Value): Value {
   const sent = asTuple(after).length === 0 ? 0 : (asTuple(after).at(0) as number);
   const [data, sessions] = [

@@ -16,7 +16,7 @@ import { Simulation } from './simulation.ts';
 /** Without PreVote there are many more elections, and so more chances for a defect to show. */
 const withoutPreVote = { upgradeStep: Infinity };
 
-/** The simulations that mutants are put to. */
+/** The simulations that mutants are run under. */
 export const trials = {
   partitions: { numServers: 3, events: partitions, ...withoutPreVote },
   evenPartitions: { numServers: 4, events: partitions, ...withoutPreVote },

@@ -15,7 +15,7 @@ const firstTypes = ['get', 'put'] as const;
 const allTypes = [...firstTypes, ...firstTypes, 'list', 'delete', 'cas'] as const;
 const firstGuest = 1_000;
 
-/** The users of a simulated cluster, with their clients and a record of all they asked. */
+/** The users of a simulated cluster, with their clients and a history of their requests. */
 export class Users {
   readonly operations: Operation[] = [];
   /** Servers understand guests and all commands. */
@@ -43,7 +43,7 @@ export class Users {
     return this.isChanging || this.users.some(({ pending }) => pending !== undefined);
   }
 
-  /** Some user makes a request, unless it has one under way. */
+  /** A random user makes a request, unless it has one pending. */
   ask(): void {
     const user = this.pick(this.users);
     if (user.pending !== undefined) return;
@@ -61,7 +61,7 @@ export class Users {
     });
   }
 
-  /** The operator adds or removes a server. Answers false if another change is under way. */
+  /** The operator adds or removes a server. Returns false if another change is pending. */
   changeServer(server: number, isAdded: boolean): boolean {
     if (this.isChanging) return false;
     this.isChanging = true;
@@ -69,7 +69,7 @@ export class Users {
     return true;
   }
 
-  /** Kills the process of some client, and starts it anew. */
+  /** Kills and restarts a random client. */
   restart(): void {
     const user = this.pick(this.users);
     user.client.crash();
