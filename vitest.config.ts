@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config';
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Loading the sources takes as long as most tests, so each worker loads them once for all files of one of these groups. */
+/** Loading the sources takes as long as most tests, so each worker loads them only once per group. */
 const groups = {
   compiler: ['test/compiler/*/**/*.test.ts', 'test/runtime/tla/**/*.test.ts', 'test/naive/**/*.test.ts'],
   checker: ['test/{language,checker,specs}/**/*.test.ts'],
@@ -20,7 +20,7 @@ export default defineConfig({
     ],
   },
   test: {
-    // By default one core stays free for watching, which on two cores leaves one for the tests.
+    // By default vitest leaves one core free, which would halve a two-core machine.
     maxWorkers: '100%',
     testTimeout: 30_000,
     hookTimeout: 30_000,

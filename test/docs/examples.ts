@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 /** A fenced block of the language reference. */
 export interface Example {
-  /** `docs/language/mpcal.md:12`: where it stands. */
+  /** Its position, such as `docs/language/mpcal.md:12`. */
   readonly place: string;
   readonly kind: 'value' | 'module' | 'block';
-  /** The diagnostic it is to give. */
+  /** The expected diagnostic code. */
   readonly code: string | undefined;
   readonly text: string;
 }
@@ -38,11 +38,11 @@ export function examples(): readonly Example[] {
 
 export interface ValueExample {
   readonly expression: string;
-  /** undefined: it has no value; null: it is no expression. */
+  /** The expected value. Undefined if evaluation should fail, and null if compilation should. */
   readonly value: string | undefined | null;
 }
 
-/** The expressions of a block: each ends with the line whose comment says what comes of it. */
+/** Splits a block into expressions. Each ends at a comment that states its expected result. */
 export function valueExamples(text: string): readonly ValueExample[] {
   const found: ValueExample[] = [];
   let lines: string[] = [];

@@ -7,7 +7,7 @@ import { examples, pageText, valueExamples } from './examples.ts';
 
 const findModule = (): undefined => undefined;
 
-/** The value's text, undefined if there is none, null if the text makes no sense. */
+/** Returns the printed value, undefined if evaluation fails, or null if compilation fails. */
 function evaluate(text: string): string | undefined | null {
   const { value, diagnostics } = compileExpression(new Source('example', text), { findModule });
   if (value === undefined || hasErrors(diagnostics)) return null;
@@ -20,7 +20,7 @@ function evaluate(text: string): string | undefined | null {
   }
 }
 
-/** The same value written the same way: `1..3` for `{1, 2, 3}` in a nest, say. */
+/** Reprints a value, so that spellings such as `1..3` and `{1, 2, 3}` compare equal. */
 function normalised(text: string): string {
   return runtime.toTlaString(runtime.parseTlaValue(text));
 }
@@ -56,14 +56,14 @@ describe('specs in the language reference', () => {
     },
   );
 
-  it.each(all.filter(({ code }) => code !== undefined))('$place gives $code, and nothing else', (example) => {
+  it.each(all.filter(({ code }) => code !== undefined))('$place reports only $code', (example) => {
     expect([...new Set(codesOf(example))]).toEqual([example.code]);
   });
 });
 
 describe('the table of modules', () => {
   const text = pageText('modules.md');
-  it.each(Object.entries(standardModules))('lists what %s has', (name, { operators }) => {
+  it.each(Object.entries(standardModules))('lists every operator of %s', (name, { operators }) => {
     const row = text.split('\n').find((line) => line.startsWith(`| ${name} `));
     const listed = new Set([...(row ?? '').matchAll(/`([^`]+)`/g)].map((match) => match[1]));
     expect(Object.keys(operators).filter((operator) => !listed.has(operator))).toEqual([]);

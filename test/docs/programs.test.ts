@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
 
-/** Inside the project, so that `mpcal-ts/runtime` is what it is elsewhere. */
+/** The folder is inside the project, so that `mpcal-ts/runtime` resolves to the sources. */
 const folder = mkdtempSync(fileURLToPath(new URL('.programs-', import.meta.url)));
 const startFolder = process.cwd();
 process.chdir(folder);
@@ -14,12 +14,12 @@ afterAll(() => {
 });
 
 interface Example {
-  /** `docs/resources.md:12`: where it stands. */
+  /** Its position, such as `docs/resources.md:12`. */
   readonly place: string;
   readonly text: string;
 }
 
-/** The blocks of a page in a language, without the fences. */
+/** A page's code blocks in one language, without the fences. */
 function blocks(page: string, language: string): readonly Example[] {
   const lines = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8').split('\n');
   return lines.flatMap((line, index) => {
@@ -29,7 +29,7 @@ function blocks(page: string, language: string): readonly Example[] {
   });
 }
 
-/** Writes what `mpcal-ts compile` makes of a page's specs beside the examples. */
+/** Compiles a page's specs into the examples' folder. */
 function compileSpecs(page: string): void {
   for (const { place, text } of blocks(page, 'tla')) {
     const name = /MODULE (\w+)/.exec(text)?.[1] ?? '';
@@ -46,7 +46,7 @@ function compileSpecs(page: string): void {
 
 let written = 0;
 
-/** What a program prints, and what its comments `// =>` say that it prints. */
+/** Runs a program. Returns its output, and the output that its `// =>` comments predict. */
 async function run(text: string): Promise<{ readonly printed: string; readonly announced: string }> {
   const lines: string[] = [];
   const log = vi.spyOn(console, 'log').mockImplementation((...values) => void lines.push(values.join(' ')));

@@ -13,7 +13,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 
 export { BLOCKED, DONE };
 
-/** A frame for hand-written archetypes: any reference parameter, any variable. */
+/** A frame that accepts any parameter or variable, for archetypes written directly in tests. */
 export class TestFrame extends Frame {
   [name: string]: unknown;
   counter = 0;
@@ -21,7 +21,7 @@ export class TestFrame extends Frame {
 
 export type Body = (iface: ArchetypeInterface, frame: TestFrame) => number;
 
-/** An archetype from its sections' bodies, in jump table order; the first is the entry. */
+/** Builds an archetype from section bodies in jump table order. It starts at the first. */
 export function archetypeOf(
   name: string,
   bodies: Readonly<Record<string, Body>>,
@@ -50,7 +50,7 @@ export function archetypeOf(
   };
 }
 
-/** A variable shared by contexts, with counters of what the kernel did to it. */
+/** A shared variable that counts commits and aborts. */
 export class Shared extends VariableResource {
   value: Value;
   commits = 0;
@@ -80,7 +80,7 @@ export class Shared extends VariableResource {
   }
 }
 
-/** A shared number that is also durable: one key, its value as text. */
+/** A durable shared number, stored as text under one key. */
 export class DurableNumber extends Shared implements DurableParticipant {
   readonly key: string;
 
@@ -99,7 +99,7 @@ export class DurableNumber extends Shared implements DurableParticipant {
   }
 }
 
-/** Writes leave the process: what has been seen outside, in order. */
+/** Stands for the outside world. Records released writes in order. */
 export class Outside extends Resource {
   readonly seen: Value[] = [];
   private pending: Value[] = [];
@@ -119,7 +119,7 @@ export class Outside extends Resource {
   }
 }
 
-/** Gives its preCommit and commit the answers the test prepares. */
+/** A resource with scripted results for preCommit and commit. */
 export class Answering extends Resource {
   readonly verdicts: Verdict[] = [];
   commitAnswer: Promise<void> | undefined = undefined;
@@ -158,7 +158,7 @@ export class Answering extends Resource {
   }
 }
 
-/** Reads the shared resource `name` of a frame. */
+/** The resource bound to a frame's parameter. */
 export function resourceOf(frame: TestFrame, name: string): Resource {
   return frame[name] as Resource;
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FairChooser } from '../../../runtime/kernel/index.ts';
 
-/** Runs one evaluation in which a path is blocked unless `allowed`; answers the paths tried, the last one committed if allowed. */
+/** Runs one evaluation in which a path blocks unless `allowed`. Returns the paths tried and the one that committed. */
 function evaluate(
   chooser: FairChooser,
   ceilingsAt: (path: readonly number[]) => number | undefined,
@@ -69,7 +69,7 @@ describe('the fair chooser', () => {
     expect(committed.slice(6)).toEqual(committed.slice(0, 6));
   });
 
-  it('keeps two choices of one section out of lock step', () => {
+  it('keeps two choices in a section from moving in lockstep', () => {
     const chooser = new FairChooser(() => 0);
     const pairs = new Set(
       Array.from(
@@ -85,7 +85,7 @@ describe('the fair chooser', () => {
     expect(pairs).toEqual(new Set(['0,0', '0,1', '1,0', '1,1']));
   });
 
-  it('comes back to an alternative that is possible only now and then', () => {
+  it('keeps retrying an alternative that is only sometimes enabled', () => {
     const chooser = new FairChooser(() => 0);
     let rounds = 0;
     const taken = Array.from({ length: 20 }, () => {
@@ -99,7 +99,7 @@ describe('the fair chooser', () => {
     expect(taken.filter((path) => path === '1').length).toBeGreaterThan(2);
   });
 
-  it('begins somewhere else for another random start', () => {
+  it('starts at a random alternative', () => {
     const first = (start: number): string | undefined =>
       evaluate(
         new FairChooser(() => start),

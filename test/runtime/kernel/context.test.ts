@@ -30,7 +30,7 @@ const refs = (bindings: Readonly<Record<string, Resource>>): MPCalContextConfig 
     ...Object.entries(bindings).map(([name, resource]) => ensureArchetypeRefParam(name, resource)),
   );
 
-/** Adds one to `x` forever, awaiting that it is below `limit`. */
+/** Increments `x` whenever it is below `limit`. */
 const counting = (limit: number): ReturnType<typeof archetypeOf> =>
   archetypeOf(
     'Count',
@@ -46,7 +46,7 @@ const counting = (limit: number): ReturnType<typeof archetypeOf> =>
     { refs: ['x'] },
   );
 
-/** Waits until `x` is at least `target`, then is done. */
+/** Finishes once `x` reaches `target`. */
 const waiting = (target: number): ReturnType<typeof archetypeOf> =>
   archetypeOf(
     'Wait',
@@ -61,7 +61,7 @@ const waiting = (target: number): ReturnType<typeof archetypeOf> =>
   );
 
 describe('a section', () => {
-  it('commits what its body wrote, and runs again from the next label', async () => {
+  it('commits its writes and continues at the next label', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const archetype = archetypeOf(
@@ -82,7 +82,7 @@ describe('a section', () => {
     expect(x.commits).toBe(2);
   });
 
-  it('sees its own writes before it commits, and nobody else does', async () => {
+  it('sees its own uncommitted writes, which are hidden from others', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const seen: (Value | undefined)[] = [];
@@ -103,7 +103,7 @@ describe('a section', () => {
     expect(seen).toEqual([5, 0]);
   });
 
-  it('leaves nothing behind when it is abandoned', async () => {
+  it('has no effect when it aborts', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const archetype = archetypeOf(
@@ -175,7 +175,7 @@ describe('a section', () => {
   });
 });
 
-describe('parking', () => {
+describe('a parked context', () => {
   it('uses no turns, no timers and no CPU while nothing changes', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
@@ -189,7 +189,7 @@ describe('parking', () => {
     await context.stop();
   });
 
-  it('ends when another context commits what was read', async () => {
+  it('wakes when another context changes a variable it read', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const waiter = newMPCalContext(1, waiting(3), refs({ x }), withScheduler(scheduler)).run();
@@ -201,7 +201,7 @@ describe('parking', () => {
     await counter.stop();
   });
 
-  it('is on everything any combination of choices has read', async () => {
+  it('waits on the resources read by every combination of choices', async () => {
     const { environment, scheduler } = makeWorld();
     const sources = [new Shared(0), new Shared(0), new Shared(0)];
     const archetype = archetypeOf(
@@ -228,7 +228,7 @@ describe('parking', () => {
     }
   });
 
-  it('runs a section again when a suspended read has its answer', async () => {
+  it('reruns its section when a suspended read completes', async () => {
     const { environment, scheduler } = makeWorld();
     class Slow extends Resource {
       answer: Value | undefined;
@@ -267,7 +267,7 @@ describe('parking', () => {
     expect(out.seen).toEqual(['here']);
   });
 
-  it('abandons the attempt when a read nested in a closure is blocked', async () => {
+  it('has aborted its attempt if a read inside a closure blocked', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const answering = new Answering();
@@ -320,7 +320,7 @@ describe('atomic commit', () => {
     expect([x.commits, x.aborts, x.value, y.value]).toEqual([1, 2, 1, 1]);
   });
 
-  it('puts the variables of a vetoed section back', async () => {
+  it('restores the variables of a vetoed section', async () => {
     const { environment, scheduler } = makeWorld();
     const y = new Answering();
     y.verdicts.push(false);
@@ -343,7 +343,7 @@ describe('atomic commit', () => {
     expect(seen).toEqual([0, 0]);
   });
 
-  it('waits longer and longer for a resource that keeps vetoing, without spinning', async () => {
+  it('backs off when a resource keeps vetoing', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const y = new Answering();
@@ -357,7 +357,7 @@ describe('atomic commit', () => {
     expect(x.value).toBe(1);
   });
 
-  it('locks what it touched while a resource takes its time, and whoever needs it parks', async () => {
+  it('locks touched resources during an asynchronous vote, parking other sections', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const y = new Answering();
@@ -375,7 +375,7 @@ describe('atomic commit', () => {
     expect(x.value).toBe(1);
   });
 
-  it('gives way when a resource that took its time vetoes', async () => {
+  it('aborts and retries after an asynchronous veto', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);
     const y = new Answering();
@@ -386,7 +386,7 @@ describe('atomic commit', () => {
     expect([x.commits, x.aborts, x.value]).toEqual([1, 1, 1]);
   });
 
-  it('holds effects back until an asynchronous commit is through', async () => {
+  it('holds effects until an asynchronous commit completes', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Outside();
     const y = new Answering();
@@ -413,7 +413,7 @@ describe('stopping', () => {
     expect(context.currentLabel).toBeUndefined();
   });
 
-  it('finishes the commit under way', async () => {
+  it('finishes the commit in progress', async () => {
     const { environment, scheduler } = makeWorld();
     const y = new Answering();
     let agree: (verdict: boolean) => void = () => undefined;
@@ -435,7 +435,7 @@ describe('stopping', () => {
 });
 
 describe('procedures', () => {
-  it('return to the caller with the caller`s variables, under recursion and through tail calls', async () => {
+  it('restore the variables of the caller after recursion and tail calls', async () => {
     const { environment, scheduler } = makeWorld();
     const out = new Outside();
     const newCallee = (n: number, caller: TestFrame): TestFrame => {
@@ -465,7 +465,7 @@ describe('procedures', () => {
     expect(out.seen).toEqual([1, 2, 3, 100]);
   });
 
-  it('may be given a variable by reference, twice the same one', async () => {
+  it('accept the same variable for two reference parameters', async () => {
     const { environment, scheduler } = makeWorld();
     const out = new Outside();
     const archetype = archetypeOf(
@@ -495,7 +495,7 @@ describe('procedures', () => {
   });
 });
 
-describe('putting a context together', () => {
+describe('configuring a context', () => {
   const archetype = archetypeOf(
     'A',
     { l: () => DONE },
@@ -511,7 +511,7 @@ describe('putting a context together', () => {
   };
   const constants = [defineConstantValue('N', 1), defineConstantValue('M', 2)];
 
-  it('reports every parameter that is missing or too much at once', () => {
+  it('reports all missing and unknown parameters together', () => {
     const error = problemOf(...constants, refs({ nett: new Shared(0), log: new Shared(0) }));
     expect(error).toBeInstanceOf(ContextConfigError);
     expect((error as Error).message).toBe(
@@ -525,13 +525,13 @@ describe('putting a context together', () => {
     );
   });
 
-  it('reports what is given twice', () => {
+  it('reports a duplicate definition', () => {
     expect((problemOf(...constants, defineConstantValue('N', 3)) as Error).message).toBe(
       'constant N is given twice',
     );
   });
 
-  it('names the operation a resource is not for', () => {
+  it('names the operation that a resource does not support', () => {
     expect(() => new Outside().read({ self: 1, touch: () => undefined })).toThrow(UnsupportedOperation);
     expect(() => new Outside().read({ self: 1, touch: () => undefined })).toThrow(
       'Outside does not support read',

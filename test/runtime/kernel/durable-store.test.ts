@@ -13,13 +13,13 @@ import { archetypeOf, BLOCKED, DONE, DurableNumber, Outside, resourceOf } from '
 import { makeWorld, ManualStorage } from './world.ts';
 import type { World } from './world.ts';
 
-/** Increments the durable `x` and tells the outside its value, `rounds` times. */
+/** Increments the durable `x` and outputs its value, `rounds` times. */
 const promising = (rounds: number): ReturnType<typeof archetypeOf> =>
   archetypeOf(
     'Promising',
     {
       loop: (iface, frame) => {
-        // The promise is written first: it must leave last.
+        // The output is written before `x`, but must still wait for its sync.
         const x = iface.read(resourceOf(frame, 'x'));
         if (x === undefined) return BLOCKED;
         const next = (x as number) + 1;
@@ -59,8 +59,8 @@ function makeNode(rounds: number, sliceMilliseconds?: number): Node {
 const onDisk = (storage: ManualStorage): number =>
   Number(new TextDecoder().decode(storage.disk.get('x') ?? new Uint8Array()));
 
-describe('durable before visible', () => {
-  it('releases a section`s effects only after its batch is synced', async () => {
+describe('a durable store', () => {
+  it('releases the effects of a section only after its batch is synced', async () => {
     const { environment, storage, out, context } = makeNode(1);
     const run = context.run();
     await environment.runUntilIdle();
@@ -73,7 +73,7 @@ describe('durable before visible', () => {
     expect(out.seen).toEqual([1]);
   });
 
-  it('holds back effects of other sections that may have read what is not durable yet', async () => {
+  it('holds the effects of other sections that may have read unsynced data', async () => {
     const node = makeNode(1);
     void node.context.run();
     await node.environment.runUntilIdle();
@@ -104,7 +104,7 @@ describe('durable before visible', () => {
     expect(seenByOther.seen).toEqual([1]);
   });
 
-  it('does not wait for the sync: many sections share the next one', async () => {
+  it('lets many sections commit without waiting and share one sync', async () => {
     const { environment, storage, out, context } = makeNode(50);
     const run = context.run();
     await environment.runUntilIdle();
@@ -123,7 +123,7 @@ describe('durable before visible', () => {
     expect(storage.batches[0]?.length).toBe(1);
   });
 
-  it('takes up in the next batch what committed while one was under way', async () => {
+  it('puts commits made during a write into the next batch', async () => {
     const { environment, scheduler, storage, store, out } = makeNode(1);
     const x = new DurableNumber('x');
     const slow = archetypeOf(
@@ -161,8 +161,8 @@ describe('durable before visible', () => {
     expect(out.seen).toEqual([1, 2, 3]);
   });
 
-  it('never shows what a crash would lose, wherever it cuts', async () => {
-    // A crash may cut after any number of steps: section turns, batches that reached the disk, syncs the writer learned of.
+  it('never reveals data that a crash at any point would lose', async () => {
+    // A crash can follow any step: a section, a batch reaching the disk, or the acknowledgement of a sync.
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.constantFrom('turn', 'apply', 'sync'), { maxLength: 40 }),
@@ -178,7 +178,7 @@ describe('durable before visible', () => {
               await environment.runUntilIdle();
             }
             largestSeen = (out.seen[out.seen.length - 1] as number | undefined) ?? 0;
-            // Recovery from the disk as it is now finds everything anybody has seen.
+            // Recovering now must find every value that was output.
             expect(onDisk(storage)).toBeGreaterThanOrEqual(largestSeen);
             expect(out.seen).toEqual(Array.from({ length: out.seen.length }, (_, index) => index + 1));
           }
@@ -194,8 +194,8 @@ describe('durable before visible', () => {
     );
   });
 
-  it('is what a store that releases early would fail', async () => {
-    // The mutant: effects run at commit. The property above must be able to fail.
+  it('reveals unsynced data if it is mutated to release early', async () => {
+    // This mutant runs effects on commit, to show that the property above can fail.
     class EarlyStore extends DurableStore {
       override release(effect: () => void): void {
         effect();
@@ -218,10 +218,10 @@ describe('durable before visible', () => {
 });
 
 describe('a failed sync', () => {
-  it('is fatal: nothing is released, every context of the domain ends with the cause', async () => {
+  it('releases nothing and fails every context in the domain with the cause', async () => {
     const { environment, storage, store, out, context } = makeNode(3);
     const failed = context.run().catch((error: unknown) => error);
-    // One more context that is parked for good.
+    // A second context, which stays parked.
     const parked = newMPCalContext(
       2,
       archetypeOf('Parked', { only: () => BLOCKED }),
@@ -241,7 +241,7 @@ describe('a failed sync', () => {
     await expect(store.whenIdle()).rejects.toBeInstanceOf(DurabilityError);
   });
 
-  it('includes changes that cannot be put into a batch', async () => {
+  it('is also reported when collecting a batch throws', async () => {
     const { environment, store, x, out, context } = makeNode(1);
     x.collect = () => {
       throw new Error('no such encoding');
@@ -253,7 +253,7 @@ describe('a failed sync', () => {
     expect(out.seen).toEqual([]);
   });
 
-  it('ends a context that is started afterwards at once', async () => {
+  it('immediately fails a context that starts later', async () => {
     const { environment, storage, store, scheduler, context } = makeNode(1);
     void context.run();
     await environment.runUntilIdle();
@@ -269,8 +269,8 @@ describe('a failed sync', () => {
   });
 });
 
-describe('a participant with much to store', () => {
-  it('has its value of one moment in one batch, while sections go on', async () => {
+describe('a participant with a large value', () => {
+  it('stores a consistent snapshot in one batch while sections keep running', async () => {
     const { environment, storage, store } = makeNode(1);
     const seen: string[] = [];
     const large = {
@@ -310,7 +310,7 @@ describe('a participant with much to store', () => {
     expect(seen).toEqual(['changed', 'first', 'second']);
   });
 
-  it('fails the store if it fails on the way', async () => {
+  it('fails the store if its iterator throws', async () => {
     const { environment, store } = makeNode(1);
     const next = (): never => {
       throw new Error('no such encoding');
@@ -322,7 +322,7 @@ describe('a participant with much to store', () => {
 });
 
 describe('closing a store', () => {
-  it('waits for the batch under way', async () => {
+  it('waits for the batch in progress', async () => {
     const { environment, storage, store, context } = makeNode(2);
     void context.run();
     await environment.runUntilIdle();
@@ -343,7 +343,7 @@ describe('closing a store', () => {
     expect(storage.batches).toEqual([]);
   });
 
-  it('is needed by whoever writes durable resources', async () => {
+  it('a context without a store cannot write a durable resource', async () => {
     const { environment, scheduler } = makeWorld();
     const run = newMPCalContext(
       1,

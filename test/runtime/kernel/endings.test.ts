@@ -26,7 +26,7 @@ import { archetypeOf, BLOCKED, DONE, Outside, resourceOf } from './archetypes.ts
 import { makeWorld, ManualStorage } from './world.ts';
 import type { World } from './world.ts';
 
-/** Writes `value`, which may depend on the rounds so far, to `target`, `rounds` times. */
+/** Writes `value(round)` to `target` in each of `rounds` rounds. */
 const writes = (rounds: number, value: (round: number) => Value = (round) => round): MPCalArchetype =>
   archetypeOf(
     'Writes',
@@ -40,7 +40,7 @@ const writes = (rounds: number, value: (round: number) => Value = (round) => rou
     { refs: ['target'] },
   );
 
-/** Sends what it reads, once it is not `initial`. */
+/** Outputs `source` once it differs from `initial`. */
 const forwards = (initial: Value): MPCalArchetype =>
   archetypeOf(
     'Forwards',
@@ -73,7 +73,7 @@ function newDisk({ scheduler }: World): Disk {
   return { storage, store: new DurableStore(storage, scheduler) };
 }
 
-/** How a promise stands once the world is idle. */
+/** The state of a promise once the world is idle. */
 async function outcomeOf(world: World, promise: Promise<unknown>): Promise<string> {
   let outcome = 'pending';
   promise.then(
@@ -93,7 +93,7 @@ describe('a durable resource', () => {
     ['a log', append, (store) => newPersistentLog('x', store, commands)],
   ];
 
-  it.each(kinds)('is stored where it was opened, without withDurability: %s', async (_kind, value, open) => {
+  it.each(kinds)('uses its own store without withDurability: %s', async (_kind, value, open) => {
     const world = makeWorld();
     const { storage, store } = newDisk(world);
     const target = await open(store);
@@ -132,7 +132,7 @@ describe('a durable resource', () => {
     },
   );
 
-  it.each(kinds)('has what was written when it is opened again at once: %s', async (_kind, value, open) => {
+  it.each(kinds)('keeps pending writes when it is reopened immediately: %s', async (_kind, value, open) => {
     const world = makeWorld();
     const { storage, store } = newDisk(world);
     const target = await open(store);
@@ -147,7 +147,7 @@ describe('a durable resource', () => {
     expect(((await opened) as unknown as { readonly value: Value }).value).toEqual(before);
   });
 
-  it('of another database that a context meets on its way fails the section before it changes anything', async () => {
+  it('fails the section before any change if it turns out to use another database', async () => {
     const world = makeWorld();
     const [own, other] = [newDisk(world), newDisk(world)];
     const value = await newPersistentValue('x', other.store, 0);
@@ -173,7 +173,7 @@ describe('a context without withDurability', () => {
     ['a persistent value', (store: DurableStore) => newPersistentValue('x', store, 0), undefined],
     ['a shared variable', () => newLocalSharedVariable(0), 'shared'],
     ['a channel', () => newChannel(10), 'shared'],
-  ])('sends what it learned from %s only when that is on disk', async (_kind, open, isShared) => {
+  ])('sends data read from %s only after it is synced', async (_kind, open, isShared) => {
     const world = makeWorld();
     const { storage, store } = newDisk(world);
     const [source, durable, out] = [
@@ -208,7 +208,7 @@ describe('a context without withDurability', () => {
     expect(out.seen).toEqual([7]);
   });
 
-  it('waits for every database that what it sends depends on', async () => {
+  it('waits for every database that its output depends on', async () => {
     const world = makeWorld();
     const disks = [newDisk(world), newDisk(world)];
     const out = new Outside();
@@ -267,7 +267,7 @@ describe('run() with a consumer', () => {
   it.each([
     ['throws', () => (value: Value) => void (value === 3 && fail())],
     ['rejects', () => (value: Value) => (value === 3 ? Promise.reject(new Error('no')) : Promise.resolve())],
-  ])('rejects when the consumer %s at the last value', async (_how, makeConsumer) => {
+  ])('rejects when the consumer %s on the last value', async (_how, makeConsumer) => {
     const world = makeWorld();
     const target = newOutputChannel({ consumer: makeConsumer() });
     const context = newMPCalContext(1, writes(3), ...binding({ target }), withScheduler(world.scheduler));
@@ -298,7 +298,7 @@ describe('run() with a consumer', () => {
     expect(await outcomeOf(world, run)).toBe('ARCHETYPE_FAILED');
   });
 
-  it('takes consumers that return something else than a promise', async () => {
+  it('accepts a consumer whose result is not a promise', async () => {
     const world = makeWorld();
     const got: Value[] = [];
     const target = newOutputChannel({ consumer: (value) => got.push(value) });
@@ -326,7 +326,7 @@ describe('run()', () => {
 });
 
 describe('a process that has nothing left to do', () => {
-  it('tells a host that awaits a context that waits for ever, and no other', async () => {
+  it('reports a deadlock only for blocked contexts that the host awaits', async () => {
     const world = makeWorld();
     const x = newLocalSharedVariable(false);
     const start = (self: number): Promise<void> =>
@@ -343,7 +343,7 @@ describe('a process that has nothing left to do', () => {
 });
 
 describe('closing a context', () => {
-  /** A variable that stands on something others may share; notes what is closed. */
+  /** A variable with a shared carrier. It logs calls to `close`. */
   class Carried extends LocalSharedVariable {
     private readonly name: string;
     private readonly carrier: Carrier;
@@ -373,7 +373,7 @@ describe('closing a context', () => {
     },
   });
 
-  it('closes its resources, then the store, when all is on disk, then the hub', async () => {
+  it('closes its resources, then the synced store, then the hub', async () => {
     const world = makeWorld();
     const log: string[] = [];
     const { storage, store } = newDisk(world);
@@ -399,7 +399,7 @@ describe('closing a context', () => {
     expect(log).toEqual(['x', 'store', 'hub']);
   });
 
-  it('leaves open what another living context uses, and closes it with that one', async () => {
+  it('leaves shared resources open until their last context closes', async () => {
     const world = makeWorld();
     const log: string[] = [];
     const hub = newHub(log);
@@ -419,7 +419,7 @@ describe('closing a context', () => {
     expect(log).toEqual(['own', 'shared', 'hub']);
   });
 
-  it('may happen before it runs, while it starts, and more than once', async () => {
+  it('works before run(), during startup, and more than once', async () => {
     const world = makeWorld();
     const x = newLocalSharedVariable(false);
     const make = (): ReturnType<typeof newMPCalContext> =>
@@ -434,7 +434,7 @@ describe('closing a context', () => {
     expect(await outcomeOf(world, run)).toBe('resolved');
   });
 
-  it('goes on when something fails to close, and says what', async () => {
+  it('continues after a close fails, and reports every failure', async () => {
     const log: string[] = [];
     const broken: Carrier = { close: () => Promise.reject(new Error('hub broken')) };
     const [x, y] = [new Carried('x', broken, log), new Carried('y', newHub(log), log)];

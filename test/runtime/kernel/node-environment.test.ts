@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/kernel/index.ts';
 
-/** The order in which deferred actions and a turn of the event loop come. */
+/** Records the order of deferred actions relative to the next event loop turn. */
 async function orderOf(first: () => void): Promise<readonly string[]> {
   const order: string[] = [];
   const [one, other] = [nodeEnvironment(), nodeEnvironment()];
@@ -19,12 +19,12 @@ async function orderOf(first: () => void): Promise<readonly string[]> {
   return order;
 }
 
-describe('what a deferred action defers', () => {
-  it('follows in the same turn of the event loop, also in another environment', async () => {
+describe('an action deferred by another deferred action', () => {
+  it('runs in the same event loop turn, even across environments', async () => {
     expect(await orderOf(() => undefined)).toEqual(['section', 'answer', 'next turn']);
   });
 
-  it('lets I/O go first when the action has taken long', async () => {
+  it('yields to I/O if the first action was slow', async () => {
     const busy = (): void => {
       const end = performance.now() + 2;
       while (performance.now() < end);

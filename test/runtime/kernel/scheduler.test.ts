@@ -23,7 +23,7 @@ describe('the scheduler', () => {
     expect(order.join('')).toBe('abcabcabc');
   });
 
-  it('returns to the event loop when a slice is over, though contexts are ready', async () => {
+  it('yields to the event loop after a slice, even if contexts are ready', async () => {
     const { environment, scheduler } = makeWorld(1, 4);
     let runs = 0;
     const busy: Runnable = {
@@ -42,7 +42,7 @@ describe('the scheduler', () => {
     expect(environment.turns).toBeGreaterThan(2);
   });
 
-  it('runs what is registered for the end of a slice once, after the sections', async () => {
+  it('runs end-of-slice actions once, after the sections', async () => {
     const { environment, scheduler } = makeWorld();
     const order: string[] = [];
     scheduler.makeReady({
@@ -56,7 +56,7 @@ describe('the scheduler', () => {
     expect(order).toEqual(['section 1', 'section 2', 'end']);
   });
 
-  it('goes on with the other sections when one throws', async () => {
+  it('keeps running other sections when one throws', async () => {
     const { environment, scheduler } = makeWorld();
     const order: string[] = [];
     const fails: Runnable = {
@@ -70,14 +70,14 @@ describe('the scheduler', () => {
     expect(order).toEqual(['next']);
   });
 
-  it('refuses a slice that is no number', () => {
+  it('rejects a slice length that is not a number', () => {
     const { environment } = makeWorld();
     expect(() => new Scheduler(environment, { sliceMilliseconds: '4' as unknown as number })).toThrow(
       'sliceMilliseconds is "4", but must be a number of at least 0',
     );
   });
 
-  it('asks for no turn while nothing is ready', async () => {
+  it('schedules nothing while no context is ready', async () => {
     const { environment } = makeWorld();
     await environment.advance(10_000);
     expect(environment.turns).toBe(0);

@@ -16,7 +16,7 @@ async function answeredAtOnce(sources: readonly object[]): Promise<boolean[]> {
   return results;
 }
 
-it('a single peer is answered at once, until another one is heard', async () => {
+it('a lone peer gets immediate replies until a second peer sends input', async () => {
   const [a, b] = [{}, {}];
   expect(await answeredAtOnce([a, a, a, a, a, b, a])).toEqual([
     false,

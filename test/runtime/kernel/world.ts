@@ -6,13 +6,13 @@ interface PendingTimer {
   readonly action: () => void;
 }
 
-/** An environment that moves only when told: deferred work and timers run from `runUntilIdle` and `advance`. */
+/** An environment driven by the test. Deferred work and timers run only in `runUntilIdle` and `advance`. */
 export class ManualEnvironment implements Environment {
   private now = 0;
   private deferred: (() => void)[] = [];
   private timers: PendingTimer[] = [];
   private state: number;
-  /** How often deferred work has run: an idle system adds nothing. */
+  /** The number of deferred actions run. It stays constant while the system is idle. */
   turns = 0;
   readonly printed: string[] = [];
   private readonly standstillListeners = new Set<() => void>();
@@ -49,7 +49,7 @@ export class ManualEnvironment implements Environment {
     return () => void this.standstillListeners.delete(listener);
   }
 
-  /** The process is about to end for want of work. */
+  /** Simulates a process that is about to exit with nothing left to do. */
   standStill(): void {
     for (const listener of [...this.standstillListeners]) listener();
   }
@@ -58,7 +58,7 @@ export class ManualEnvironment implements Environment {
     return this.timers.length;
   }
 
-  /** Runs deferred work, and what promises lead to, until there is none. */
+  /** Runs deferred work and promise callbacks until none are left. */
   async runUntilIdle(): Promise<void> {
     for (let quietRounds = 0; quietRounds < 3;) {
       const batch = this.deferred.splice(0);
@@ -71,7 +71,7 @@ export class ManualEnvironment implements Environment {
     }
   }
 
-  /** Moves time on and fires what is due, in order. */
+  /** Advances time and fires due timers in order. */
   async advance(milliseconds: number): Promise<void> {
     const end = this.now + milliseconds;
     for (;;) {
@@ -87,7 +87,7 @@ export class ManualEnvironment implements Environment {
   }
 }
 
-/** A disk whose writes are durable only when told. */
+/** A disk whose syncs are triggered by the test. */
 export class ManualStorage implements Storage {
   readonly disk = new Map<string, Uint8Array>();
   readonly batches: (readonly StorageOperation[])[] = [];
@@ -113,7 +113,7 @@ export class ManualStorage implements Storage {
     return this.underWay !== undefined;
   }
 
-  /** The batch under way becomes durable; its writer is not told yet. */
+  /** Makes the current batch durable without acknowledging it. */
   applyToDisk(): void {
     for (const operation of this.underWay?.batch ?? []) {
       if (operation.kind === 'put') this.disk.set(operation.key, operation.value);
@@ -121,7 +121,7 @@ export class ManualStorage implements Storage {
     }
   }
 
-  /** The batch under way becomes durable and its writer learns it. */
+  /** Makes the current batch durable and acknowledges it. */
   sync(): void {
     this.applyToDisk();
     const { underWay } = this;

@@ -29,7 +29,7 @@ describe('features of a hub', () => {
     },
   );
 
-  it('are known of the process itself', async () => {
+  it('are reported for its own address', async () => {
     const { a } = await pair([]);
     expect(a.featuresOf(A)).toEqual(['one', 'two']);
   });
@@ -50,7 +50,7 @@ describe('features of a hub', () => {
     stop();
   });
 
-  it.each([1, 2] as const)('are none for a released peer (protocol %s)', async (protocol) => {
+  it.each([1, 2] as const)('are empty for an older peer (protocol %s)', async (protocol) => {
     const world = new HubWorld();
     const a = await world.hub(A, { features: ['one'] });
     const peer = new ReleasedPeer(world);
@@ -76,7 +76,7 @@ describe('features of a hub', () => {
     },
   );
 
-  it('of callers that are gone are forgotten', async () => {
+  it('are forgotten when a caller disconnects', async () => {
     const { world, a, b } = await pair([]);
     sendText(world.relaxed(a, B, 2), 'hello');
     world.time.advance(50);
@@ -86,7 +86,7 @@ describe('features of a hub', () => {
     expect(b.featuresOf(A)).toBeUndefined();
   });
 
-  it('must be words', () => {
+  it('must be single words of limited length', () => {
     const world = new HubWorld();
     for (const features of [['two words'], [''], ['x'.repeat(300)]]) {
       expect(codeOf(() => world.newHub({ features }))).toBe('OPTION_INVALID');

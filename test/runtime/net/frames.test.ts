@@ -12,7 +12,7 @@ function frameOf(...blocks: readonly Uint8Array[]): Buffer {
   return Buffer.concat(builder.finish());
 }
 
-/** Pushes `bytes` in pieces of the given sizes, over and over; answers the bodies and the fault. */
+/** Feeds `bytes` to a decoder, cycling through the chunk sizes. Returns the bodies and any fault. */
 function decode(
   bytes: Uint8Array,
   sizes: readonly number[],
@@ -34,7 +34,7 @@ function decode(
 }
 
 describe('integers', () => {
-  it('come back as they were, in the size that was said', () => {
+  it('round-trip in the predicted number of bytes', () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const bytes = new Uint8Array(16);
@@ -57,7 +57,7 @@ describe('integers', () => {
 });
 
 describe('blocks', () => {
-  it('are malformed when they claim more than there is, or than is allowed', () => {
+  it('are malformed if their length exceeds the input or the limit', () => {
     expect(() => new ByteReader(Uint8Array.of(3, 1, 2)).block(100)).toThrow(MalformedBytes);
     expect(() => new ByteReader(Uint8Array.of(3, 1, 2, 3)).block(2)).toThrow(MalformedBytes);
     expect([...new ByteReader(Uint8Array.of(3, 1, 2, 3)).block(3)]).toEqual([1, 2, 3]);
@@ -65,7 +65,7 @@ describe('blocks', () => {
 });
 
 describe('frames', () => {
-  it('come out whole however the stream is cut', () => {
+  it('are reassembled however the stream is split', () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 300 }), { minLength: 1, maxLength: 8 }),
@@ -81,7 +81,7 @@ describe('frames', () => {
     );
   });
 
-  it('carry small and large blocks side by side, built one after the other', () => {
+  it('carry a mix of small and large blocks from one builder', () => {
     const builder = new FrameBuilder();
     const sizes = [0, 10, 40_000, 3, 16 * 1024, 200_000, 5];
     const stream: Uint8Array[] = [];
@@ -111,7 +111,7 @@ describe('frames', () => {
     });
   });
 
-  it('are refused when any single byte is changed', () => {
+  it('are rejected if any byte is changed', () => {
     const frame = frameOf(Buffer.from('some text that matters'));
     for (let position = 0; position < frame.length; position += 1) {
       const bad = Buffer.from(frame);
@@ -121,13 +121,13 @@ describe('frames', () => {
     }
   });
 
-  it('are refused over the limit before their body has come', () => {
+  it('are rejected as oversized before their body arrives', () => {
     const frame = frameOf(new Uint8Array(1000));
     expect(decode(frame.subarray(0, frameHeaderBytes), [100], 999)[1]).toBe('oversized');
     expect(decode(frame, [100], 1002)[1]).toBeUndefined();
   });
 
-  it('take no more memory than twice what has arrived, whatever length they announce', () => {
+  it('use memory for the bytes received, not the declared length', () => {
     const frame = frameOf(new Uint8Array(900_000));
     const decoder = new FrameDecoder(limit);
     const before = process.memoryUsage().arrayBuffers;
@@ -136,7 +136,7 @@ describe('frames', () => {
     expect(decoder.isPartial).toBe(true);
   });
 
-  it('are copied a linear number of times when they come in small pieces', () => {
+  it('need only linear copying when they arrive in small pieces', () => {
     const payload = new Uint8Array(1_000_000 - 10).fill(9);
     const frame = frameOf(payload);
     const decoder = new FrameDecoder(limit);
@@ -159,7 +159,7 @@ describe('frames', () => {
     expect(copied).toBeLessThan(4 * frame.length);
   });
 
-  it('never make anything but bodies or a fault of random bytes', () => {
+  it('are decoded from random bytes without throwing', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const [bodies, fault] = decode(bytes, [17]);

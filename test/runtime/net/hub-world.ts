@@ -13,7 +13,7 @@ export const channelOptions: ChannelOptions = {
   writeTimeoutMilliseconds: 2_000,
 };
 
-/** A mailbox that keeps texts, and consumes them when told. */
+/** A mailbox of strings. The test controls when they are consumed. */
 export class TextInbox implements Inbox {
   readonly capacityMessages: number;
   readonly capacityBytes: number;
@@ -41,7 +41,7 @@ export class TextInbox implements Inbox {
     return 'taken';
   }
 
-  /** Closes the mailbox: what nobody has read. */
+  /** Closes the mailbox and returns its unread messages. */
   leave(): Letter[] {
     const unread = this.texts.slice(this.texts.length - this.waiting.length);
     return this.waiting.splice(0).map(({ origin }, index) => ({
@@ -77,7 +77,7 @@ export class HubWorld {
     return new Hub({ environment: this.time.environment, transport: this.network, ...options });
   }
 
-  /** The network as one process sees it, until `die` is called: whatever is left of it then reaches nobody. */
+  /** One process's view of the network. After `die`, its leftover connection attempts fail. */
   processTransport(host: string): { readonly transport: Transport; die(address: string): void } {
     const { network } = this;
     let isDead = false;
@@ -103,7 +103,7 @@ export class HubWorld {
   }
 }
 
-/** Sends a text without asking for room. */
+/** Sends a string without checking for room. */
 export function sendText(channel: OutgoingChannel, text: string): void {
   const payload = Buffer.from(text, 'utf8');
   channel.reserve(payload.length);

@@ -28,7 +28,7 @@ const opened = frame((builder) => {
   builder.integer(1);
   builder.block(encodeValue(2));
 });
-/** Message number `first`, on channel 1. */
+/** A data frame on channel 1, with messages numbered from `first`. */
 const data = (first: number, ...payloads: readonly string[]): Buffer =>
   frame((builder) => {
     builder.begin();
@@ -45,7 +45,7 @@ const oneFrame = (...integers: readonly number[]): Buffer =>
     for (const integer of integers) builder.integer(integer);
   });
 
-/** A process that writes what it likes to `b:1`, one piece after the other; answers what became of its connection. */
+/** A simulated peer that writes raw chunks to `b:1`. Returns the state of its connection. */
 function stranger(world: HubWorld, ...pieces: readonly Uint8Array[]): { closed: boolean } {
   const connection = world.network.connect({ host: 'b', port: 1 });
   const state = { closed: false };
@@ -66,7 +66,7 @@ async function served(world: HubWorld): Promise<{ b: Hub; inbox: TextInbox }> {
   return { b, inbox };
 }
 
-describe('what strangers send to a hub', () => {
+describe('raw input to a hub', () => {
   const reliable = preamble(1);
   const relaxed = preamble(2);
   const cases: readonly (readonly [string, string, readonly Uint8Array[]])[] = [
@@ -105,7 +105,7 @@ describe('what strangers send to a hub', () => {
     ['a relaxed mailbox id that is no value', 'badMessage', [relaxed, oneFrame(frameKinds.open, 1, 1, 255)]],
   ];
 
-  it.each(cases)('%s costs the connection, as %s, and nothing else', async (_name, cause, pieces) => {
+  it.each(cases)('%s drops only that connection, with cause %s', async (_name, cause, pieces) => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     const state = stranger(world, ...pieces);
@@ -118,7 +118,7 @@ describe('what strangers send to a hub', () => {
     world.time.run(() => inbox.texts.length === before + 1);
   });
 
-  it('messages sent once more are delivered once', async () => {
+  it('resent messages are delivered once', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     stranger(
@@ -136,7 +136,7 @@ describe('what strangers send to a hub', () => {
     expect(b.counters.messagesDuplicate).toBe(3);
   });
 
-  it('a second connection of the same sender takes the place of the first', async () => {
+  it('a second connection from a sender replaces its first', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     const first = stranger(world, reliable, hello, opened, data(1, 'a'));
@@ -148,7 +148,7 @@ describe('what strangers send to a hub', () => {
     expect(inbox.texts).toEqual(['a', 'b']);
   });
 
-  it('a frame that stops in the middle costs the connection after a while', async () => {
+  it('a connection that stalls mid-frame is eventually dropped', async () => {
     const world = new HubWorld();
     const { b } = await served(world);
     const state = stranger(world, reliable, hello, opened, data(1, 'abc').subarray(0, 10));
@@ -176,7 +176,7 @@ describe('what strangers send to a hub', () => {
     expect(b.counters.droppedConnections.truncated).toBe(1);
   });
 
-  it('random bytes after a right beginning never do worse', async () => {
+  it('random bytes after a valid handshake leave the hub working', async () => {
     const world = new HubWorld(11);
     const { b, inbox } = await served(world);
     for (let count = 0; count < 300; count += 1) {
@@ -208,7 +208,7 @@ function oversizedHeader(): Buffer {
   return Buffer.from(builder.finish()[0] ?? []);
 }
 
-describe('a sender that believes something else than its receiver', () => {
+describe('a reliable sender', () => {
   it.each([
     [
       'a welcome it cannot mean',
@@ -241,7 +241,7 @@ describe('a sender that believes something else than its receiver', () => {
 });
 
 describe('a hub', () => {
-  it('takes no more connections than it is allowed to, and goes on when there is room', async () => {
+  it('enforces its connection limit, and accepts again when there is room', async () => {
     const world = new HubWorld();
     const b = await world.hub(B, { connectionLimit: 3 });
     const states = Array.from({ length: 5 }, () => stranger(world));
@@ -256,7 +256,7 @@ describe('a hub', () => {
     world.time.run(() => inbox.texts.length === 1);
   });
 
-  it('forgets the senders it has not heard of for longest when there are too many', async () => {
+  it('resumes a disconnected sender after thousands of others have connected', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     const a = await world.hub(A);
@@ -288,7 +288,7 @@ describe('a hub', () => {
     expect(b.counters.droppedConnections.superseded).toBe(0);
   });
 
-  it('never forgets a sender that is cut off, whoever comes and goes', async () => {
+  it('keeps the session of a disconnected sender while others come and go', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     const a = await world.hub(A);
@@ -311,7 +311,7 @@ describe('a hub', () => {
     expect(a.counters.messagesLostToRestart).toBe(0);
   });
 
-  it('sends to the process that an address names, though it has a mailbox with the same id', async () => {
+  it('routes by address even if it has a local mailbox with the same id', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const boxes = { here: new TextInbox(), there: new TextInbox() };
@@ -326,7 +326,7 @@ describe('a hub', () => {
     expect(boxes.here.texts).toEqual(['reliable to a', 'relaxed to a']);
   });
 
-  it('waits when it is closed for a reader that is slow, and says what a dead one did not get', async () => {
+  it('waits for a slow reader on close, and reports messages that a dead one missed', async () => {
     const world = new HubWorld();
     const { inbox } = { inbox: new TextInbox({ capacityMessages: 4, consumesAtOnce: false }) };
     const b = await world.hub(B);
@@ -351,14 +351,14 @@ describe('a hub', () => {
     ]);
   });
 
-  it('refuses numbers that make no sense', () => {
+  it('rejects invalid numeric options', () => {
     const { environment } = new HubWorld().time;
     for (const options of [{ connectionLimit: 0 }, { lingerMilliseconds: '5' as unknown as number }]) {
       expect(codeOf(() => new HubClass({ environment, ...options }))).toBe('OPTION_INVALID');
     }
   });
 
-  it('is not taken for another that listens on every interface of its own machine', async () => {
+  it('is not confused with another hub on the same wildcard address', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     for (const listenAddress of [':1', '0.0.0.0:1', '[::]:1']) {
@@ -373,7 +373,7 @@ describe('a hub', () => {
     expect(b.counters.droppedConnections.superseded).toBe(0);
   });
 
-  it('carries messages between mailboxes of its own without the network', async () => {
+  it('delivers between its own mailboxes without the network', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const channel = world.reliable(a, A, 1, { bufferMessages: 3 });
@@ -390,7 +390,7 @@ describe('a hub', () => {
     expect(world.network.dials).toBe(0);
   });
 
-  it('has the mailboxes of a process that does not listen too', async () => {
+  it('delivers locally even if it does not listen', async () => {
     const world = new HubWorld();
     const { Hub } = await import('../../../runtime/net/hub.ts');
     const hub = new Hub({ environment: world.time.environment, transport: world.network });
@@ -401,7 +401,7 @@ describe('a hub', () => {
     expect(hub.address).toBeUndefined();
   });
 
-  it('waits when it is closed until what was sent is acknowledged', async () => {
+  it('waits on close until sent messages are acknowledged', async () => {
     const world = new HubWorld();
     const { inbox } = await served(world);
     const a = await world.hub(A);
@@ -422,7 +422,7 @@ describe('a hub', () => {
     expect(inbox.texts).toEqual(['first', 'last']);
   });
 
-  it('does not wait for ever for a peer that is down', async () => {
+  it('stops waiting on close for a peer that is down', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     sendText(world.reliable(a, B, 2), 'never');
@@ -434,7 +434,7 @@ describe('a hub', () => {
     expect(world.network.dials).toBe(dials);
   });
 
-  it('says that it is closed', async () => {
+  it('rejects new channels after close', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     await closed(world, a);
@@ -443,7 +443,7 @@ describe('a hub', () => {
     expect(codeOf(() => a.openRelaxed(B, 2, channelOptions))).toBe('CLOSED');
   });
 
-  it('tells its peers that the connection has ended in peace', async () => {
+  it('ends its connections cleanly on close', async () => {
     const world = new HubWorld();
     const { b, inbox } = await served(world);
     const a = await world.hub(A);
@@ -454,7 +454,7 @@ describe('a hub', () => {
     expect(b.counters.droppedConnections.ended).toBe(1);
   });
 
-  it('refuses an address that is none', async () => {
+  it('rejects an invalid address', async () => {
     const world = new HubWorld();
     await expect(world.hub('nowhere')).rejects.toMatchObject({ code: 'ADDRESS_INVALID' });
     const a = await world.hub(A);
@@ -462,12 +462,12 @@ describe('a hub', () => {
   });
 });
 
-/** How many senders a hub remembers. */
+/** The number of reliable sessions that a hub keeps. */
 function sessionsOf(hub: Hub): number {
   return (hub as unknown as { reception: { sessions: Map<string, unknown> } }).reception.sessions.size;
 }
 
-/** Closes a hub; the simulated time it takes passes. */
+/** Closes a hub, advancing simulated time until it is done. */
 async function closed(world: HubWorld, hub: Hub, limitMilliseconds = 2_000): Promise<void> {
   let isClosed = false;
   const closing = hub.close().then(() => (isClosed = true));

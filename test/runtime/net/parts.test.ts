@@ -17,7 +17,7 @@ describe('an address', () => {
     [':80', '', 80],
     ['[::1]:8001', '::1', 8001],
     ['[fe80::1%eth0]:1', 'fe80::1%eth0', 1],
-  ])('is read from %s and written back', (text, host, port) => {
+  ])('%s round-trips through parsing and formatting', (text, host, port) => {
     expect(parseAddress(text)).toEqual({ host, port });
     expect(formatAddress(parseAddress(text))).toBe(text);
   });
@@ -32,7 +32,7 @@ describe('an address', () => {
 });
 
 describe('a deque', () => {
-  it('behaves as an array does', () => {
+  it('behaves like an array', () => {
     const operation = fc.oneof(
       fc.record({ kind: fc.constant('push' as const), item: fc.nat() }),
       fc.record({ kind: fc.constant('shift' as const), item: fc.nat() }),
@@ -60,7 +60,7 @@ describe('a deque', () => {
     );
   });
 
-  it('is still right after it has grown large and emptied', () => {
+  it('still works after growing large and emptying', () => {
     const deque = new Deque<number>();
     for (let round = 0; round < 3; round += 1) {
       for (let item = 0; item < 5_000; item += 1) deque.push(item);
@@ -71,7 +71,7 @@ describe('a deque', () => {
 });
 
 describe('the directory of a hub', () => {
-  it('remembers an id only while there is a mailbox, somebody who delivers to it, or an unread letter', () => {
+  it('keeps an id only while it has a mailbox, a sender or an unread message', () => {
     const directory = new Directory(newCounters(), new SimulatedTime(1).environment);
     const deliverer = { inboxChanged: () => undefined };
     const place = directory.register('a', new TextInbox());
@@ -89,7 +89,7 @@ describe('the directory of a hub', () => {
     expect([directory.size, inbox.texts]).toEqual([0, ['letter']]);
   });
 
-  it('keeps a limited number of bytes for mailboxes that are closed, and loses the oldest letters first', () => {
+  it('limits the bytes held for closed mailboxes, dropping the oldest first', () => {
     const directory = new Directory(newCounters(), new SimulatedTime(1).environment, 64_000);
     const letter = new Uint8Array(1_000);
     let consumed = 0;

@@ -3,8 +3,9 @@ import type { Registration } from '../../../runtime/net/hub.ts';
 import { HubWorld, TextInbox, sendText } from './hub-world.ts';
 
 /**
- * The promise of reliable mailboxes as a model: what a sender has written to a mailbox arrives there in order and once, whatever happens to
- * connections, mailboxes and other senders. Only the restart of a process may lose something: a piece of what was under way to it, or from it.
+ * A model of the guarantee of reliable mailboxes. A sender's messages arrive once and in order, whatever happens to
+ * connections, mailboxes and other senders. Only a restart may lose messages, and only those in flight to or from that
+ * process.
  */
 
 const A = 'a:1';
@@ -12,7 +13,7 @@ const B = 'b:1';
 const senders = 3;
 const boxes = [1, 2];
 
-/** One life of a sending process. */
+/** A sending process, from one start to its crash. */
 class Sender {
   readonly name: string;
   readonly hub: Hub;
@@ -28,8 +29,8 @@ class Sender {
 }
 
 /**
- * Runs a random schedule of writes, reads, cuts, silent connections, outages, full and closed mailboxes, and restarts. Throws if anything
- * arrives that the model does not allow, or does not arrive that it demands. The same seed gives the same run.
+ * Runs a seeded schedule of writes, reads, disconnects, stalls, outages, full and closed mailboxes, and restarts.
+ * Throws if a delivery violates the model or a required one is missing.
  */
 export async function runSchedule(seed: number, steps: number): Promise<void> {
   const world = new HubWorld(seed);
@@ -41,7 +42,7 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
   const failures: string[] = [];
   const open = new Map<number, { readonly inbox: TextInbox; readonly registration: Registration }>();
 
-  /** Takes letters out of a mailbox, as its archetype does, and compares them with the model. */
+  /** Reads messages as an archetype would, and checks them against the model. */
   const read = (id: number, count: number): void => {
     const inbox = open.get(id)?.inbox;
     const texts = inbox?.texts.splice(0, count) ?? [];
@@ -102,7 +103,7 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
     time.advance(time.random() ** 6 * 3_000);
   }
 
-  // In the end nothing stands in the way: everything of those who live has to arrive.
+  // Heal all faults. Every message from a live sender must now arrive.
   network.isFrozen = false;
   network.unblock(B);
   for (const id of boxes) openBox(id);

@@ -15,7 +15,7 @@ describe('a relaxed link', () => {
     expect(inbox.texts).toEqual(texts(50));
   });
 
-  it('drops what is sent to a peer that is down at once, and counts it', async () => {
+  it('immediately drops and counts messages to a peer that is down', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const channel = world.relaxed(a, B, 2);
@@ -103,7 +103,7 @@ describe('a relaxed link', () => {
     expect(inbox.texts.map((text) => text[0])).toEqual(['7', '8', '9']);
   });
 
-  it('counts what a broken connection loses, and delivers nothing twice or out of order', async () => {
+  it('counts losses on a broken connection, and never duplicates or reorders', async () => {
     const world = new HubWorld(5);
     world.network.faults = { cut: 0.02, garble: 0.01 };
     const [a, b] = [await world.hub(A), await world.hub(B)];
@@ -123,7 +123,7 @@ describe('a relaxed link', () => {
     expect(b.counters.messagesIn).toBe(numbers.length);
   });
 
-  it('drops and counts what finds no mailbox, or a full one', async () => {
+  it('drops and counts messages to a missing or full mailbox', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     sendText(world.relaxed(a, B, 2), 'too early');
@@ -137,7 +137,7 @@ describe('a relaxed link', () => {
     expect(b.counters.messagesDroppedMailboxFull).toBe(3);
   });
 
-  it('drops a connection that takes nothing for the write time-out', async () => {
+  it('drops a connection that stalls for the write timeout', async () => {
     const world = new HubWorld();
     world.network.pipeBytes = 100;
     const [a, b] = [await world.hub(A), await world.hub(B)];

@@ -8,7 +8,7 @@ import type { HubWorld } from './hub-world.ts';
 
 const preamble = (protocol: number): Buffer => Buffer.from([...Buffer.from('MPCAL\0'), 1, protocol]);
 
-/** A process of the first released version. It drops connections that bring anything it does not know. */
+/** Emulates the first released version, which drops a connection on any unknown frame. */
 export class ReleasedPeer {
   /** Messages to mailbox 2. */
   readonly texts: string[] = [];

@@ -31,7 +31,7 @@ describe('a reliable link', () => {
     expect(a.counters.framesOut - before).toBe(1);
   });
 
-  it('delivers what was sent before the peer listened', async () => {
+  it('delivers messages sent before the peer was listening', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const channel = world.reliable(a, B, 2);
@@ -45,7 +45,7 @@ describe('a reliable link', () => {
     expect(a.counters.dialFailures).toBeGreaterThan(1);
   });
 
-  it('delivers what was sent before the mailbox was registered', async () => {
+  it('delivers messages sent before the mailbox was registered', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     sendText(world.reliable(a, B, 2), 'early');
@@ -56,7 +56,7 @@ describe('a reliable link', () => {
     expect(a.counters.messagesLostToRestart).toBe(0);
   });
 
-  it('waits longer and longer, up to a second and a half, between attempts to reach a dead peer', async () => {
+  it('backs off up to 1.5 seconds between attempts to reach a dead peer', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     sendText(world.reliable(a, B, 2), 'hello');
@@ -79,7 +79,7 @@ describe('a reliable link', () => {
     expect(a.counters.droppedConnections.stalled).toBe(0);
   });
 
-  it('sends again what was not acknowledged when the connection broke, and drops what had arrived', async () => {
+  it('resends unacknowledged messages after a disconnect, without duplicates', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const inbox = new TextInbox();
@@ -98,7 +98,7 @@ describe('a reliable link', () => {
   });
 
   for (let seed = 1; seed <= 12; seed += 1) {
-    it(`delivers exactly once and in order under cuts and garbling (seed ${seed})`, async () => {
+    it(`delivers exactly once and in order despite disconnects and corruption (seed ${seed})`, async () => {
       const world = new HubWorld(seed);
       world.network.faults = { cut: 0.03, garble: seed % 2 === 0 ? 0.02 : 0 };
       world.network.pipeBytes = 2_000;
@@ -145,7 +145,7 @@ describe('a reliable link', () => {
 });
 
 describe('back-pressure of a reliable link', () => {
-  it('turns writers away when a mailbox is not read, and tells them when it is', async () => {
+  it('blocks writers to an unread mailbox, and notifies them when it is read', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const inbox = new TextInbox({ capacityMessages: 5, consumesAtOnce: false });
@@ -171,7 +171,7 @@ describe('back-pressure of a reliable link', () => {
     expect(channel.hasRoom()).toBe(true);
   });
 
-  it('does not let a mailbox that is not read hold up another', async () => {
+  it('does not let an unread mailbox hold up another', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const unread = new TextInbox({ capacityMessages: 2, consumesAtOnce: false });
@@ -224,7 +224,7 @@ describe('back-pressure of a reliable link', () => {
     expect(world.time.nowMilliseconds - start).toBeLessThan(20 * 5);
   });
 
-  it('carries messages of a megabyte', async () => {
+  it('carries one-megabyte messages', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const inbox = new TextInbox({ capacityBytes: 64 * 1024 * 1024 });
@@ -240,7 +240,7 @@ describe('back-pressure of a reliable link', () => {
 });
 
 describe('a reliable link to a process that is restarted', () => {
-  it('delivers what was not sent before, and counts what was under way as lost', async () => {
+  it('delivers unsent messages, and counts those in flight as lost', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const old = await world.hub(B);
@@ -264,7 +264,7 @@ describe('a reliable link to a process that is restarted', () => {
     world.time.run(() => inbox.texts.length === 4);
   });
 
-  it('has room again for what went down with the old process, and does not send that again', async () => {
+  it('frees the buffer space of lost messages without resending them', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const channel = world.reliable(a, B, 2, { bufferMessages: 4 });
@@ -294,7 +294,7 @@ describe('a reliable link to a process that is restarted', () => {
     expect(a.counters.messagesLostToRestart).toBe(20);
   });
 
-  it('never delivers to the new process what the old one got', async () => {
+  it('never delivers a message to both the old and the new process', async () => {
     const world = new HubWorld(7);
     const a = await world.hub(A);
     const channel = world.reliable(a, B, 2);
@@ -318,7 +318,7 @@ describe('a reliable link to a process that is restarted', () => {
     expect(seen.length).toBeGreaterThan(20);
   });
 
-  it('starts anew when the sender was restarted, and its old connection does not live on', async () => {
+  it('starts a new session for a restarted sender and drops its old connection', async () => {
     const world = new HubWorld();
     const b = await world.hub(B);
     const inbox = new TextInbox();
@@ -335,8 +335,8 @@ describe('a reliable link to a process that is restarted', () => {
   });
 });
 
-describe('a mailbox that is closed and opened again', () => {
-  it('gets what was sent meanwhile, after what the first had not read', async () => {
+describe('a reopened mailbox', () => {
+  it('receives the unread messages, then those sent while it was closed', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const first = new TextInbox({ capacityMessages: 4, consumesAtOnce: false });
@@ -360,7 +360,7 @@ describe('a mailbox that nobody reads', () => {
   it.each([
     ['keep their names', (life: number) => `name ${life % 2}`],
     ['have new names each time', (life: number) => `name ${life}`],
-  ])('is filled once by senders that are restarted again and again and %s', async (_title, nameOf) => {
+  ])('stays within its capacity when senders restart repeatedly and %s', async (_title, nameOf) => {
     const world = new HubWorld();
     const b = await world.hub(B);
     const inbox = new TextInbox({ capacityMessages: 20, consumesAtOnce: false });
@@ -404,8 +404,8 @@ describe('a large message over a slow link', () => {
   );
 });
 
-describe('a peer that is out of reach for long', () => {
-  it('is tried seldom once nobody can send to it any more, but what waits for it arrives', async () => {
+describe('a peer that is unreachable for a long time', () => {
+  it('is dialled rarely after the last sender closes, but still gets its queued messages', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const channel = world.reliable(a, B, 2);
@@ -421,7 +421,7 @@ describe('a peer that is out of reach for long', () => {
     world.time.run(() => inbox.texts.length === 1);
   });
 
-  it('is forgotten after the time that was set, and one that comes later gets what comes later', async () => {
+  it('is forgotten after the configured time, and its successor gets only new messages', async () => {
     const world = new HubWorld();
     const warnings: string[] = [];
     const environment = {
@@ -449,7 +449,7 @@ describe('a peer that is out of reach for long', () => {
     expect(inbox.texts).toEqual(['new']);
   });
 
-  it('is reached at once when it shows up itself', async () => {
+  it('gets its messages immediately when it connects to us', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     const atA = new TextInbox();
@@ -467,7 +467,7 @@ describe('a peer that is out of reach for long', () => {
 });
 
 describe('a silent peer', () => {
-  it('is noticed also while its mailbox is full, and when the connection carries nothing but relaxed messages', async () => {
+  it('is detected even with a full mailbox or on a relaxed connection', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const [full, loose] = [new TextInbox({ capacityMessages: 1, consumesAtOnce: false }), new TextInbox()];
@@ -477,7 +477,7 @@ describe('a silent peer', () => {
     const send = (): void => sendText(world.relaxed(a, B, 3), 'beat');
     send();
     world.time.run(() => loose.texts.length === 1 && full.texts.length === 1);
-    // One question is answered, so that silence means something.
+    // Let the peer answer one probe, so that its later silence counts.
     for (let count = 0; count < 10; count += 1) world.time.at(count * 500, send);
     world.time.advance(10_000);
     world.network.vanish(B);
@@ -508,7 +508,7 @@ describe('a silent peer', () => {
     expect(inbox.texts).toEqual(['zero', 'one']);
   });
 
-  it('is noticed when it has vanished without a word', async () => {
+  it('is detected when its machine vanishes', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const inbox = new TextInbox();
@@ -522,7 +522,7 @@ describe('a silent peer', () => {
     expect(b.counters.droppedConnections.superseded).toBe(1);
   });
 
-  it('is not one that had nothing to say until a moment ago', async () => {
+  it('is not blamed for the time that the link was idle', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
     const inbox = new TextInbox();
@@ -536,7 +536,7 @@ describe('a silent peer', () => {
     expect(a.counters.droppedConnections.stalled).toBe(0);
   });
 
-  it('is given up when it does not answer the handshake in time', async () => {
+  it('is dropped when the handshake times out', async () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     await world.network.listen({ host: 'b', port: 1 }, (connection) => {

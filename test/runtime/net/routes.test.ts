@@ -6,7 +6,7 @@ import { ReleasedPeer } from './released-peer.ts';
 
 const S = 's:1';
 
-/** A server with mailbox 1 that answers each `ID TEXT` to mailbox ID. */
+/** A server with mailbox 1. It replies to each `ID TEXT` at mailbox ID. */
 async function server(world: HubWorld): Promise<Hub> {
   const hub = await world.hub(S);
   hub.register(1, {
@@ -39,8 +39,8 @@ function remembered(hub: Hub): number {
   return routes.announced.size;
 }
 
-describe('answers to processes that do not listen', () => {
-  it('return on the connection that the question came by', async () => {
+describe('replies to processes that do not listen', () => {
+  it('use the connection of the request', async () => {
     const world = new HubWorld();
     const hub = await server(world);
     const clients = [11, 12, 13].map((id) => client(world, id));
@@ -80,7 +80,7 @@ describe('answers to processes that do not listen', () => {
     world.time.run(() => second.inbox.texts.length === 2);
   });
 
-  it('reach mailboxes that were opened after the connection, and none that are closed', async () => {
+  it('reach mailboxes opened after connecting, but not closed ones', async () => {
     const world = new HubWorld();
     const hub = await server(world);
     const { hub: clientHub, ask } = client(world, 11);
@@ -115,7 +115,7 @@ describe('answers to processes that do not listen', () => {
     expect(hub.counters.messagesDroppedNoRoute).toBe(0);
   });
 
-  it('leave no traces of processes that are gone', async () => {
+  it('leave no routes behind after a disconnect', async () => {
     const world = new HubWorld();
     const hub = await server(world);
     for (let id = 0; id < 200; id += 1) {
@@ -153,7 +153,7 @@ describe('answers to processes that do not listen', () => {
     expect(world.network.dials).toBe(3);
   });
 
-  it('are dialled if another machine has the same address', async () => {
+  it('use a new connection if the caller is another machine with the same address', async () => {
     const world = new HubWorld();
     const server = await world.hub('s:1');
     const configured = new TextInbox();
@@ -171,8 +171,8 @@ describe('answers to processes that do not listen', () => {
   });
 });
 
-describe('a released peer', () => {
-  it('takes announcements for mailboxes that it does not have', async () => {
+describe('an older peer', () => {
+  it('treats announcements as unknown mailboxes', async () => {
     const world = new HubWorld();
     const peer = new ReleasedPeer(world);
     await peer.listen(S);

@@ -16,7 +16,7 @@ interface Event {
   readonly action: () => void;
 }
 
-/** Time and events of a simulation: nothing happens but by `run` and `advance`, and the same seed gives the same run. */
+/** A deterministic simulated clock. Events fire only in `run` and `advance`. */
 export class SimulatedTime {
   readonly random: () => number;
   readonly environment: NetEnvironment;
@@ -51,7 +51,7 @@ export class SimulatedTime {
     return { cancel: () => (this.events = this.events.filter((other) => other !== event)) };
   }
 
-  /** Runs events until `condition` holds; fails when it still does not after a simulated hour or when nothing is left to happen. */
+  /** Runs events until `condition` holds. Throws after a simulated hour, or if no events are left. */
   run(condition: () => boolean): void {
     const end = this.now + 3_600_000;
     while (!condition()) {
@@ -60,7 +60,7 @@ export class SimulatedTime {
     }
   }
 
-  /** Runs whatever happens within so much time. */
+  /** Runs the events due within the given time. */
   advance(milliseconds: number): void {
     const end = this.now + milliseconds;
     while (this.step(end));
@@ -77,25 +77,25 @@ export class SimulatedTime {
   }
 }
 
-/** Which faults the network has. All default to none. */
+/** Fault probabilities. All default to 0. */
 export interface Faults {
-  /** The chance that a chunk is the last its connection carries; part of it still arrives. */
+  /** The chance that the connection breaks partway through a chunk. */
   cut?: number;
   /** The chance that a byte of a chunk is changed. */
   garble?: number;
 }
 
-/** A network in memory: latency, chunks cut anywhere, bounded pipes, and the faults asked for. */
+/** An in-memory network with latency, arbitrary chunk boundaries, bounded pipes and optional faults. */
 export class SimulatedNetwork implements Transport {
   readonly time: SimulatedTime;
   faults: Faults = {};
-  /** Bytes a pipe takes before it asks its writer to stop. */
+  /** The bytes a pipe buffers before applying back-pressure. */
   pipeBytes = 64 * 1024;
-  /** How long a piece of at most 16 KiB takes, besides a random part of a millisecond. */
+  /** The transfer time for a chunk of up to 16 KiB, before up to a millisecond of jitter. */
   pieceMilliseconds = 0.1;
-  /** How far apart all machines are, one way. */
+  /** The one-way latency between machines. */
   distanceMilliseconds = 0;
-  /** While true, nothing that was written arrives. */
+  /** While true, no data is delivered. */
   isFrozen = false;
   dials = 0;
   private readonly listeners = new Map<string, (connection: Connection) => void>();
@@ -119,7 +119,7 @@ export class SimulatedNetwork implements Transport {
     return Promise.resolve({ address: bound, close });
   }
 
-  /** The network as the machine `host` uses it: others see who connects. */
+  /** A transport whose connections appear to come from `host`. */
   from(host: string): Transport {
     return {
       listen: (address, onConnection) => this.listen(address, onConnection),
@@ -147,12 +147,12 @@ export class SimulatedNetwork implements Transport {
     return near;
   }
 
-  /** Breaks every connection there is to `address`, or all. */
+  /** Breaks every connection to `address`, or all connections. */
   cutAll(address?: string): void {
     for (const end of [...this.ends]) if (address === undefined || end.address === address) end.breakOff();
   }
 
-  /** The machine at `address` is replaced by another one without a word: those to the old one are dead, and nobody says so. */
+  /** Silently replaces the machine at `address`. Its old connections stay open but carry nothing. */
   vanish(address: string): void {
     for (const end of this.ends) if (end.address === address) end.isLost = true;
   }
@@ -172,7 +172,7 @@ export class SimulatedNetwork implements Transport {
     this.listeners.delete(address);
   }
 
-  /** A process dies: nothing listens at `address` any more, and its connections are broken. */
+  /** Simulates a crash: removes the listener at `address` and breaks its connections. */
   kill(address: string): void {
     this.listeners.delete(address);
     this.cutAll(address);
@@ -185,7 +185,7 @@ export class SimulatedNetwork implements Transport {
 
 class SimulatedConnection implements Connection {
   readonly address: string;
-  /** What is written goes nowhere. */
+  /** If true, writes are discarded. */
   isLost = false;
   remoteHost: string | undefined = undefined;
   private readonly network: SimulatedNetwork;

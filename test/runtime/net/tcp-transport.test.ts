@@ -25,11 +25,11 @@ async function hub(options: Partial<HubOptions> = {}): Promise<Hub> {
   return started;
 }
 
-/** A TCP proxy that passes on what it gets until it is told to break connections. */
+/** A TCP proxy that can break its connections. */
 class Proxy {
   private readonly server: Server;
   private readonly sockets = new Set<Socket>();
-  /** Decides, for each chunk passed on, whether the connection breaks in the middle of it. */
+  /** Called for each chunk. Returning true breaks the connection partway through it. */
   breaks: () => boolean = () => false;
 
   constructor(target: string) {
@@ -95,7 +95,7 @@ describe('over TCP', () => {
     expect(a.counters.reconnects).toBeGreaterThan(3);
   });
 
-  it('a message of sixteen megabytes arrives, and small ones after it', async () => {
+  it('a 16 MB message arrives, followed by a small one', async () => {
     const [a, b] = [await hub(), await hub()];
     const inbox = new TextInbox();
     b.register(2, inbox);
@@ -108,7 +108,7 @@ describe('over TCP', () => {
     expect(inbox.texts[1]).toBe('small');
   });
 
-  it('garbage on the port costs the stranger its connection', async () => {
+  it('a connection that sends garbage is dropped', async () => {
     const b = await hub();
     const socket = createConnection({ port: Number(b.address?.split(':')[1]), host: '127.0.0.1' });
     socket.on('error', () => undefined);
@@ -117,7 +117,7 @@ describe('over TCP', () => {
     expect(b.counters.droppedConnections.garbage).toBe(1);
   });
 
-  it('the processes see a peer that has been restarted at the same address', async () => {
+  it('messages reach a peer that restarted at the same address', async () => {
     const a = await hub();
     const old = await hub();
     const address = old.address ?? '';
@@ -127,7 +127,7 @@ describe('over TCP', () => {
     sendText(channel, 'to the old');
     await until(() => oldInbox.texts.length === 1);
     await old.close();
-    // What is sent on the old connection before its end is noticed goes down with the old process.
+    // Messages sent before the disconnect is noticed would be lost with the old process.
     await until(() => a.counters.droppedConnections.ended === 1);
     const fresh = await hub({ listenAddress: address });
     const inbox = new TextInbox();
@@ -137,7 +137,7 @@ describe('over TCP', () => {
     expect(inbox.texts).toEqual(['to the new']);
   });
 
-  it('a port in use is told from an address this machine does not have', async () => {
+  it('a port in use and an unavailable address have different error codes', async () => {
     const b = await hub();
     await expect(hub({ listenAddress: b.address ?? '' })).rejects.toMatchObject({ code: 'ADDRESS_IN_USE' });
     await expect(hub({ listenAddress: '203.0.113.7:0' })).rejects.toMatchObject({
@@ -145,7 +145,7 @@ describe('over TCP', () => {
     });
   });
 
-  it('nobody there is a failed dial', async () => {
+  it('dialling a closed port counts as a dial failure', async () => {
     const a = await hub();
     const b = await hub();
     const address = b.address ?? '';

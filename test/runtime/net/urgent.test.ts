@@ -16,7 +16,7 @@ async function pair(): Promise<{ world: HubWorld; a: Hub; b: Hub; here: TextInbo
 }
 
 describe('urgent messages', () => {
-  it('do not wait for large ones on a slow line', async () => {
+  it('overtake large messages on a slow link', async () => {
     const { world, a, there } = await pair();
     for (const options of [channelOptions, urgentOptions]) sendText(a.openRelaxed(B, 2, options), 'hello');
     world.time.run(() => there.texts.length === 2);
@@ -35,7 +35,7 @@ describe('urgent messages', () => {
     expect(a.counters.droppedConnections.stalled).toBe(0);
   });
 
-  it('are answered on connections of the same kind, and of the other if there is no such', async () => {
+  it('get replies on the same kind of connection, falling back to the other kind', async () => {
     const { world, a, b, here, there } = await pair();
     sendText(a.openRelaxed(B, 2, channelOptions), 'hello');
     world.time.run(() => there.texts.length === 1);

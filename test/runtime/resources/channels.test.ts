@@ -56,13 +56,13 @@ resourceSuite(
 );
 
 describe('an input channel', () => {
-  it('tells the host when it is full', () => {
+  it('returns false from push when it is full', () => {
     const channel = newInputChannel({ capacity: 2 });
     expect([channel.push(1), channel.push(2), channel.push(3)]).toEqual([true, true, false]);
     expect(channel.length).toBe(2);
   });
 
-  it('lets waiting senders in, in order, when a section has taken values', async () => {
+  it('admits waiting senders in order as values are read', async () => {
     const harness = new Harness();
     const channel = newInputChannel({ capacity: 1 });
     const accepted: number[] = [];
@@ -90,7 +90,7 @@ describe('an input channel', () => {
     expect(channel.length).toBe(1);
   });
 
-  it('refuses waiting senders and later values when it is closed', async () => {
+  it('rejects waiting senders and new values after close', async () => {
     const channel = newInputChannel({ capacity: 1 });
     channel.push(1);
     const waiting = channel.send(2);
@@ -100,7 +100,7 @@ describe('an input channel', () => {
     expect(codeOf(() => channel.push(4))).toBe('RESOURCE_CLOSED');
   });
 
-  it('refuses a capacity that makes no sense', () => {
+  it('rejects an invalid capacity', () => {
     expect(codeOf(() => newInputChannel({ capacity: 0 }))).toBe('RESOURCE_BAD_OPTION');
     expect(codeOf(() => newInputChannel({ capacity: 1.5 }))).toBe('RESOURCE_BAD_OPTION');
     expect(codeOf(() => newInputChannel({ capacity: NaN }))).toBe('RESOURCE_BAD_OPTION');
@@ -108,7 +108,7 @@ describe('an input channel', () => {
 });
 
 describe('a channel', () => {
-  it('gives a section its own writes after those of others', () => {
+  it('returns committed values before those the section wrote itself', () => {
     const harness = new Harness();
     const channel = newChannel(4);
     const earlier = harness.attempt();
@@ -125,7 +125,7 @@ describe('a channel', () => {
     expect(channel.length).toBe(1);
   });
 
-  it('has room for what a section wrote in place of what it took', () => {
+  it('lets a section reuse the room that its own reads freed', () => {
     const harness = new Harness();
     const channel = newChannel(1);
     const first = harness.attempt();
@@ -151,7 +151,7 @@ describe('a channel', () => {
     attempt.abort();
   });
 
-  it('wakes the writer that waits for room when a reader commits', () => {
+  it('wakes a blocked writer when a reader commits', () => {
     const harness = new Harness();
     const channel = newChannel(1);
     const first = harness.attempt();

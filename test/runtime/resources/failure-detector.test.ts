@@ -34,7 +34,7 @@ class World {
     return value;
   }
 
-  /** The simulated time until the detector says so. */
+  /** The simulated time until the detector returns `expected`. */
   delayUntil(detector: FailureDetector, id: Value, expected: boolean): number {
     const start = this.time.nowMilliseconds;
     this.time.run(() => this.read(detector, id) === expected);
@@ -43,12 +43,12 @@ class World {
 }
 
 describe('a failure detector', () => {
-  it('suspects nobody before there could be an answer', () => {
+  it('suspects no node before the first reply is due', () => {
     const world = new World();
     expect(world.read(world.detector(), 1)).toBe(false);
   });
 
-  it('does not suspect a node that its monitor calls alive', async () => {
+  it('does not suspect a node that its monitor reports alive', async () => {
     const world = new World();
     const monitor = await world.monitor();
     monitor.register(1);
@@ -66,7 +66,7 @@ describe('a failure detector', () => {
     expect(world.delayUntil(detector, 'nobody', true)).toBeLessThan(100);
   });
 
-  it('suspects the nodes of a process that nobody can reach, and clears them when it is back', async () => {
+  it('suspects the nodes of an unreachable process until it is back', async () => {
     const world = new World();
     const detector = world.detector();
     world.delayUntil(detector, 1, true);
@@ -93,7 +93,7 @@ describe('a failure detector', () => {
     expect(world.delayUntil(detector, 1, false)).toBeLessThan(20);
   });
 
-  it('suspects the nodes of a process that dies within a round trip', async () => {
+  it('suspects the nodes of a crashed process within a round trip', async () => {
     const world = new World();
     const monitor = await world.monitor();
     monitor.register(1);
@@ -104,7 +104,7 @@ describe('a failure detector', () => {
     expect(world.delayUntil(detector, 1, true)).toBeLessThan(20);
   });
 
-  it('does not suspect a node only because a connection broke', async () => {
+  it('does not suspect a node just because a connection broke', async () => {
     const world = new World();
     const monitor = await world.monitor();
     monitor.register(1);
@@ -143,7 +143,7 @@ describe('a failure detector', () => {
     });
   }
 
-  it('gives up a connection to a machine that has vanished without a word', async () => {
+  it('reconnects after a machine vanishes silently', async () => {
     const world = new World();
     const monitor = await world.monitor();
     monitor.register(1);
@@ -156,7 +156,7 @@ describe('a failure detector', () => {
     expect(detector.counters.droppedConnections.stalled).toBe(1);
   });
 
-  it('does not suspect a node that is farther away than the time-out, but one that falls silent there', async () => {
+  it('tolerates round trips longer than the timeout, but still detects silence', async () => {
     const world = new World();
     world.network.distanceMilliseconds = 60;
     const monitor = await world.monitor();
@@ -197,7 +197,7 @@ describe('a failure detector', () => {
     expect(after.map((count, index) => count - (before[index] ?? 0))).toEqual([200, 100, 100]);
   });
 
-  it('wakes who is parked on a node when it is suspected, and not before', async () => {
+  it('wakes a parked reader only when the node becomes suspected', async () => {
     const world = new World();
     const monitor = await world.monitor();
     monitor.register(1);
@@ -233,14 +233,14 @@ describe('a failure detector', () => {
     expect(() => world.read(detector, 'n9')).toThrow('"n9"');
   });
 
-  it('refuses an interval that makes no sense', () => {
+  it('rejects an invalid interval', () => {
     const world = new World();
     expect(codeOf(() => world.detector({ pullIntervalMilliseconds: 0 }))).toBe('RESOURCE_BAD_OPTION');
   });
 });
 
 describe('a monitor', () => {
-  it('marks a node by how its run ends', async () => {
+  it('marks a node alive until its run finishes or fails', async () => {
     const world = new World();
     const monitor = await world.monitor();
     let finish: (value: number) => void = () => undefined;
@@ -255,7 +255,7 @@ describe('a monitor', () => {
     expect(monitor.isAlive(1)).toBe(false);
   });
 
-  it('drops strangers and goes on answering', async () => {
+  it('drops a connection that sends garbage, and keeps replying', async () => {
     const world = new World();
     const monitor = await world.monitor();
     monitor.register(1);

@@ -78,13 +78,13 @@ describe('a file system', () => {
     expect(await readFile(join(root, 'a'), 'utf8')).toBe('text');
   });
 
-  it('keeps text as it is', async () => {
+  it('preserves text exactly', async () => {
     const text = 'línea\n\u{1f600}\u0000\r\n';
     await write('a', text);
     expect(await read('a')).toBe(text);
   });
 
-  it('sees, section by section, what others write', async () => {
+  it('sees external changes in the next section', async () => {
     await writeFile(join(root, 'a'), 'one');
     expect(await read('a')).toBe('one');
     await writeFile(join(root, 'a'), 'two');
@@ -99,7 +99,7 @@ describe('a file system', () => {
     attempt.abort();
   });
 
-  it('does not show a file before its section is durable, and shows sections the new content', async () => {
+  it('shows new content to sections at once, but publishes the file only after the sync', async () => {
     await writeFile(join(root, 'a'), 'old');
     const durable = { collect: () => undefined };
     harness.domain.durable(durable);
@@ -136,7 +136,7 @@ describe('a file system', () => {
     }
   }
 
-  it('wakes a section that waits for another content when the file is changed from outside', async () => {
+  it('wakes a parked reader when the file changes externally', async () => {
     await writeFile(join(root, 'a'), 'no');
     const parked = await parkedOn('a');
     expect(parked.woken).toBe(false);
@@ -163,7 +163,7 @@ describe('a file system', () => {
     expect(await read('a')).toBe('go');
   });
 
-  it('wakes a waiting section when the file is removed, and the section learns of it', async () => {
+  it('wakes a parked reader with an error when the file is removed', async () => {
     await writeFile(join(root, 'a'), 'no');
     const parked = await parkedOn('a');
     await rm(join(root, 'a'));
@@ -171,7 +171,7 @@ describe('a file system', () => {
     await expect(read('a')).rejects.toMatchObject({ code: 'RESOURCE_FILE' });
   });
 
-  it('reports a file that is not there, and reads it once it is', async () => {
+  it('reports a missing file, and reads it once it exists', async () => {
     await expect(read('a')).rejects.toMatchObject({
       code: 'RESOURCE_FILE',
       message: expect.stringMatching(/a cannot be read: ENOENT/) as string,
@@ -180,7 +180,7 @@ describe('a file system', () => {
     expect(await read('a')).toBe('here');
   });
 
-  it('fails the section that writes where it cannot', async () => {
+  it('fails a section that writes to a missing directory', async () => {
     const attempt = harness.attempt();
     files.writeAt(attempt, 'missing/a', 'text');
     await expect(attempt.commit()).rejects.toMatchObject({ code: 'RESOURCE_FILE' });
@@ -188,7 +188,7 @@ describe('a file system', () => {
     expect(await readdir(root)).toEqual([]);
   });
 
-  it('removes what was prepared when another resource vetoes', async () => {
+  it('removes the temporary file when another resource vetoes', async () => {
     const attempt = harness.attempt();
     files.writeAt(attempt, 'a', 'text');
     for (const resource of attempt.touched) await resource.preCommit(attempt);
@@ -201,7 +201,7 @@ describe('a file system', () => {
     });
   });
 
-  it('removes what was prepared when its section ended before it was ready', async () => {
+  it('removes the temporary file when the section aborts during staging', async () => {
     const attempt = harness.attempt();
     files.writeAt(attempt, 'a', 'text');
     const verdicts = [...attempt.touched].map((resource) => resource.preCommit(attempt));
@@ -223,12 +223,12 @@ describe('a file system', () => {
     },
   );
 
-  it('refuses an index that is no string, and a value that is none', () => {
+  it('rejects paths and contents that are not strings', () => {
     expect(codeOf(() => files.readAt(harness.attempt(), 1))).toBe('RESOURCE_FILE');
     expect(codeOf(() => files.writeAt(harness.attempt(), 'a', 1))).toBe('RESOURCE_BAD_VALUE');
   });
 
-  it('refuses symbolic links that lead out of the directory', async () => {
+  it('rejects symbolic links that point outside the directory', async () => {
     await writeFile(join(directory, 'secret'), 'secret');
     await symlink(join(directory, 'secret'), join(root, 'link'));
     await symlink(directory, join(root, 'up'));
@@ -237,7 +237,7 @@ describe('a file system', () => {
     expect(await readFile(join(directory, 'secret'), 'utf8')).toBe('secret');
   });
 
-  it('fails later sections when a committed file could not be put in its place', async () => {
+  it('fails later sections if a committed file could not be published', async () => {
     const access = nodeFileAccess(root);
     const failing = newFileSystem(root, {
       ...access,

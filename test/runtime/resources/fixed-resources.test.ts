@@ -25,7 +25,7 @@ resourceSuite(
 );
 
 describe('an immutable resource', () => {
-  it('applies its value at indices', () => {
+  it('supports indexed reads', () => {
     const resource = newImmutableResource(makeTuple(10, makeTuple(20, 21)));
     const attempt = new Harness().attempt();
     expect(resource.readAt(attempt, 1)).toBe(10);
@@ -33,14 +33,14 @@ describe('an immutable resource', () => {
     expect(resource.index(2, attempt).readAt(attempt, 1)).toBe(20);
   });
 
-  it('refuses writes at indices too', () => {
+  it('rejects indexed writes', () => {
     const resource = newImmutableResource(makeTuple(10, makeTuple(20)));
     const attempt = new Harness().attempt();
     expect(codeOf(() => resource.writeAt(attempt, 1, 0))).toBe('RESOURCE_UNSUPPORTED_OPERATION');
     expect(codeOf(() => resource.writePath(attempt, [2, 1], 0))).toBe('RESOURCE_UNSUPPORTED_OPERATION');
   });
 
-  it('is read by others while a section that used it commits', () => {
+  it('stays readable while a section that used it commits', () => {
     const resource = newImmutableResource(5);
     const harness = new Harness();
     const owner = harness.attempt();
@@ -51,20 +51,20 @@ describe('an immutable resource', () => {
 });
 
 describe('a dummy', () => {
-  it('reads as its value after a write', () => {
+  it('ignores writes', () => {
     const attempt = new Harness().attempt();
     const dummy = newDummy(3);
     expect(dummy.write(attempt, 9)).toBe(true);
     expect(dummy.read(attempt)).toBe(3);
   });
 
-  it('reads as its value at any depth of indices', () => {
+  it('returns its value at any index depth', () => {
     const attempt = new Harness().attempt();
     expect(newDummy(3).readPath(attempt, ['a', 1, true])).toBe(3);
     expect(newDummy(3).writePath(attempt, ['a', 1, true], 4)).toBe(true);
   });
 
-  it('reads as defaultInitValue when it is given no value', () => {
+  it('returns defaultInitValue by default', () => {
     expect(newDummy().read(new Harness().attempt())).toBe(defaultInitValue);
   });
 });
@@ -82,7 +82,7 @@ describe('a placeholder', () => {
     expect(action).toThrow(`the parameter AClient.fd is ${use}`);
   });
 
-  it('lets sections end and closes', async () => {
+  it('allows commit, abort and close', async () => {
     const placeholder = newPlaceholder('AClient.fd');
     expect(() => {
       placeholder.commit();

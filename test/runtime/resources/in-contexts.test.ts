@@ -22,7 +22,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { archetypeOf, BLOCKED, DONE, resourceOf } from '../kernel/archetypes.ts';
 import { makeWorld } from '../kernel/world.ts';
 
-/** Takes values from `from` and passes them on to `to`, for ever. */
+/** Forwards values from `from` to `to` forever. */
 const forwarder = archetypeOf(
   'Forwarder',
   {
@@ -35,7 +35,7 @@ const forwarder = archetypeOf(
   { refs: ['from', 'to'] },
 );
 
-/** Takes values from `from`, appends them to `log`, and passes on how long it is. */
+/** Appends each value from `from` to `log`, and outputs the new length. */
 const logger = archetypeOf(
   'Logger',
   {
@@ -92,7 +92,7 @@ describe('resources of running contexts', () => {
     await Promise.all(ends);
   });
 
-  it('let nothing out before the log is synced, while the next archetype goes on', async () => {
+  it('hold output until the log is synced, while the next archetype keeps running', async () => {
     const { environment, scheduler } = makeWorld();
     const storage = newMemoryStorage();
     storage.holdSyncs();
@@ -121,7 +121,7 @@ describe('resources of running contexts', () => {
     await Promise.all(contexts.map((context) => context.stop()));
   });
 
-  it('wake a context that waits for a timer, without a turn in between', async () => {
+  it('wake a context when its timer expires, without polling', async () => {
     const { environment, scheduler } = makeWorld();
     const timer = newTimerResource(150, 0, environment);
     let ended = false;
@@ -136,7 +136,7 @@ describe('resources of running contexts', () => {
     expect(ended).toBe(true);
   });
 
-  it('wake a context that waits for a shared variable which another one sets at the interval of a channel', async () => {
+  it('wake a context when an interval channel causes its shared variable to be set', async () => {
     const { environment, scheduler } = makeWorld();
     const flag = newLocalSharedVariable(false);
     const ticks = newCustomInChan(newInputChannel(), 20, { environment });
@@ -152,7 +152,7 @@ describe('resources of running contexts', () => {
     await setter.stop();
   });
 
-  it('fail the context that uses them wrongly, with their own error as the cause', async () => {
+  it('fail a context that misuses them, with their error as the cause', async () => {
     const { environment, scheduler } = makeWorld();
     const input = newInputChannel();
     const context = bind(forwarder, { from: input, to: input })(withScheduler(scheduler));

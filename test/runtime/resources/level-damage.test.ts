@@ -14,7 +14,7 @@ type Data = ReadonlyMap<string, number>;
 const random = seededRandom(4_711);
 const upTo = (limit: number): number => Math.floor(random() * limit);
 
-/** A put of random bytes or a delete; `data` follows. */
+/** Returns a random put or delete, and applies it to `data`. */
 function anyOperation(data: Map<string, number>): StorageOperation {
   const key = `key ${upTo(30)}`;
   if (upTo(6) === 0) {
@@ -29,11 +29,11 @@ function anyOperation(data: Map<string, number>): StorageOperation {
 const sumOf = (value: Uint8Array): number => maskedCrc32c(value, 0, value.length);
 
 let root = '';
-/** A database in use as a crash leaves it, one that was closed, and what is in both. */
+/** A crashed database, a cleanly closed one, and their common contents. */
 let killed = '';
 let closed = '';
 let data: Data = new Map();
-/** The killed one as it was before its last write. */
+/** The crashed database before its last write. */
 let earlier = '';
 let earlierData: Data = new Map();
 /** The copy of a database that a test damages. */
@@ -83,7 +83,7 @@ async function logIn(path: string): Promise<string> {
   return join(path, (await readdir(path)).find((name) => name.endsWith('.log')) ?? 'no log');
 }
 
-/** Whether the damaged copy is refused; if not, it must have everything. */
+/** True if the damaged copy is rejected. Otherwise, asserts that no data is missing. */
 async function isRefused(): Promise<boolean> {
   try {
     await inspectDatabase(directory);
@@ -99,15 +99,15 @@ describe('a database', () => {
   it.each([
     ['was closed', () => closed],
     ['was in use when its process was killed', () => killed],
-  ])('that %s opens with everything in it', async (_how, source) => {
+  ])('that %s opens with all its data', async (_how, source) => {
     await copyOf(source());
     expect(await contentOf(directory)).toEqual(data);
   });
 
-  /** Damage to other files does no harm: LevelDB makes LOCK and LOG anew, and SYNCED only serves to find damage. */
+  /** Damage to other files is harmless. LevelDB recreates LOCK and LOG, and SYNCED only helps to detect damage. */
   const files = ['.ldb', '.log', 'CURRENT', 'MANIFEST'];
 
-  it.each(files)('is refused without a file %s, and with one that is empty or cut off', async (kind) => {
+  it.each(files)('is rejected if a %s file is missing, empty or truncated', async (kind) => {
     const names = (await readdir(closed)).filter((name) => name.includes(kind));
     expect(names.length).toBeGreaterThan(0);
     for (const name of names) {
@@ -122,11 +122,11 @@ describe('a database', () => {
     }
   });
 
-  it.each(files)('is refused with a changed bit in a file %s', async (kind) => {
+  it.each(files)('is rejected if a %s file has a flipped bit', async (kind) => {
     for (const name of (await readdir(closed)).filter((other) => other.includes(kind))) {
       await copyOf(closed);
       const content = await readFile(join(directory, name));
-      // The end of a table has room for longer numbers.
+      // Skip a table's footer, which contains padding.
       const end = kind === '.ldb' ? content.length - 48 : content.length;
       for (let position = 0; position < end; position += 1 + upTo(end / 20)) {
         const changed = Uint8Array.from(content);
@@ -137,7 +137,7 @@ describe('a database', () => {
     }
   });
 
-  it('opens without the file that only serves to find damage', async () => {
+  it('opens with a missing or invalid sync mark', async () => {
     await copyOf(closed);
     await writeFile(join(directory, 'SYNCED'), 'nonsense');
     expect(await isRefused()).toBe(false);
@@ -145,7 +145,7 @@ describe('a database', () => {
     expect(await isRefused()).toBe(false);
   });
 
-  it('says which file is damaged, where, and what to do', async () => {
+  it('reports the damaged file, the offset and the remedy', async () => {
     await copyOf(closed);
     const log = await logIn(directory);
     const { length } = await readFile(log);
@@ -165,7 +165,7 @@ describe('after a power failure, a database', () => {
   let written = new Uint8Array();
 
   beforeEach(async () => {
-    // The last write was under way: it may be on disk in part.
+    // The last write was in progress, so it may be partly on disk.
     await copyOf(earlier);
     log = await logIn(directory);
     synced = (await readFile(log)).length;
@@ -184,7 +184,7 @@ describe('after a power failure, a database', () => {
     expect(await contentOf(directory)).toEqual(data);
   });
 
-  it('says that it has left out a write', async () => {
+  it('reports the write that it discarded', async () => {
     await writeFile(log, written.subarray(0, -1));
     const storage = await openLevelStorage(directory);
     expect(storage.interrupted).toMatch(/^the write at byte \d+ of \d+\.log is incomplete$/);
@@ -205,21 +205,21 @@ describe('after a power failure, a database', () => {
     expect(await contentOf(directory)).toEqual(earlierData);
   });
 
-  it('opens when the note of what was synced is an old one', async () => {
+  it('opens with an outdated sync mark', async () => {
     await writeFile(join(directory, 'SYNCED'), await readFile(join(closed, 'SYNCED')).then(olderMark));
     await writeFile(log, written.subarray(0, -1));
     expect(await contentOf(directory)).toEqual(earlierData);
   });
 });
 
-/** The note that was written when the log was empty. */
+/** The sync mark from when the log was empty. */
 async function olderMark(mark: Buffer): Promise<string> {
   const { crc32 } = await import('node:zlib');
   const text = `${mark.toString().slice(0, 20)} ${'0'.repeat(16)}`;
   return `${text} ${crc32(text).toString(16).padStart(8, '0')}\n`;
 }
 
-describe('a database with two logs of writes', () => {
+describe('a database with two write-ahead logs', () => {
   /** A log with one put. */
   function logWith(sequence: number): Uint8Array {
     const write = Buffer.alloc(12);
@@ -234,7 +234,7 @@ describe('a database with two logs of writes', () => {
     return record;
   }
 
-  it('is refused when the first was cut between two writes', async () => {
+  it('is rejected if the first was truncated between two writes', async () => {
     await copyOf(killed);
     await rm(join(directory, 'SYNCED'));
     const log = await logIn(directory);

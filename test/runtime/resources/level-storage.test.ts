@@ -21,7 +21,7 @@ afterEach(async () => {
 const bytes = new TextEncoder().encode('value');
 
 describe('a LevelDB database', () => {
-  it('has after it is opened again what was written', async () => {
+  it('keeps its data when reopened', async () => {
     const first = await openLevelStorage(directory);
     await first.write([{ kind: 'put', key: 'a', value: bytes }]);
     await first.close();
@@ -30,13 +30,13 @@ describe('a LevelDB database', () => {
     await second.close();
   });
 
-  it('creates its directory, and those it is in', async () => {
+  it('creates its directory and any missing parents', async () => {
     const storage = await openLevelStorage(join(directory, 'deep', 'er'));
     await storage.close();
     expect(await readdir(join(directory, 'deep'))).toEqual(['er']);
   });
 
-  it('waits on close for the writes under way', async () => {
+  it('waits for pending writes on close', async () => {
     const first = await openLevelStorage(directory);
     const write = first.write([{ kind: 'put', key: 'a', value: bytes }]);
     await first.close();
@@ -46,7 +46,7 @@ describe('a LevelDB database', () => {
   it.each([
     ['at once', () => Promise.resolve()],
     ['also when it is replaced', () => mkdir(directory).then(() => writeFile(join(directory, 'LOCK'), ''))],
-  ])('notices that its directory is removed while nobody writes, %s', async (_when, replace) => {
+  ])('detects the removal of its directory while idle, %s', async (_when, replace) => {
     const storage = await openLevelStorage(directory);
     const failure = new Promise((resolve) => storage.onFailure?.(resolve));
     await rm(directory, { recursive: true });
@@ -63,7 +63,7 @@ describe('a LevelDB database', () => {
     await storage.close().catch(() => undefined);
   });
 
-  it('says which directory is in use by another', async () => {
+  it('names the directory when it is already in use', async () => {
     const storage = await openLevelStorage(directory);
     await expect(openLevelStorage(directory)).rejects.toMatchObject({
       code: 'STORAGE_LOCKED',
@@ -95,24 +95,24 @@ describe('a LevelDB database', () => {
   });
 
   describe('with an identity', () => {
-    it('is opened again under the same identity', async () => {
+    it('reopens under the same identity', async () => {
       await (await openLevelStorage(directory, { identity: 'cluster/1' })).close();
       const again = await openLevelStorage(directory, { identity: 'cluster/1' });
       expect(await again.entries('')).toEqual([]);
       await again.close();
     });
 
-    it('is refused to another, with both names', async () => {
+    it('rejects a different identity and names both', async () => {
       await (await openLevelStorage(directory, { identity: 'cluster/1' })).close();
       await expect(openLevelStorage(directory, { identity: 'cluster/2' })).rejects.toMatchObject({
         code: 'STORAGE_IDENTITY_MISMATCH',
         message: expect.stringMatching(/belongs to "cluster\/1", but "cluster\/2"/) as string,
       });
-      // The refused one has let go of the database.
+      // The failed attempt must have released the lock.
       await (await openLevelStorage(directory, { identity: 'cluster/1' })).close();
     });
 
-    it('is refused when there is data and no identity', async () => {
+    it('rejects existing data that has no identity', async () => {
       const anonymous = await openLevelStorage(directory);
       await anonymous.write([{ kind: 'put', key: 'a', value: bytes }]);
       await anonymous.close();
@@ -123,7 +123,7 @@ describe('a LevelDB database', () => {
   });
 
   describe('has an incarnation', () => {
-    it('that it keeps for its life, and another one when it is begun anew', async () => {
+    it('that survives reopening, but changes when the data is wiped', async () => {
       const incarnations: string[] = [];
       for (const begin of [false, false, true]) {
         if (begin) await rm(directory, { recursive: true });
@@ -161,7 +161,7 @@ describe('a LevelDB database', () => {
       expect(await identityOf(second)).toEqual(restored);
     });
 
-    it('also if it was made before there were any', async () => {
+    it('even if it was created before incarnations existed', async () => {
       const database = new Level<string, Uint8Array>(directory, { valueEncoding: 'view' });
       await database.put('meta:identity', new TextEncoder().encode('cluster/1'), { sync: true });
       await database.put('data:a', bytes, { sync: true });
@@ -175,7 +175,7 @@ describe('a LevelDB database', () => {
     });
   });
 
-  it('holds a persistent log over a restart', async () => {
+  it('keeps a persistent log across a restart', async () => {
     const commands = { concat: 1, pop: 2 };
     const storage = await openLevelStorage(directory);
     const harness = new Harness({ storage });

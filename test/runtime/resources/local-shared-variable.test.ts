@@ -75,7 +75,7 @@ describe('a local shared variable', () => {
     );
   });
 
-  it('reports a write at a path that leaves the domain on its way', () => {
+  it('reports a write whose intermediate index is outside the domain', () => {
     const variable = newLocalSharedVariable(nested());
     const write = (): unknown => variable.writePath(new Harness().attempt(), [1, 'b', 2], 0);
     expect(codeOf(write)).toBe('RESOURCE_INDEX_OUTSIDE_DOMAIN');
@@ -86,13 +86,13 @@ describe('a local shared variable', () => {
     expect(() => variable.readAt(new Harness().attempt(), 7)).toThrow(/7/);
   });
 
-  it('reports a write at an index of a value that is no function', () => {
+  it('reports an indexed write to a value that is not a function', () => {
     const variable = newLocalSharedVariable(5);
     const write = (): unknown => variable.writeAt(new Harness().attempt(), 1, 0);
     expect(write).toThrow(/index 1, but its value 5 is no function/);
   });
 
-  it('does not wake a parked section when the value written is the one it had', () => {
+  it('does not wake a parked section for an unchanged value', () => {
     const harness = new Harness();
     const variable = newLocalSharedVariable(4);
     const reader = harness.attempt();
@@ -104,7 +104,7 @@ describe('a local shared variable', () => {
     expect(parked.woken).toBe(false);
   });
 
-  it('gives resources at indices that share its state', () => {
+  it('shares its state with the resources that index returns', () => {
     const harness = new Harness();
     const variable = newLocalSharedVariable(nested());
     const attempt = harness.attempt();
@@ -116,7 +116,7 @@ describe('a local shared variable', () => {
     expect(text(variable.value)).toBe('<<[a |-> <<42, 2>>], 5>>');
   });
 
-  it('blocks accesses at indices while another section commits', () => {
+  it('blocks indexed access while another section commits', () => {
     const harness = new Harness();
     const variable = newLocalSharedVariable(nested());
     const owner = harness.attempt();

@@ -75,7 +75,7 @@ function lengthOf(mailboxes: Mailboxes, id: Value, attempt: TestAttempt): Value 
   return mailboxLength(mailboxes).readAt(attempt, id);
 }
 
-describe('a peer that sends what the archetypes cannot work with', () => {
+describe('a peer that sends an unacceptable message', () => {
   it('loses its connection and is counted, and the message is not delivered', async () => {
     const isAcceptable = (message: Value): boolean => typeof message === 'string';
     const world = await pair(newRelaxedMailboxes, { isAcceptable });
@@ -93,7 +93,7 @@ describe.each([
   ['TCP', newTcpMailboxes],
   ['relaxed', newRelaxedMailboxes],
 ] as const)('%s mailboxes', (_name, make) => {
-  it('carry values of every kind there and back', async () => {
+  it('round-trip every kind of value', async () => {
     const world = await pair(make);
     const values: Value[] = [
       true,
@@ -124,7 +124,7 @@ describe.each([
     expect(world.hubs[0].counters.bytesOut).toBe(0);
   });
 
-  it('show a section what it has written to a local id itself, after what had arrived', async () => {
+  it('show a section its own local writes after the queued messages', async () => {
     const world = await pair(make);
     send(world, world.near, 1, 'before');
     const attempt = world.harness.attempt();
@@ -157,7 +157,7 @@ describe.each([
     expect(hubA.counters.connectionsOpened).toBe(1);
   });
 
-  it('leave out what the receiver refuses, whatever the reason, and deliver the rest', async () => {
+  it('skip messages for which isAcceptable returns false or throws, and deliver the rest', async () => {
     const isAcceptable = (message: Value): boolean => {
       if (message === 'throws') throw new Error('a fault of the host');
       return message !== 'refused';
@@ -175,7 +175,7 @@ describe.each([
     expect(counters.droppedConnections.badMessage).toBe(0);
   });
 
-  it('are told from others with the same ids by their name', async () => {
+  it('use names to separate sets with the same ids', async () => {
     const world = await pair(make);
     const [hubA, hubB] = world.hubs;
     const sets = [hubA, hubB].map((one, index) =>
@@ -188,7 +188,7 @@ describe.each([
     expect(await receive(world, sets[1] as Mailboxes, 2)).toBe('reply');
   });
 
-  it('fail the section that writes once the hub is closed, also one that waits for room', async () => {
+  it('fail writers after the hub closes, including blocked ones', async () => {
     const world = await pair(make, { receiveChanSize: 1 });
     await world.far.close();
     for (let isFull = false; !isFull && make === newTcpMailboxes; await new Promise(setImmediate)) {
@@ -205,7 +205,7 @@ describe.each([
     await closing;
   });
 
-  it('hold a bounded number of bytes, written here or elsewhere', async () => {
+  it('enforce the byte limit for local and remote writers', async () => {
     const world = await pair(make, { receiveChanBytes: 10_000, sendChanSize: 100, sendChanBytes: 100_000 });
     const text = 'x'.repeat(3_000);
     for (const id of [1, 2]) {
@@ -220,14 +220,14 @@ describe.each([
     expect(lengthOf(world.far, 2, world.harness.attempt())).toBe(4);
   });
 
-  it('refuse two mailboxes with one id on one hub', async () => {
+  it('reject a duplicate id on one hub', async () => {
     const world = await pair(make);
     expect(codeOf(() => make({ hub: world.hubs[0], local: [1], addressOf: () => undefined }))).toBe(
       'MAILBOX_TAKEN',
     );
   });
 
-  it('keep messages back until the durable changes registered before them are synced', async () => {
+  it('hold messages until earlier durable changes are synced', async () => {
     const world = await pair(make);
     world.harness.domain.durable({ collect: () => undefined });
     send(world, world.near, 2, 'promise');
@@ -241,7 +241,7 @@ describe.each([
     expect(await receive(world, world.near, 1)).toBe('to myself');
   });
 
-  it('refuse a remote mailbox to be read', async () => {
+  it('reject reads of a remote mailbox', async () => {
     const world = await pair(make);
     expect(codeOf(() => world.near.readAt(world.harness.attempt(), 2))).toBe(
       'RESOURCE_UNSUPPORTED_OPERATION',
@@ -260,7 +260,7 @@ describe.each([
     expect(codeOf(() => world.near.writeAt(world.harness.attempt(), 2, subsets))).toBe('not-encodable');
   });
 
-  it('fail the section that writes a message over the limit, and leave the next ones alone', async () => {
+  it('fail a section that writes an oversized message, without affecting later ones', async () => {
     const small = await startHub({ environment: nodeEnvironment(), frameLimitBytes: 10_000 });
     const world = await pair(make);
     const mailboxes = make({ hub: small, local: [], addressOf: () => world.hubs[1].address });
@@ -272,7 +272,7 @@ describe.each([
     expect(await receive(world, world.far, 2)).toBe('fits');
   });
 
-  it('carry a message of a megabyte', async () => {
+  it('carry a one-megabyte message', async () => {
     const world = await pair(make);
     const large = 'x'.repeat(1024 * 1024);
     send(world, world.near, 2, large, 'after');
@@ -280,7 +280,7 @@ describe.each([
     expect(await receive(world, world.far, 2)).toBe('after');
   });
 
-  it('refuse a capacity that makes no sense', async () => {
+  it('reject invalid capacities and timeouts', async () => {
     const world = await pair(make);
     const options = { hub: world.hubs[0], local: [], addressOf: () => undefined };
     expect(codeOf(() => make({ ...options, receiveChanSize: 0 }))).toBe('RESOURCE_BAD_OPTION');
@@ -289,7 +289,7 @@ describe.each([
 });
 
 describe('the length of a mailbox', () => {
-  it('is what has arrived less what the section has taken', async () => {
+  it('excludes the messages that the section has taken', async () => {
     const world = await pair(newTcpMailboxes);
     send(world, world.near, 2, 1, 2, 3);
     await until(() => lengthOf(world.far, 2, world.harness.attempt()) === 3);
@@ -300,7 +300,7 @@ describe('the length of a mailbox', () => {
     expect(lengthOf(world.far, 2, world.harness.attempt())).toBe(3);
   });
 
-  it('wakes who is parked on it when a message arrives, and when one is taken', async () => {
+  it('wakes a parked reader when a message arrives or is taken', async () => {
     const world = await pair(newTcpMailboxes);
     const length = mailboxLength(world.far);
     const first = world.harness.attempt();
@@ -315,7 +315,7 @@ describe('the length of a mailbox', () => {
     expect(parkedAgain.wakeUps).toBe(1);
   });
 
-  it('is not to be had while the commit of another section holds the mailbox', async () => {
+  it('blocks while another commit has locked the mailbox', async () => {
     const world = await pair(newTcpMailboxes);
     send(world, world.near, 1, 'hello');
     const owner = world.harness.attempt();
@@ -329,7 +329,7 @@ describe('the length of a mailbox', () => {
     expect(lengthOf(world.near, 1, world.harness.attempt())).toBe(0);
   });
 
-  it('can be asked for by index, and only of local mailboxes', async () => {
+  it('is read-only, and available only for local mailboxes', async () => {
     const world = await pair(newTcpMailboxes);
     const length = mailboxLength(world.near);
     const attempt = world.harness.attempt();
@@ -340,7 +340,7 @@ describe('the length of a mailbox', () => {
 });
 
 describe('back-pressure of TCP mailboxes', () => {
-  it('blocks writers while nobody reads, and lets everything through when somebody does', async () => {
+  it('blocks writers until the mailbox is read, then delivers everything', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 3, sendChanSize: 2 });
     let written = 0;
     const write = (): boolean => {
@@ -365,13 +365,13 @@ describe('back-pressure of TCP mailboxes', () => {
     expect(await receive(world, world.far, 2)).toBe(5);
   });
 
-  it('lets a section that has begun to write go on, whatever the capacity', async () => {
+  it('lets a section exceed the capacity after its first write', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 1 });
     send(world, world.near, 2, 1, 2, 3, 4);
     for (const expected of [1, 2, 3, 4]) expect(await receive(world, world.far, 2)).toBe(expected);
   });
 
-  it('gives back the room of an abandoned section', async () => {
+  it('frees the room reserved by an aborted section', async () => {
     const world = await pair(newTcpMailboxes, { receiveChanSize: 1 });
     for (let count = 0; count < 10; count += 1) {
       const attempt = world.harness.attempt();
@@ -404,8 +404,8 @@ describe('back-pressure of TCP mailboxes', () => {
   });
 });
 
-describe('TCP mailboxes that are closed and opened again', () => {
-  it('get what the first had not read, and what was sent meanwhile', async () => {
+describe('reopened TCP mailboxes', () => {
+  it('receive the unread messages, then those sent while they were closed', async () => {
     const world = await pair(newTcpMailboxes);
     send(world, world.near, 2, 1, 2);
     send(world, world.far, 2, 'own');
@@ -420,7 +420,7 @@ describe('TCP mailboxes that are closed and opened again', () => {
 });
 
 describe('relaxed mailboxes', () => {
-  it('drop and count what finds no room at the receiver', async () => {
+  it('drop and count messages to a full remote mailbox', async () => {
     const world = await pair(newRelaxedMailboxes, { receiveChanSize: 3, sendChanSize: 100 });
     send(world, world.near, 2, 0, 1, 2, 3, 4, 5, 6);
     await until(() => world.hubs[1].counters.messagesDroppedMailboxFull === 4);
@@ -428,7 +428,7 @@ describe('relaxed mailboxes', () => {
     expect(lengthOf(world.far, 2, world.harness.attempt())).toBe(0);
   });
 
-  it('drop and count what finds no room in a local mailbox', async () => {
+  it('drop and count messages to a full local mailbox', async () => {
     const world = await pair(newRelaxedMailboxes, { receiveChanSize: 2 });
     send(world, world.near, 1, 1, 2, 3);
     expect(lengthOf(world.near, 1, world.harness.attempt())).toBe(2);
@@ -445,8 +445,8 @@ describe('relaxed mailboxes', () => {
   });
 });
 
-describe('relaxed mailboxes with reply routes', () => {
-  it('answer clients that do not listen, and drop what is for nobody', async () => {
+describe('the options of relaxed mailboxes', () => {
+  it('replyRoutes reaches clients that do not listen, and drops messages without a route', async () => {
     const environment = nodeEnvironment();
     const [serverHub, clientHub] = [await hub(), await startHub({ environment, features: ['one'] })];
     const addressOf = (id: Value): string | undefined => (id === 1 ? serverHub.address : undefined);
@@ -469,14 +469,14 @@ describe('relaxed mailboxes with reply routes', () => {
     expect(codeOf(() => near.writeAt(world.harness.attempt(), 'nobody', 1))).toBe('UNKNOWN_MAILBOX');
   });
 
-  it('are refused for TCP mailboxes, as urgent messages are', async () => {
+  it('TCP mailboxes reject replyRoutes and isUrgent', async () => {
     const options = { hub: await hub(), local: [], addressOf: () => undefined };
     open.push(options.hub);
     for (const more of [{ replyRoutes: true }, { isUrgent: () => true }])
       expect(codeOf(() => newTcpMailboxes({ ...options, ...more }))).toBe('OPTION_INVALID');
   });
 
-  it('let urgent messages overtake the disk while the host allows it', async () => {
+  it('urgent messages skip the sync while urgentSkipsDisk returns true', async () => {
     let maySkip = false;
     const world = await pair(newRelaxedMailboxes, {
       isUrgent: (message) => message !== 'usual',
@@ -499,7 +499,7 @@ describe('relaxed mailboxes with reply routes', () => {
     expect(held).toHaveLength(2);
   });
 
-  it('learn the features of a peer without sending it a message', async () => {
+  it('connect learns the features of a peer without sending a message', async () => {
     const world = await pair(newRelaxedMailboxes);
     expect(world.near.featuresOf(2)).toBeUndefined();
     world.near.connect(2);
@@ -507,7 +507,7 @@ describe('relaxed mailboxes with reply routes', () => {
     expect(world.hubs[0].counters.messagesOut).toBe(0);
   });
 
-  it('send urgent messages by a connection of their own', async () => {
+  it('urgent messages use a separate connection', async () => {
     const world = await pair(newRelaxedMailboxes, { isUrgent: (message) => message === 'urgent' });
     send(world, world.near, 2, 'usual', 'urgent');
     const received = [await receive(world, world.far, 2), await receive(world, world.far, 2)];
@@ -518,7 +518,7 @@ describe('relaxed mailboxes with reply routes', () => {
   });
 });
 
-describe('a peer that sends what is no value', () => {
+describe('a peer that sends undecodable bytes', () => {
   it('loses its connection and is counted, and others are served', async () => {
     const world = await pair(newTcpMailboxes);
     const stranger = await startHub({
@@ -546,7 +546,7 @@ describe.each([
   ['TCP', newTcpMailboxes],
   ['relaxed', newRelaxedMailboxes],
 ] as const)('%s', (name, make) => {
-  /** Mailbox 1 is here and 2 there; what arrives there is taken at once. */
+  /** Mailbox 1 is local and mailbox 2 is remote. The peer reads whatever arrives. */
   resourceSuite(
     it,
     `a set of ${name} mailboxes`,

@@ -86,7 +86,7 @@ describe('a hash map', () => {
     expect(map.index(makeSet([3, 2, 1, 1]), attempt)).toBe(variable);
   });
 
-  it('keeps keys of different types apart', () => {
+  it('distinguishes keys of different types', () => {
     const map = newHashMap([
       [1, newLocalSharedVariable('integer')],
       ['1', newLocalSharedVariable('string')],
@@ -97,7 +97,7 @@ describe('a hash map', () => {
     expect(keys.map((key) => map.readAt(attempt, key))).toEqual(['integer', 'string', 'boolean', 'tuple']);
   });
 
-  it('reports an index it has no resource for, with those it has', () => {
+  it('reports an unknown index and lists the known ones', () => {
     const map = newHashMap([
       [1, newLocalSharedVariable(0)],
       ['a', newLocalSharedVariable(0)],
@@ -106,7 +106,7 @@ describe('a hash map', () => {
     expect(() => map.readAt(attempt, 2)).toThrow('no resource for 2; it has {1, "a"}');
   });
 
-  it('refuses two resources for one index', () => {
+  it('rejects a duplicate index', () => {
     const entries = [
       [makeTuple(1, 2), newLocalSharedVariable(0)],
       [makeTuple(1, 2), newLocalSharedVariable(0)],
@@ -114,7 +114,7 @@ describe('a hash map', () => {
     expect(codeOf(() => newHashMap(entries))).toBe('RESOURCE_BAD_OPTION');
   });
 
-  it('hands further indices to its resource, whatever that is', () => {
+  it('passes further indices to the element', () => {
     const harness = new Harness();
     const holder = newLocalSharedVariable(makeTuple(makeTuple(1, 2), 3));
     const map = newHashMap([['x', newHashMap([['y', holder]])]]);
@@ -131,7 +131,7 @@ describe('a hash map', () => {
     expect(newHashMap([[1, new CountingResource()]]).mayVeto).toBe(true);
   });
 
-  it('closes all its resources, once, also when one cannot be closed', async () => {
+  it('closes each resource once, even if one fails', async () => {
     const counting = new CountingResource();
     const map = newHashMap([
       [1, new UnclosableResource()],
@@ -144,7 +144,7 @@ describe('a hash map', () => {
 });
 
 describe('an incremental map', () => {
-  it('makes a resource when its index is first used, and keeps it', () => {
+  it('creates a resource on the first use of an index, and keeps it', () => {
     const made: Value[] = [];
     const map = newIncrementalMap((index) => {
       made.push(index);
@@ -160,7 +160,7 @@ describe('an incremental map', () => {
     expect(made.length).toBe(2);
   });
 
-  it('nests', () => {
+  it('can be nested', () => {
     const map = newIncrementalMap((outer) =>
       newIncrementalMap((inner) => newLocalSharedVariable(makeTuple(outer, inner))),
     );
@@ -171,7 +171,7 @@ describe('an incremental map', () => {
     expect(map.readPath(attempt, [1, 2])).toBe(7);
   });
 
-  it('makes nothing after it was closed', async () => {
+  it('creates no resources after close', async () => {
     const map = newIncrementalMap(() => new CountingResource());
     const attempt = new Harness().attempt();
     const first = map.index(1, attempt);
@@ -180,7 +180,7 @@ describe('an incremental map', () => {
     expect(codeOf(() => map.index(2, attempt))).toBe('RESOURCE_CLOSED');
   });
 
-  it('says that its resources may veto only when told so', () => {
+  it('takes mayVeto from its options', () => {
     expect(newIncrementalMap(() => new CountingResource()).mayVeto).toBe(false);
     expect(newIncrementalMap(() => new CountingResource(), { mayVeto: true }).mayVeto).toBe(true);
   });

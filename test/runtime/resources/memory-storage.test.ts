@@ -13,7 +13,7 @@ async function contents(storage: Storage, prefix = ''): Promise<Record<string, n
 }
 
 describe('a memory storage', () => {
-  it('loses on a crash what was held, and keeps what was synced', async () => {
+  it('loses held writes in a crash, and keeps synced ones', async () => {
     const storage = newMemoryStorage();
     await storage.write([put('a', 1)]);
     storage.holdSyncs();
@@ -22,7 +22,7 @@ describe('a memory storage', () => {
     expect(await contents(storage.crash())).toEqual({ a: [1] });
   });
 
-  it('has on a crash what reached the disk in whole batches, the oldest first', async () => {
+  it('keeps whole batches, oldest first, when a crash interrupts syncing', async () => {
     const storage = newMemoryStorage();
     storage.holdSyncs();
     void storage.write([put('a', 1), put('b', 1)]);
@@ -31,7 +31,7 @@ describe('a memory storage', () => {
     expect(await contents(storage.crash(2))).toEqual({ b: [1] });
   });
 
-  it('never tells a process that crashed what became of its writes', async () => {
+  it('never settles the writes of a crashed process', async () => {
     const storage = newMemoryStorage();
     let settled = false;
     storage.holdSyncs();
@@ -42,7 +42,7 @@ describe('a memory storage', () => {
     expect(settled).toBe(false);
   });
 
-  it('resolves a held write when its sync is let go', async () => {
+  it('resolves a held write when its sync is released', async () => {
     const storage = newMemoryStorage();
     storage.holdSyncs();
     const first = storage.write([put('a', 1)]);
@@ -64,7 +64,7 @@ describe('a memory storage', () => {
     expect(await contents(storage.crash())).toEqual({});
   });
 
-  it('does not see what a caller does to its bytes afterwards', async () => {
+  it('is unaffected when a caller modifies its buffers', async () => {
     const storage = newMemoryStorage();
     const value = Uint8Array.from([1]);
     await storage.write([{ kind: 'put', key: 'a', value }]);

@@ -86,7 +86,7 @@ function writeAll(attempt: TestAttempt, channel: ReturnType<typeof newOutputChan
 }
 
 describe('an output channel', () => {
-  it('gives the consumer the values of sections in order, one at a time', async () => {
+  it('passes values to the consumer in order, one at a time', async () => {
     const harness = new Harness();
     const log: string[] = [];
     const channel = newOutputChannel({
@@ -105,7 +105,7 @@ describe('an output channel', () => {
     expect(log).toEqual(['begin 1', 'end 1', 'begin 2', 'end 2', 'begin 3', 'end 3']);
   });
 
-  it('lets values out only after the sync of what their section made durable', async () => {
+  it('delivers values only after their section is synced', async () => {
     const storage = newMemoryStorage();
     const harness = new Harness({ storage });
     const value = await newPersistentValue('term', { storage }, 0);
@@ -124,7 +124,7 @@ describe('an output channel', () => {
     expect(out).toEqual(['promise', 'promise 2']);
   });
 
-  it('passes on what the consumer throws to the next section that writes', () => {
+  it('fails the next writer if the consumer throws', () => {
     const harness = new Harness();
     const cause = new Error('disk full');
     const channel = newOutputChannel({
@@ -165,7 +165,7 @@ describe('an output channel', () => {
     expect(codeOf(() => channel.write(attempt, 3))).toBe('RESOURCE_CAPACITY_EXCEEDED');
   });
 
-  it('gives values to receivers in the order in which they asked', async () => {
+  it('serves receivers in call order', async () => {
     const harness = new Harness();
     const channel = newOutputChannel();
     const first = channel.receive();
@@ -176,7 +176,7 @@ describe('an output channel', () => {
     expect(await Promise.all([first, second, channel.receive()])).toEqual([1, 2, 3]);
   });
 
-  it('gives what was committed before it was closed, and then refuses', async () => {
+  it('delivers committed values after close, and then rejects', async () => {
     const harness = new Harness();
     const channel = newOutputChannel();
     const attempt = harness.attempt();
@@ -187,21 +187,21 @@ describe('an output channel', () => {
     await expect(channel.receive()).rejects.toMatchObject({ code: 'RESOURCE_CLOSED' });
   });
 
-  it('refuses receivers that wait when it is closed', async () => {
+  it('rejects waiting receivers on close', async () => {
     const channel = newOutputChannel();
     const waiting = channel.receive();
     await channel.close();
     await expect(waiting).rejects.toMatchObject({ code: 'RESOURCE_CLOSED' });
   });
 
-  it('cannot be received from when it has a consumer', async () => {
+  it('rejects receive if it has a consumer', async () => {
     const channel = newOutputChannel({ consumer: () => {} });
     await expect(channel.receive()).rejects.toMatchObject({ code: 'RESOURCE_BAD_OPTION' });
   });
 });
 
 describe('a single output channel', () => {
-  it('refuses a second value in the same section', () => {
+  it('rejects a second value in the same section', () => {
     const channel = newSingleOutputChannel();
     const attempt = new Harness().attempt();
     expect(channel.write(attempt, 1)).toBe(true);
@@ -218,7 +218,7 @@ describe('a single output channel', () => {
     expect(await channel.receive()).toBe('result');
   });
 
-  it('keeps the value back until its section is durable', async () => {
+  it('holds the value until its section is durable', async () => {
     const harness = new Harness({ storage: newMemoryStorage() });
     const channel = newSingleOutputChannel();
     let received = false;
@@ -233,15 +233,15 @@ describe('a single output channel', () => {
     expect(await channel.receive()).toBe('result');
   });
 
-  it('tells the host when it is closed without a value', async () => {
+  it('rejects receive if it closes without a value', async () => {
     const channel = newSingleOutputChannel();
     await channel.close();
     await expect(channel.receive()).rejects.toMatchObject({ code: 'RESOURCE_CLOSED' });
   });
 });
 
-describe('a disk that is lost', () => {
-  it('ends the wait of every host that receives, though a listener throws', async () => {
+describe('a disk failure', () => {
+  it('rejects every pending receive, even if a listener throws', async () => {
     const { environment, scheduler } = makeWorld();
     const warnings: string[] = [];
     Object.assign(environment, { warn: (problem: Error) => warnings.push(problem.message) });

@@ -88,7 +88,7 @@ function afterCommand({ entries, dropped }: Model, command: ModelCommand): Model
 }
 
 describe('a persistent log', () => {
-  it('gives the sequence, an entry, and a part of an entry', async () => {
+  it('supports reading the sequence, an entry, and a field of an entry', async () => {
     const { log, harness, run } = await open(newMemoryStorage());
     run(concat(makeRecordFromObject({ term: 3 }), makeRecordFromObject({ term: 4 })));
     const attempt = harness.attempt();
@@ -103,7 +103,7 @@ describe('a persistent log', () => {
     expect(() => log.readAt(harness.attempt(), 1)).toThrow();
   });
 
-  it('empties the log on a removal of more entries than there are, as SubSeq does', async () => {
+  it('becomes empty when too many entries are popped, like SubSeq', async () => {
     const { log, run } = await open(newMemoryStorage());
     run(concat(1, 2), pop(5));
     expect(log.value.length).toBe(0);
@@ -132,7 +132,7 @@ describe('a persistent log', () => {
     },
   );
 
-  it('refuses writes at an index', async () => {
+  it('rejects indexed writes', async () => {
     const { log, harness, run } = await open(newMemoryStorage());
     run(concat(1));
     const attempt = harness.attempt();
@@ -145,12 +145,12 @@ describe('a persistent log', () => {
     { concat: 1, pop: 1 },
     { concat: 1, pop: 2, drop: 2 },
     { concat: 1, pop: 2, drop: 3, reset: 1 },
-  ])('refuses commands that cannot be told apart: %o', async (same) => {
+  ])('rejects duplicate command values: %o', async (same) => {
     const log = newPersistentLog('plog', { storage: newMemoryStorage() }, same);
     await expect(log).rejects.toMatchObject({ code: 'RESOURCE_BAD_OPTION' });
   });
 
-  it('takes no command that the spec does not have', async () => {
+  it('rejects commands that were not configured', async () => {
     const storage = newMemoryStorage();
     const log = await newPersistentLog('plog', { storage }, { concat: commands.concat, pop: commands.pop });
     const attempt = new Harness({ storage }).attempt();
@@ -188,7 +188,7 @@ describe('a persistent log', () => {
     expect(operation?.kind === 'put' ? operation.value.length : 0).toBeLessThan(32);
   });
 
-  it('rewrites nothing for a removal that was abandoned', async () => {
+  it('rewrites nothing for an aborted pop', async () => {
     const { log, harness, run } = await open(newMemoryStorage());
     run(concat(1, 2, 3));
     await harness.domain.sync();
@@ -200,7 +200,7 @@ describe('a persistent log', () => {
     expect(operations.map(({ kind, key }) => `${kind} ${key}`)).toEqual(['put log:plog:0000000000000004']);
   });
 
-  it('deletes the records behind a cut, and rewrites the one it goes through', async () => {
+  it('deletes the records after a truncation, and rewrites the one it splits', async () => {
     const storage = newMemoryStorage();
     const { harness, run } = await open(storage);
     for (const entries of [
@@ -221,7 +221,7 @@ describe('a persistent log', () => {
     expect(toTlaString(log.value)).toBe('<<1, 2, 3, 4, 5, 60>>');
   });
 
-  it('notices entries that were removed and replaced by as many between two batches', async () => {
+  it('stores entries that were replaced between batches without changing the length', async () => {
     const storage = newMemoryStorage();
     const { harness, run } = await open(storage);
     run(concat(1, 2, 3));
@@ -233,7 +233,7 @@ describe('a persistent log', () => {
     expect(toTlaString(log.value)).toBe('<<1, 20, 30>>');
   });
 
-  describe('that drops its beginning', () => {
+  describe('that drops a prefix', () => {
     async function reopened(storage: MemoryStorage): Promise<string> {
       const copy = newMemoryStorage();
       await copy.write((await storage.entries('')).map(([key, value]) => ({ kind: 'put', key, value })));
@@ -257,7 +257,7 @@ describe('a persistent log', () => {
       );
     }
 
-    it('deletes whole records only, and remembers the number', async () => {
+    it('deletes only whole records, and stores the dropped count', async () => {
       const opened = await withThreeRecords();
       opened.run(drop(5));
       expect(toTlaString(opened.log.value)).toBe('<<6, 7, 8, 9>>');
@@ -266,7 +266,7 @@ describe('a persistent log', () => {
       expect(await reopened(opened.storage)).toBe('<<6, 7, 8, 9>> after 5');
     });
 
-    it('remembers the number without any entry', async () => {
+    it('keeps the dropped count when no entries remain', async () => {
       const opened = await withThreeRecords();
       opened.run(drop(100));
       expect(await operationsOf(opened)).toEqual(['delete 1', 'delete 4', 'delete 7', 'put dropped']);
@@ -276,7 +276,7 @@ describe('a persistent log', () => {
       expect(await reopened(opened.storage)).toBe('<<"x">> after 9');
     });
 
-    it('is cut within a record that was dropped in part', async () => {
+    it('can be truncated inside a partly dropped record', async () => {
       const opened = await withThreeRecords();
       opened.run(drop(4));
       await opened.harness.domain.sync();
@@ -310,7 +310,7 @@ describe('a persistent log', () => {
       expect(await operationsOf(opened)).toEqual(['put 1', 'delete 7', 'delete 4', 'delete dropped']);
     });
 
-    it('takes as many operations for a drop however long the log is', async () => {
+    it('needs the same number of operations for any log length', async () => {
       const opened = await open(newMemoryStorage());
       opened.run(concat(...Array.from({ length: 50_000 }, (_none, index) => index)));
       await opened.harness.domain.sync();
@@ -394,7 +394,7 @@ describe('a persistent log', () => {
     }
     const keyOf = (index: number): string => `log:plog:${String(index).padStart(16, '0')}`;
 
-    it('reports entries that are missing', async () => {
+    it('reports missing entries', async () => {
       const storage = await stored();
       await storage.write([{ kind: 'delete', key: keyOf(3) }]);
       await expect(open(storage.crash())).rejects.toMatchObject({
@@ -403,26 +403,26 @@ describe('a persistent log', () => {
       });
     });
 
-    it('reports a missing beginning', async () => {
+    it('reports a missing first record', async () => {
       const storage = await stored();
       await storage.write([{ kind: 'delete', key: keyOf(1) }]);
       await expect(open(storage.crash())).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
     });
 
-    it('reports a record under the key of another', async () => {
+    it('reports a record under the wrong key', async () => {
       const storage = await stored();
       const record = (await storage.entries(keyOf(3)))[0]?.[1] ?? new Uint8Array();
       await storage.write([{ kind: 'put', key: keyOf(5), value: record }]);
       await expect(open(storage.crash())).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
     });
 
-    it('reports a key that is none of a log', async () => {
+    it('reports a malformed key', async () => {
       const storage = await stored();
       await storage.write([{ kind: 'put', key: 'log:plog:x', value: new Uint8Array(10) }]);
       await expect(open(storage.crash())).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
     });
 
-    it('reports any single byte that is changed', async () => {
+    it('reports any changed byte', async () => {
       let storage = await stored();
       const record = (await storage.entries(keyOf(3)))[0]?.[1] ?? new Uint8Array();
       expect(record.length).toBeGreaterThan(5);
@@ -437,7 +437,7 @@ describe('a persistent log', () => {
     });
   });
 
-  it('agrees with an array, and after a crash is at a boundary between sections that was synced or later', async () => {
+  it('behaves like an array, and recovers to a section boundary at or after the last sync', async () => {
     const section = fc.record({
       kind: fc.constant('section' as const),
       commands: fc.array(
@@ -463,7 +463,7 @@ describe('a persistent log', () => {
         storage.holdSyncs();
         let { log, harness } = await open(storage);
         let model: Model = { entries: [], dropped: 0 };
-        /** The log as of each batch that is written and not synced, after the one that was synced last. */
+        /** The log as of the last synced batch, and of each unsynced batch after it. */
         let boundaries = [model];
         for (const taken of steps) {
           if (taken.kind === 'section') {
@@ -484,7 +484,7 @@ describe('a persistent log', () => {
             const held = storage.heldBatches;
             void harness.domain.sync();
             if (storage.heldBatches > held) boundaries.push(model);
-            // A batch without operations leaves the disk where it is.
+            // An empty batch does not change the disk.
             else boundaries[boundaries.length - 1] = model;
           } else if (taken.kind === 'synced') {
             if (storage.heldBatches === 0) continue;

@@ -55,13 +55,13 @@ async function bytesIn(storage: MemoryStorage): Promise<number> {
 }
 
 const keyOf = (index: number): string => `key ${index}`;
-/** `size` keys with texts of 100 letters. */
+/** A map of `size` keys to 100-character strings. */
 const database = (size: number): Value =>
   makeFunction(makeSet(Array.from({ length: size }, (_none, index) => keyOf(index))), () => 'x'.repeat(100));
 const put = (f: Value, key: Value, value: Value): Value => mergeFunctions(singletonFunction(key, value), f);
 
 describe('a persistent structure', () => {
-  it('stores only what has changed of a large value', async () => {
+  it('stores only the changed parts of a large value', async () => {
     const storage = newMemoryStorage();
     const { harness, run } = await open(storage);
     let data = database(5_000);
@@ -76,7 +76,7 @@ describe('a persistent structure', () => {
     expect(sameValue(structure.value, makeRecordFromObject({ index: 2, data }))).toBe(true);
   });
 
-  it('takes little more than the value however often it changes', async () => {
+  it('keeps disk use proportional to the value, however often it changes', async () => {
     const storage = newMemoryStorage();
     const { harness, run, structure } = await open(storage);
     let data = database(1_000);
@@ -145,7 +145,7 @@ describe('a persistent structure', () => {
     };
     await expect(copy(records)).resolves.toBeDefined();
     for (const [position, [key, record]] of records.entries()) {
-      // A last record that is missing cannot be told from one that was never written.
+      // A missing last record is indistinguishable from one that was never written.
       if (position < records.length - 1)
         await expect(copy(records.toSpliced(position, 1))).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
       for (let at = 0; at < record.length; at += 997) {

@@ -36,17 +36,17 @@ async function recovered(storage: MemoryStorage, name: string): Promise<string> 
 }
 
 describe('a persistent value', () => {
-  it('has its initial value while nothing was stored', async () => {
+  it('starts with its initial value in an empty store', async () => {
     expect(await recovered(newMemoryStorage(), 'term')).toBe('"initial"');
   });
 
-  it('has, after a restart, the value that was synced last', async () => {
+  it('recovers the last synced value after a restart', async () => {
     const storage = newMemoryStorage();
     await write(storage, 'term', makeTuple(1, 'a'));
     expect(await recovered(storage, 'term')).toBe('<<1, "a">>');
   });
 
-  it('keeps values with similar and strange names apart', async () => {
+  it('does not confuse similar or unusual names', async () => {
     const storage = newMemoryStorage();
     const names = ['a', 'ab', 'a:', 'a%', '', '\ud800', 'ä/../b', 'a%003a'];
     for (const [position, name] of names.entries()) await write(storage, name, position);
@@ -68,7 +68,7 @@ describe('a persistent value', () => {
     expect(await recovered(storage, 'term')).toBe('10');
   });
 
-  it('stores nothing for a value that is back to what is on disk', async () => {
+  it('stores nothing if the value has changed back to the one on disk', async () => {
     const storage = newMemoryStorage();
     const harness = new Harness({ storage });
     await write(storage, 'term', 5);
@@ -99,7 +99,7 @@ describe('a persistent value', () => {
     expect(harness.domain.dirtyParticipants).toBe(0);
   });
 
-  it('needs no sync for a value equal to the one it has', async () => {
+  it('needs no sync for an equal value', async () => {
     const storage = newMemoryStorage();
     const harness = new Harness({ storage });
     const variable = await newPersistentValue('term', { storage }, makeTuple(1, 2));

@@ -12,7 +12,7 @@ const put = (key: string, text: string): StorageOperation => ({
   value: new TextEncoder().encode(text),
 });
 
-/** What every Storage does, whatever is under it. */
+/** The tests that every Storage implementation must pass. */
 function storageSuite(name: string, open: () => Promise<Storage>): void {
   describe(`${name} as a storage`, () => {
     const opened: Storage[] = [];
@@ -31,11 +31,11 @@ function storageSuite(name: string, open: () => Promise<Storage>): void {
       return (await storage.entries(prefix)).map(([key, value]) => `${key}=${decoder.decode(value)}`);
     }
 
-    it('is empty at first', async () => {
+    it('starts empty', async () => {
       expect(await texts(await fresh(), '')).toEqual([]);
     });
 
-    it('gives the entries under a prefix in key order', async () => {
+    it('returns the entries under a prefix in key order', async () => {
       const storage = await fresh();
       await storage.write([put('b:2', 'x'), put('a:1', 'w'), put('b:10', 'y'), put('b', 'v'), put('c', 'z')]);
       expect(await texts(storage, 'b')).toEqual(['b=v', 'b:10=y', 'b:2=x']);
@@ -55,19 +55,19 @@ function storageSuite(name: string, open: () => Promise<Storage>): void {
       expect(await texts(storage, '')).toEqual(['b=2']);
     });
 
-    it('applies batches in the order of the calls', async () => {
+    it('applies batches in call order', async () => {
       const storage = await fresh();
       const writes = Array.from({ length: 20 }, (_none, count) => storage.write([put('a', String(count))]));
       await Promise.all(writes);
       expect(await texts(storage, '')).toEqual(['a=19']);
     });
 
-    it('deletes what is not there without complaint', async () => {
+    it('ignores the deletion of a missing key', async () => {
       const storage = await fresh();
       await expect(storage.write([{ kind: 'delete', key: 'a' }])).resolves.toBeUndefined();
     });
 
-    it('keeps bytes as they are, also none and many', async () => {
+    it('preserves empty and large values', async () => {
       const storage = await fresh();
       const bytes = Uint8Array.from({ length: 100_000 }, (_none, index) => index % 256);
       await storage.write([
@@ -79,14 +79,14 @@ function storageSuite(name: string, open: () => Promise<Storage>): void {
       expect(none?.[1].length).toBe(0);
     });
 
-    it('gives many entries', async () => {
+    it('returns thousands of entries', async () => {
       const storage = await fresh();
       const keys = Array.from({ length: 2_500 }, (_none, index) => `k${String(index).padStart(5, '0')}`);
       await storage.write([...keys.map((key) => put(key, key)), put('l', 'other')]);
       expect((await storage.entries('k')).map(([key]) => key)).toEqual(keys);
     });
 
-    it('closes more than once, and refuses writes then', async () => {
+    it('can be closed twice, and then rejects writes', async () => {
       const storage = await fresh();
       await storage.close();
       await storage.close();

@@ -22,7 +22,7 @@ const sizes = { fullRecordBytes: 200, copyAfterBytes: 500, deletedPerBatch: 3 };
 
 type Disk = ReadonlyMap<string, Uint8Array>;
 
-/** What is on disk after a batch, and how the batch ended a copy or began one. */
+/** Returns the disk's contents after one batch. */
 function afterBatch(disk: Disk, { records }: Recovered, before: Value | undefined, after: Value): Disk {
   const changed = new Map(disk);
   const rest = records.collect(before, after, {
@@ -88,7 +88,7 @@ describe('the records of a structure', () => {
   });
 });
 
-/** The value with another element at a path, which is made if it is not there; without the element if no value is given. */
+/** Sets the element at a path, creating the path if needed. An undefined `element` removes it. */
 function changedAt(value: Value, path: readonly Value[], element: Value | undefined): Value {
   const [key, ...rest] = path;
   if (key === undefined) return element ?? emptyTuple;

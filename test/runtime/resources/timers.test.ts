@@ -49,7 +49,7 @@ function reset(harness: Harness, timer: TimerResource): void {
 }
 
 describe('a timer', () => {
-  it('is due once a time within its interval has gone by', () => {
+  it('expires between timeout and timeout + offset', () => {
     for (let seed = 1; seed <= 50; seed += 1) {
       const harness = new Harness({ seed });
       const timer = newTimerResource(150, 100, harness.environment);
@@ -64,7 +64,7 @@ describe('a timer', () => {
     }
   });
 
-  it('draws its time anew at each reset', () => {
+  it('draws a new delay on each reset', () => {
     const harness = new Harness();
     const timer = newTimerResource(100, 100, harness.environment);
     const times = new Set<number>();
@@ -81,7 +81,7 @@ describe('a timer', () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(200);
   });
 
-  it('gives one answer throughout a section', () => {
+  it('returns the same value throughout a section', () => {
     const harness = new Harness();
     const timer = newTimerResource(10, 0, harness.environment);
     const attempt = harness.attempt();
@@ -92,7 +92,7 @@ describe('a timer', () => {
     expect(timer.read(harness.attempt())).toBe(true);
   });
 
-  it('wakes a section that read FALSE when it becomes due, once', () => {
+  it('wakes a section that read FALSE exactly once on expiry', () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 0, harness.environment);
     const parked = parkOn(harness, timer);
@@ -104,7 +104,7 @@ describe('a timer', () => {
     expect(parked.wakeUps).toBe(1);
   });
 
-  it('wakes at once a section that read FALSE and parks when it has become due meanwhile', () => {
+  it('wakes a section immediately if it expires between the read and parking', () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 0, harness.environment);
     const attempt = harness.attempt();
@@ -113,7 +113,7 @@ describe('a timer', () => {
     expect(attempt.park().woken).toBe(true);
   });
 
-  it('leaves a section alone that read TRUE and waits for something else', () => {
+  it('does not wake a section that already read TRUE', () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 0, harness.environment);
     harness.clock.advance(150);
@@ -136,7 +136,7 @@ describe('a timer', () => {
     expect(parked.wakeUps).toBe(1);
   });
 
-  it('puts the waking off when it is reset', () => {
+  it('postpones the wake-up when it is reset', () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 0, harness.environment);
     const parked = parkOn(harness, timer);
@@ -148,7 +148,7 @@ describe('a timer', () => {
     expect(parked.woken).toBe(true);
   });
 
-  it('is not reset by an abandoned section', () => {
+  it('is not reset by an aborted section', () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 0, harness.environment);
     const parked = parkOn(harness, timer);
@@ -160,7 +160,7 @@ describe('a timer', () => {
     expect(parked.woken).toBe(true);
   });
 
-  it('wakes in time when a reset draws a shorter time than the one it waited for', () => {
+  it('wakes earlier when a reset draws a shorter delay', () => {
     const harness = new Harness();
     let drawn = 0.9;
     const timer = newTimerResource(100, 1_000, { ...harness.environment, random: () => drawn });
@@ -171,7 +171,7 @@ describe('a timer', () => {
     expect(parked.woken).toBe(true);
   });
 
-  it('sets next to no clock timers for resets while a section is parked', () => {
+  it('sets few clock timers for frequent resets', () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 150, harness.environment);
     const parked = parkOn(harness, timer);
@@ -180,7 +180,8 @@ describe('a timer', () => {
       reset(harness, timer);
     }
     expect(parked.woken).toBe(false);
-    // One second: the alarm goes off every 150 to 300 ms, and is set anew for the few resets that draw less than all before.
+    // In this one second, the alarm fires every 150 to 300 ms. It is also rearmed by the few resets that draw an
+    // earlier deadline.
     expect(harness.clock.timersSet).toBeLessThan(60);
   });
 
@@ -195,7 +196,7 @@ describe('a timer', () => {
     expect(harness.clock.timersPending).toBe(0);
   });
 
-  it('bears a clock that fires too early', () => {
+  it('tolerates a clock that fires early', () => {
     const harness = new Harness();
     const { clock } = harness;
     const hasty = {
@@ -210,7 +211,7 @@ describe('a timer', () => {
     expect(parked.woken).toBe(true);
   });
 
-  it('lets go of the clock when it is closed, and tells the section that waits', async () => {
+  it('cancels its clock timer and wakes the parked section on close', async () => {
     const harness = new Harness();
     const timer = newTimerResource(150, 0, harness.environment);
     const parked = parkOn(harness, timer);
@@ -221,7 +222,7 @@ describe('a timer', () => {
     expect(codeOf(() => timer.read(harness.attempt()))).toBe('RESOURCE_CLOSED');
   });
 
-  it('waits a month, and for ever, though clocks of Node take longer delays for a millisecond', () => {
+  it('supports month-long and infinite delays, beyond the limit of Node timers', () => {
     const month = 30 * 24 * 3_600_000;
     const harness = new Harness();
     const { clock } = harness;
@@ -239,7 +240,7 @@ describe('a timer', () => {
     expect(fired).toBe(1);
   });
 
-  it('refuses times that make no sense', () => {
+  it('rejects invalid durations', () => {
     const { environment } = new Harness();
     expect(codeOf(() => newTimerResource(-1, 0, environment))).toBe('RESOURCE_BAD_OPTION');
     expect(codeOf(() => newTimerResource(1, NaN, environment))).toBe('RESOURCE_BAD_OPTION');
@@ -249,7 +250,7 @@ describe('a timer', () => {
 });
 
 describe('a custom input channel', () => {
-  it('gives TRUE once the interval has gone by, and blocks until then', () => {
+  it('blocks until the interval has passed, then returns TRUE', () => {
     const harness = new Harness();
     const resource = newCustomInChan(newInputChannel(), 20, harness);
     const attempt = harness.attempt();
@@ -262,7 +263,7 @@ describe('a custom input channel', () => {
     expect(resource.read(harness.attempt())).toBe(true);
   });
 
-  it('gives the default value it was told', () => {
+  it('returns the configured default value', () => {
     const harness = new Harness();
     const resource = newCustomInChan(newInputChannel(), 0, { ...harness, defaultValue: 'tick' });
     expect(resource.read(harness.attempt())).toBe('tick');
@@ -285,7 +286,7 @@ describe('a custom input channel', () => {
     expect(resource.read(harness.attempt())).toBe(true);
   });
 
-  it('gives the default value at its interval in spite of signals, if these do not restart it', () => {
+  it('keeps its interval despite signals if signalsRestartInterval is false', () => {
     const harness = new Harness();
     const channel = newInputChannel();
     const resource = newCustomInChan(channel, 20, { ...harness, signalsRestartInterval: false });
@@ -306,7 +307,7 @@ describe('a custom input channel', () => {
     expect(read()).toBe(true);
   });
 
-  it('does not count a read whose section was abandoned', () => {
+  it('does not restart the interval for an aborted read', () => {
     const harness = new Harness();
     const resource = newCustomInChan(newInputChannel(), 20, harness);
     harness.clock.advance(20);
@@ -325,7 +326,7 @@ describe('a custom input channel', () => {
     expect(resource.read(harness.attempt())).toBe('signal');
   });
 
-  it('is signalled by another archetype through a channel, at the commit', () => {
+  it('receives a signal from another archetype when it commits', () => {
     const harness = new Harness();
     const channel = newChannel(10);
     const resource = newCustomInChan(channel, 1_000, harness);
@@ -343,7 +344,7 @@ describe('a custom input channel', () => {
     expect(channel.length).toBe(0);
   });
 
-  it('leaves a section alone that has a value and waits for something else', () => {
+  it('does not wake a section whose read already succeeded', () => {
     const harness = new Harness();
     const resource = newCustomInChan(newInputChannel(), 20, harness);
     harness.clock.advance(20);
@@ -355,7 +356,7 @@ describe('a custom input channel', () => {
     expect(harness.clock.timersSet).toBe(0);
   });
 
-  it('does not hold an empty read of a section that committed against the next one', () => {
+  it('forgets a blocked read once its section commits', () => {
     const harness = new Harness();
     const resource = newCustomInChan(newInputChannel(), 20, harness);
     const first = harness.attempt();
@@ -367,7 +368,7 @@ describe('a custom input channel', () => {
     expect(second.park().woken).toBe(false);
   });
 
-  it('keeps its alarm apart from reads: one timer per interval, however often it is signalled', () => {
+  it('sets one timer per interval, however often it is signalled', () => {
     const harness = new Harness();
     const channel = newInputChannel();
     const resource = newCustomInChan(channel, 1_000, harness);

@@ -36,7 +36,7 @@ function roundTrip(v: Value): Value {
   return decodeValue(encodeValue(v));
 }
 
-/** Decodes bytes that may be anything; the outcome must be a value that can be encoded again or a TlaCodecError. */
+/** Decodes arbitrary bytes. The result must be a re-encodable value or a TlaCodecError. */
 function decodeAnything(bytes: Uint8Array): 'value' | 'error' {
   let value: Value;
   try {
@@ -50,7 +50,7 @@ function decodeAnything(bytes: Uint8Array): 'value' | 'error' {
 }
 
 describe('the codec', () => {
-  it('gives back every value in its canonical form', () => {
+  it('round-trips every value in canonical form', () => {
     fc.assert(
       fc.property(anyValue, (value) => {
         const decoded = roundTrip(value);
@@ -91,12 +91,12 @@ describe('the codec', () => {
     expect((sizes[2] as number) - (sizes[1] as number)).toBeLessThan(8);
   });
 
-  it('keeps more shapes apart than it numbers', () => {
+  it('handles more shapes than it can number', () => {
     const records = Array.from({ length: 200 }, (_, i) => makeRecordFromObject({ [`f${i % 100}`]: i }));
     expect(sameValue(roundTrip(makeTupleFrom(records)), makeTupleFrom(records))).toBe(true);
   });
 
-  it('encodes lazy sets and functions as what they stand for', () => {
+  it('encodes lazy sets and functions in evaluated form', () => {
     expect(equals(roundTrip(powerSet(interval(1, 3))), powerSet(interval(1, 3)))).toBe(true);
     expect(elements(roundTrip(functionSet(interval(1, 2), makeSet([0, 1])))).length).toBe(4);
     const squares = makeRecursiveFunction(interval(1, 3), () => (n) => (n as number) ** 2);
@@ -113,18 +113,18 @@ describe('the codec', () => {
       Array.from({ length: 300 }).reduce<Value>((inner) => makeTuple(inner), 0),
       'too-deep',
     ],
-  ])('refuses %s', (_, value, code) => {
+  ])('rejects %s', (_, value, code) => {
     expect(() => encodeValue(value)).toThrow(TlaCodecError);
     expect(() => encodeValue(value)).toThrow(expect.objectContaining({ code }));
   });
 
-  it('works again after a refusal', () => {
+  it('still works after an error', () => {
     expect(() => encodeValue(makeTuple(makeRecordFromObject({ a: 1 }), seqSet(Nat)))).toThrow(TlaCodecError);
     expect(sameValue(roundTrip(makeRecordFromObject({ a: 1 })), makeRecordFromObject({ a: 1 }))).toBe(true);
   });
 });
 
-describe('decoding trusts nothing', () => {
+describe('decoding untrusted bytes', () => {
   it.each<[string, number[]]>([
     ['no bytes', []],
     ['a version alone', [version]],
@@ -152,7 +152,7 @@ describe('decoding trusts nothing', () => {
     expect(() => decodeValue(Uint8Array.from(bytes))).toThrow(TlaCodecError);
   });
 
-  it('puts sets and functions written in another order into canonical form', () => {
+  it('canonicalises unsorted sets and functions', () => {
     expect(sameValue(decodeValue(Uint8Array.from([version, 0xca, 3, 3, 1, 3])), makeSet([1, 3]))).toBe(true);
     const f = decodeValue(Uint8Array.from([version, 0xc9, 2, 2, 20, 1, 10]));
     expect(f).toBeInstanceOf(TlaTuple);
@@ -161,13 +161,13 @@ describe('decoding trusts nothing', () => {
     expect(r).toBeInstanceOf(TlaRecord);
   });
 
-  it('compares huge intervals in a set at once', () => {
+  it('compares huge intervals without enumerating them', () => {
     const huge = [0xcb, 0x00, 0xc2, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f];
     const set = decodeValue(Uint8Array.from([version, 0xca, 2, ...huge, ...huge]));
     expect(elements(set).length).toBe(1);
   });
 
-  it('gives a value or a TlaCodecError for random bytes', () => {
+  it('returns a value or throws a TlaCodecError for random bytes', () => {
     const bytes = fc.uint8Array({ maxLength: 40 }).map((tail) => Uint8Array.from([version, ...tail]));
     fc.assert(
       fc.property(bytes, (input) => {
@@ -177,7 +177,7 @@ describe('decoding trusts nothing', () => {
     );
   });
 
-  it('gives a value or a TlaCodecError for bytes in which some were changed', () => {
+  it('returns a value or throws a TlaCodecError for corrupted bytes', () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
     const outcomes = new Set<string>();
     fc.assert(

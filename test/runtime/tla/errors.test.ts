@@ -45,20 +45,20 @@ describe('an evaluation error', () => {
     expect(error.values).toEqual([3]);
   });
 
-  it('has a stack that begins with the place in the specification', () => {
+  it('has a stack that starts at its position in the spec', () => {
     const lines = (errorOf(() => head(makeTuple(), at)).stack ?? '').split('\n');
     const first = lines.findIndex((line) => line.startsWith('    at '));
     expect(lines[first]).toBe('    at Head(q) (raft.tla:12:5)');
     expect(lines[first + 1]).toMatch(/^ {4}at fail /);
   });
 
-  it('without a site says what it can', () => {
+  it('omits the position if it has no site', () => {
     const error = errorOf(() => equals(1, 'a'));
     expect(error.message).toBe('Attempted to check equality of the integer 1 with the string "a"');
     expect(error.site).toBeUndefined();
   });
 
-  it('cuts long values', () => {
+  it('truncates long values', () => {
     const long = makeTupleFrom(Array.from({ length: 10_000 }, (_, i) => i));
     expect(errorOf(() => asInteger(long, at)).message.length).toBeLessThan(600);
   });
@@ -110,7 +110,7 @@ describe('lazy values', () => {
     expect([value(), value()]).toEqual([1, 1]);
   });
 
-  it('that fail, fail at every call', () => {
+  it('throw on every call if their computation fails', () => {
     const value = lazy(() => head(makeTuple()));
     expect(value).toThrow(TlaEvaluationError);
     expect(value).toThrow(TlaEvaluationError);

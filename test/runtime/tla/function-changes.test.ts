@@ -24,7 +24,7 @@ function found(before: Value, after: Value, from?: Value): Changes {
   return changes;
 }
 
-/** The same by looking at every key. */
+/** A reference implementation that compares every key. */
 function expected(before: Value, after: Value, from = -Infinity): Changes {
   const [old, now] = [asFunction(before), asFunction(after)];
   const keys = Array.from({ length: 2_000 }, (_none, key) => key);
@@ -42,7 +42,7 @@ function updated(f: Value, key: number, kind: 'set' | 'remove'): Value {
 }
 
 describe('the changes between two functions', () => {
-  it('are those that a look at every key finds', () => {
+  it('match a comparison of every key', () => {
     const update = fc.tuple(fc.nat(1_999), fc.constantFrom('set' as const, 'remove' as const));
     fc.assert(
       fc.property(
@@ -60,7 +60,7 @@ describe('the changes between two functions', () => {
     );
   });
 
-  it('are found without a look at what the functions share', () => {
+  it('are found without visiting shared subtrees', () => {
     const keys = Array.from({ length: 20_000 }, (_none, index) => makeTuple(index));
     const before = makeFunction(makeSet(keys), () => 0);
     const after = except(except(before, makeTuple(17), 1), makeTuple(4_711), 2);

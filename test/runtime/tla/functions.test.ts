@@ -146,14 +146,14 @@ describe('EXCEPT agrees with the oracle', () => {
   agrees('[1 EXCEPT ![1] = 2]', () => except(1, 1, 2));
   agrees('[<<1, 2>> EXCEPT ![1].a = 3]', () => exceptPath(t(1, 2), [1, 'a'], () => 3));
 
-  it('warns, naming function, argument and place, when the argument is outside the domain', () => {
+  it('warns with the function, argument and position when the argument is outside the domain', () => {
     const warnings: unknown[] = [];
     setWarningHook((message, at) => warnings.push([message, at?.line]));
     except(t(1, 2), 3, 9, { file: 'A.tla', line: 7, column: 1, text: '[s EXCEPT ![3] = 9]' });
     expect(warnings).toEqual([['nothing is changed at 3, which is not in the domain of <<1, 2>>', 7]]);
   });
 
-  it('leaves the function it was applied to as it is', () => {
+  it('does not modify the original function', () => {
     const before = record({ a: 1, b: 2 });
     except(before, 'a', 5);
     expect(toTlaString(before)).toBe('[a |-> 1, b |-> 2]');
@@ -191,13 +191,13 @@ describe('recursive functions', () => {
     expect(asked.length).toBe(30);
   });
 
-  it('compute only what is asked for', () => {
+  it('compute only the requested values', () => {
     const f = makeRecursiveFunction(i(0, 3), () => (n) => divide(6, n));
     expect(applyFunction(f, 2)).toBe(3);
     expect(() => applyFunction(f, 0)).toThrow(TlaEvaluationError);
   });
 
-  it('equal, hash and print as the functions they stand for', () => {
+  it('compare, hash and print like their evaluated form', () => {
     const enumerated = makeFunctionFromEntries([
       [0, 1],
       [1, 1],
@@ -235,8 +235,8 @@ describe('recursive functions', () => {
   });
 });
 
-describe('functions have one form', () => {
-  it('a tuple for the domain 1..n, however it was built', () => {
+describe('the canonical form of a function', () => {
+  it('is a tuple for the domain 1..n, however it was built', () => {
     const built = [
       makeFunction(i(1, 2), (x) => x),
       makeFunction(s(2, 1), (x) => x),
@@ -249,13 +249,13 @@ describe('functions have one form', () => {
     for (const f of built) expect(f).toBeInstanceOf(TlaTuple);
   });
 
-  it('a record for few strings, a general function for many', () => {
+  it('is a record for a few strings, and a general function for many', () => {
     const strings = (n: number): Value => setMap(i(1, n), (x) => `k${String(x)}`);
     expect(makeFunction(strings(32), () => 0)).toBeInstanceOf(TlaRecord);
     expect(makeFunction(strings(33), () => 0)).toBeInstanceOf(TlaFunction);
   });
 
-  it('the same for the same pairs, whatever the order in which they came', () => {
+  it('does not depend on the order of the pairs', () => {
     const keys = fc.uniqueArray(fc.oneof(fc.integer({ min: 1, max: 60 })), { maxLength: 70 });
     const names = keys.map((numbers) => numbers.map((n) => `key${n}`));
     fc.assert(
@@ -273,7 +273,7 @@ describe('functions have one form', () => {
     );
   });
 
-  it('as merging a map into another leaves it', () => {
+  it('matches a merged Map after @@', () => {
     const pairs = fc.array(fc.tuple(fc.integer({ min: 1, max: 50 }), fc.nat(9)), { maxLength: 60 });
     fc.assert(
       fc.property(pairs, pairs, (left, right) => {
@@ -285,7 +285,7 @@ describe('functions have one form', () => {
     );
   });
 
-  it('with hashes that updates keep right', () => {
+  it('keeps correct hashes across updates', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 0, max: 49 }), anyValue), { maxLength: 20 }),
@@ -310,7 +310,7 @@ describe('functions have one form', () => {
     );
   });
 
-  it('and reading back an update gives the update', () => {
+  it('returns the new value after an update', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), fc.nat(), anyValue, (size, n, value) => {
         const f = makeFunction(i(0, size), (x) => x);
@@ -332,11 +332,11 @@ describe('records', () => {
     expect(toTlaString(makeRecord(shape, [1, 2]))).toBe('[a |-> 1, b |-> 2]');
   });
 
-  it('refuse a field given twice', () => {
+  it('reject a duplicate field', () => {
     expect(() => recordShape(['a', 'b', 'a'])).toThrow(RangeError);
   });
 
-  it('keep names apart that contain the character which joins names', () => {
+  it('distinguish field names that contain the separator', () => {
     const separator = '\u0000';
     const one = record({ [`a${separator}b`]: 1 });
     const two = record({ a: 1, b: 1 });
@@ -347,7 +347,7 @@ describe('records', () => {
     expect(fieldOf(four, `b${separator}c`)).toBe(1);
   });
 
-  it('have fields found by name, few or many', () => {
+  it('support field lookup at every size', () => {
     for (const count of [1, 5, 12, 13, 32]) {
       const names = Array.from({ length: count }, (_, n) => `f${n}`);
       const r = recordMaker(names)(names.map((_, n) => n));

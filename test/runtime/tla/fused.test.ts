@@ -33,7 +33,7 @@ const parameters = { seed: 20261124, numRuns: 500 } as const;
 const inner = site('M.tla', 1, 5, 'inner');
 const outer = site('M.tla', 1, 1, 'outer');
 
-/** A value as text, or which error stands in its place, and where. */
+/** The result as text, or the error and its position. */
 function outcome(evaluate: () => Value): readonly unknown[] {
   try {
     return [toTlaString(evaluate())];
@@ -43,7 +43,7 @@ function outcome(evaluate: () => Value): readonly unknown[] {
   }
 }
 
-/** Sets, also lazy, infinite and large ones, and what is no set. */
+/** Sets of every kind (lazy, infinite, large), and values that are not sets. */
 const anySet: fc.Arbitrary<Value> = fc.oneof(
   fc.constantFrom<Value[]>(emptySet, Nat, interval(1, 3), powerSet(interval(1, 2)), interval(-40, 40)),
   fc.uniqueArray(fc.integer({ min: 0, max: 90 }), { maxLength: 70 }).map((xs) => makeSet(xs)),
@@ -56,7 +56,7 @@ const anyFunction: fc.Arbitrary<Value> = fc.oneof(
 );
 const anyElement: fc.Arbitrary<Value> = fc.oneof(fc.integer({ min: -3, max: 40 }), anyValue);
 
-/** Checks that both give the same value or the same error at the same place, for all pairs of arguments. */
+/** Checks that both forms return the same value, or throw the same error at the same site. */
 function agree<A, B>(
   first: fc.Arbitrary<A>,
   second: fc.Arbitrary<B>,
@@ -71,7 +71,7 @@ function agree<A, B>(
   );
 }
 
-describe('a fused pair of operators gives what the pair gives, errors included', () => {
+describe('a fused operator matches the unfused pair, including errors', () => {
   it('S \\cup {x}', () => {
     agree(
       anySet,

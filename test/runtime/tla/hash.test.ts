@@ -35,7 +35,7 @@ describe('both hashes', () => {
     ['a record', makeRecordFromObject({ a: 1, b: 2, c: 3 })],
     ['a function on consecutive integers', makeFunction(interval(0, 2), (x) => x)],
     ['a function of many arguments', makeFunction(interval(-40, 40), (x) => x)],
-  ])('follow each EXCEPT of %s', (_, base) => {
+  ])('stay correct after each EXCEPT on %s', (_, base) => {
     const keys = elements(domain(base));
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(), anyValue), { maxLength: 6 }), (updates) => {
@@ -48,7 +48,7 @@ describe('both hashes', () => {
     );
   });
 
-  it('follow a sequence that loses its head', () => {
+  it('stay correct after Tail', () => {
     fc.assert(
       fc.property(fc.array(anyValue, { minLength: 1, maxLength: 8 }), (items) => {
         const whole = makeTupleFrom([...items]);
@@ -59,14 +59,14 @@ describe('both hashes', () => {
     );
   });
 
-  it('are those of a string each time they are asked for, however many strings come between', () => {
+  it('stay the same for a string that was evicted from the cache', () => {
     const text = 'serverLoop';
     const first = hashes(text);
     for (let i = 0; i < 10_000; i++) hashOf(`other ${i}`);
     expect(hashes(['server', 'Loop'].join(''))).toEqual(first);
   });
 
-  it('tell integers of 32 bits, of 53 and their negatives apart', () => {
+  it('distinguish 32-bit, 53-bit and negative integers', () => {
     const magnitudes = [1, 2, 2 ** 31 - 1, 2 ** 31, 2 ** 32, 2 ** 32 + 1, 2 ** 40, Number.MAX_SAFE_INTEGER];
     const integers = [0, ...magnitudes, ...magnitudes.map((n) => -n)];
     expect(new Set(integers.map((n) => hashes(n).join())).size).toBe(integers.length);

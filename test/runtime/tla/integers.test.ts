@@ -78,11 +78,11 @@ describe('integers', () => {
     ['difference', () => subtract(-largest, 1)],
     ['product', () => multiply(2 ** 30, 2 ** 30)],
     ['power', () => power(3, 40)],
-  ])('beyond 2^53 - 1 a %s is an overflow error', (_, evaluate) => {
+  ])('overflow when a %s exceeds 2^53 - 1', (_, evaluate) => {
     expect(evaluate).toThrow(expect.objectContaining({ code: 'overflow' }));
   });
 
-  it('have one zero', () => {
+  it('never produce negative zero', () => {
     for (const zero of [multiply(0, -1), negate(0), modulo(-4, 2), divide(0, -3), realDivide(0, -3)]) {
       expect(Object.is(zero, 0)).toBe(true);
     }

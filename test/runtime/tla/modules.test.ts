@@ -115,7 +115,7 @@ describe('Bags', () => {
   agrees('SumBag(2 :> 3 @@ 5 :> 1)', () => tla.sumBag(merge(pair(2, 3), pair(5, 1))));
   agrees('ProductBag(2 :> 3)', () => tla.productBag(pair(2, 3)));
 
-  it('of many messages gain and lose each of them', () => {
+  it('adds and removes many messages', () => {
     const message = (n: number): Value => makeRecordFromObject({ from: n % 7, body: n });
     let bag: Value = emptyBag;
     for (let n = 0; n < 500; n++) bag = tla.bagAdd(bag, message(n % 250));
@@ -143,7 +143,7 @@ describe('TLC', () => {
   agrees('ToString("q")', () => tla.toStringOf('q'));
   agrees('ToString({1, 2})', () => tla.toStringOf(s(1, 2)));
 
-  it('sorts stably, also by an order that holds for equals', () => {
+  it('sorts stably, even with a non-strict order', () => {
     const sorted = tla.sortSeq(t(t(2, 'b'), t(1, 'x'), t(2, 'a')), (x, y) =>
       tla.lessOrEqual(tla.head(x), tla.head(y)),
     );
@@ -178,7 +178,7 @@ describe('TLC', () => {
     expect(tla.tlcGet('counter')).toBe(12);
   });
 
-  it('compares with AssertEq, makes model values by name', () => {
+  it('supports AssertEq and TLCModelValue', () => {
     expect(tla.assertEq(1, 1)).toBe(true);
     expect(tla.assertEq(1, 2)).toBe(false);
     expect(tla.tlcModelValue('m9')).toBe(tla.modelValue('m9'));
@@ -317,11 +317,11 @@ describe('FiniteSetsExt and Folds', () => {
     () => tla.mapThenFoldSet(add, 10, (x) => multiply(x, 2), any, s(1, 2)),
   );
 
-  it('fold from the element chosen first outwards', () => {
+  it('apply the operator to the first chosen element last', () => {
     expect(tla.foldSet(subtract, 0, s(1, 2, 3))).toBe(1 - (2 - (3 - 0)));
   });
 
-  it('refuse a choice that is no element', () => {
+  it('reject a chosen value that is not in the set', () => {
     expect(() =>
       tla.mapThenFoldSet(
         add,
@@ -333,7 +333,7 @@ describe('FiniteSetsExt and Folds', () => {
     ).toThrow(tla.TlaEvaluationError);
   });
 
-  it('refuse ChooseUnique where several satisfy the predicate', () => {
+  it('reject ChooseUnique if several elements satisfy the predicate', () => {
     expect(() => tla.chooseUnique(s(1, 2), () => true)).toThrow(tla.TlaEvaluationError);
   });
 });
@@ -364,7 +364,7 @@ describe('Functions', () => {
   agrees('AntiFunction(<<"p", "q">>)["q"]', () => tla.applyFunction(tla.antiFunction(t('p', 'q')), 'q'));
   agrees('IsRestriction([x \\in {1} |-> x], <<1, 2>>)', () => tla.isRestriction(identity(1), t(1, 2)));
 
-  it('tell what their arguments are', () => {
+  it('recognises injections, surjections and bijections', () => {
     expect(tla.isInjection(t(2, 1), i(1, 2), i(1, 3))).toBe(true);
     expect(tla.isSurjection(t(2, 1), i(1, 2), i(1, 3))).toBe(false);
     expect(tla.isBijection(t(2, 1), i(1, 2), i(1, 2))).toBe(true);

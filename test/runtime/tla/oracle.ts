@@ -19,7 +19,7 @@ export function oracleValue(expression: string): string {
   return value;
 }
 
-/** A test that evaluating the expression, spelled out as calls, gives what the oracle says. */
+/** Defines a test that `evaluate` returns the oracle's value for the expression. */
 export function agrees(expression: string, evaluate: () => Value): void {
   it(expression, () => {
     const text = oracleValue(expression);

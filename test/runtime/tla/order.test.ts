@@ -51,7 +51,7 @@ describe('the total order', () => {
     );
   });
 
-  it('puts strings in the order of their code points', () => {
+  it('sorts strings by code point', () => {
     const strings = ['a', 'ab', 'b', '\u{ffff}', '\u{10000}', '\u{10ffff}'];
     for (const [i, s] of strings.entries()) {
       for (const [j, t] of strings.entries()) expect(Math.sign(compare(s, t))).toBe(Math.sign(i - j));
@@ -63,13 +63,13 @@ describe('the total order', () => {
     expect(compare(makeTuple(9), makeTuple(1, 2))).toBeLessThan(0);
   });
 
-  it('compares infinite sets by what they were made of', () => {
+  it('compares infinite sets by their construction', () => {
     expect(compare(seqSet(interval(1, 2)), seqSet(makeSet([2, 1])))).toBe(0);
     expect(compare(seqSet(interval(1, 2)), seqSet(interval(1, 3)))).toBeLessThan(0);
     expect(compare(Nat, Int)).not.toBe(0);
   });
 
-  it('decides between huge sets without enumerating them', () => {
+  it('compares huge sets without enumerating them', () => {
     const huge = interval(1, 2 ** 50);
     expect(compare(huge, interval(2, 2 ** 50 + 1))).toBeLessThan(0);
     expect(compare(huge, interval(1, 2 ** 50))).toBe(0);
@@ -79,7 +79,7 @@ describe('the total order', () => {
 });
 
 describe('equality', () => {
-  it('holds where the order finds no difference, if the values are comparable', () => {
+  it('agrees with the total order on comparable values', () => {
     fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         let equal: boolean | undefined;
@@ -171,7 +171,7 @@ describe('hashes', () => {
     );
   });
 
-  it('of many different small values hardly collide, and never in both lanes', () => {
+  it('of small values rarely collide, and never in both lanes', () => {
     const values = Array.from({ length: 100 }, (_, i) => i).flatMap((i) =>
       Array.from({ length: 100 }, (_, j) => [
         makeTuple(i, j),

@@ -16,7 +16,7 @@ afterEach(() => {
 });
 
 describe('RandomSubset', () => {
-  it('has as many elements of the set as asked for', () => {
+  it('returns a subset of the requested size', () => {
     setRandomSource(seededRandom(1));
     for (let size = 0; size <= 6; size += 1) {
       const subset = randomSubset(size, interval(1, 6));
@@ -24,26 +24,26 @@ describe('RandomSubset', () => {
     }
   });
 
-  it('gives every subset sooner or later', () => {
+  it('eventually returns every subset', () => {
     setRandomSource(seededRandom(2));
     const seen = new Set(Array.from({ length: 200 }, () => toTlaString(randomSubset(2, interval(1, 4)))));
     expect(seen.size).toBe(6);
   });
 
-  it('cannot take more than there is', () => {
+  it('rejects a size larger than the set', () => {
     expect(() => randomSubset(3, interval(1, 2))).toThrow(TlaEvaluationError);
   });
 });
 
 describe('RandomSetOfSubsets', () => {
-  it('has subsets, at most as many as asked for', () => {
+  it('returns at most the requested number of subsets', () => {
     setRandomSource(seededRandom(3));
     const subsets = randomSetOfSubsets(5, 2, interval(1, 4));
     expect(cardinality(subsets)).toBeLessThanOrEqual(5);
     expect(subsets.toArray().every((subset) => subsetOf(subset, interval(1, 4)))).toBe(true);
   });
 
-  it('with all elements expected is the set itself', () => {
+  it('returns only the whole set if that is the expected size', () => {
     expect(toTlaString(randomSetOfSubsets(3, 2, interval(1, 2)))).toBe('{{1, 2}}');
   });
 });

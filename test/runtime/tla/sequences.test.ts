@@ -102,7 +102,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('tail' as const) }),
 );
 
-/** A step on an array and on a sequence; `fresh` makes elements never seen before. */
+/** Applies a step to both an array and a sequence. `fresh` generates unique elements. */
 function apply(s: Step, array: number[], sequence: Value, fresh: () => number): [number[], Value] {
   switch (s.kind) {
     case 'append': {
@@ -134,9 +134,9 @@ function apply(s: Step, array: number[], sequence: Value, fresh: () => number): 
 }
 
 describe('sequences of any length', () => {
-  it('are concatenated whichever form each of two medium lengths has', () => {
+  it('concatenate correctly for every mix of arrays and trees', () => {
     const upTo = (length: number): number[] => Array.from({ length }, (_, position) => position);
-    // What was once long keeps its form when it is cut to a length that another sequence has grown to.
+    // A shortened long sequence stays a tree, while a new one of that length is an array.
     const built = (length: number): Value => makeTupleFrom(upTo(length));
     const cut = (length: number): Value => subSeq(makeTupleFrom(upTo(100)), 1, length);
     for (const [left, right] of [
@@ -155,7 +155,7 @@ describe('sequences of any length', () => {
     }
   });
 
-  it('do what arrays do, and keep their earlier versions', () => {
+  it('behave like arrays, and leave earlier versions unchanged', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
         let next = 0;
@@ -194,7 +194,7 @@ describe('sequences of any length', () => {
     );
   });
 
-  it('give back what was appended, in order', () => {
+  it('work as FIFO queues', () => {
     let queue: Value = emptyTuple;
     let sent = 0;
     let received = 0;
@@ -216,7 +216,7 @@ describe('a log of 100,000 entries', () => {
   );
   const entry = makeRecordFromObject({ index: -1, term: 2 });
 
-  /** Elements read through the counting proxies of one log: what an operation touches. */
+  /** Counts the elements that an operation copies through `toArray`. */
   function touched(operation: (s: Value) => unknown): number {
     const before = TlaTuple.prototype.toArray;
     let listed = 0;
@@ -241,11 +241,11 @@ describe('a log of 100,000 entries', () => {
     ['\\o with a few', (s) => concat(s, t(entry, entry))],
     ['a few \\o it', (s) => concat(t(entry, entry), s)],
     ['application', (s) => applyFunction(s, 77_777)],
-  ])('is not listed by %s', (_, operation) => {
+  ])('is not copied by %s', (_, operation) => {
     expect(touched(operation)).toBeLessThanOrEqual(16);
   });
 
-  it('survives 20,000 appends, cuts and reads, which would not end if each copied it', () => {
+  it('handles 20,000 appends, truncations and reads without copying', () => {
     let s: Value = log;
     for (let n = 0; n < 20_000; n++) {
       s = append(s, entry);
@@ -258,7 +258,7 @@ describe('a log of 100,000 entries', () => {
 });
 
 describe('large sets and functions', () => {
-  it('take and lose 20,000 elements, which would not end if each change copied them', () => {
+  it('handle 20,000 updates without copying', () => {
     const numbers = interval(1, 20_000);
     let f = makeFunction(interval(0, 20_000), () => 0);
     for (const x of elements(numbers)) f = except(f, x, (old) => add(old, 1));

@@ -137,7 +137,7 @@ describe('membership agrees with the oracle', () => {
   agrees('[a |-> 1] \\in Seq(Nat)', () => memberOf(makeRecordFromObject({ a: 1 }), seqSet(Nat)));
   agrees('3 \\in Seq(Nat)', () => memberOf(3, seqSet(Nat)));
 
-  it('of a model value in anything that does not hold it is false', () => {
+  it('testing an absent model value returns FALSE for every kind of set', () => {
     const m = modelValue('m1');
     for (const set of [
       Nat,
@@ -228,7 +228,7 @@ describe('set operators fail as in the oracle', () => {
 });
 
 describe('sets', () => {
-  it('report an incomparable element however many others are between', () => {
+  it('report an incomparable element among many comparable ones', () => {
     const many = setMap(i(1, 100), (x) => t(x, 1));
     expect(() => union(many, s(t(50, 'a')))).toThrow(TlaEvaluationError);
     expect(() => memberOf(t(50, 'a'), many)).toThrow(TlaEvaluationError);
@@ -265,7 +265,7 @@ describe('sets', () => {
     );
   });
 
-  it('keep cached hashes right when elements come and go', () => {
+  it('keep cached hashes correct across insertions and removals', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 60 }), { maxLength: 60 }), (xs) => {
         let set: Value = emptySet;
@@ -278,7 +278,7 @@ describe('sets', () => {
     );
   });
 
-  it('answer questions about infinite sets that need no enumeration', () => {
+  it('support operations on infinite sets that need no enumeration', () => {
     const nonZero = difference(Int, s(0));
     expect(memberOf(0, nonZero)).toBe(false);
     expect(memberOf(-5, nonZero)).toBe(true);
@@ -305,13 +305,13 @@ describe('sets', () => {
     expect(() => elements(nonZero)).toThrow(expect.objectContaining({ code: 'not-enumerable' }));
   });
 
-  it('refuse to enumerate what is too large', () => {
+  it('report an error when they are too large to enumerate', () => {
     expect(() => elements(powerSet(i(1, 60)))).toThrow(expect.objectContaining({ code: 'too-large' }));
     expect(() => cardinality(powerSet(i(1, 60)))).toThrow(expect.objectContaining({ code: 'overflow' }));
     expect(memberOf(s(3), powerSet(i(1, 60)))).toBe(true);
   });
 
-  it('give their elements by position without enumerating the others', () => {
+  it('return an element by position without enumerating', () => {
     expect(elementCount(i(5, 2 ** 40))).toBe(2 ** 40 - 4);
     expect(elementAt(i(5, 2 ** 40), 10)).toBe(15);
     expect(sameValue(elementAt(powerSet(i(1, 40)), 41), s(1, 2))).toBe(true);
@@ -336,7 +336,7 @@ describe('a lazy set and its enumeration', () => {
       .map(([xs, ys]) => makeRecordSet(['b', 'a'], [makeSet(xs), makeSet(ys)])),
   );
 
-  it('are equal, hash alike and list alike', () => {
+  it('are equal, with the same hashes and element order', () => {
     fc.assert(
       fc.property(lazySets, (lazy) => {
         const enumerated = makeSet(elements(lazy));
@@ -363,7 +363,7 @@ describe('a lazy set and its enumeration', () => {
     );
   });
 
-  it('agree on what is no member', () => {
+  it('agree on non-members', () => {
     const product = cartesianProduct([i(1, 2), i(1, 2)]);
     expect(memberOf(t(1, 3), product)).toBe(false);
     expect(memberOf(t(1), product)).toBe(false);
@@ -375,7 +375,7 @@ describe('a lazy set and its enumeration', () => {
   });
 });
 
-describe('membership in a large set', () => {
+describe('a deferred large set', () => {
   const subsets = powerSet(i(1, 60));
   const small = setFilter(subsets, (x) => cardinality(x) < 3);
   const words = bigUnion(makeSet([functionSet(i(1, 9), i(1, 9)), functionSet(i(1, 8), i(1, 9))]));
@@ -393,15 +393,15 @@ describe('membership in a large set', () => {
     ['SUBSET', makeSet([one]), makeSet([many]), powerSet(small)],
     ['Seq', makeTuple(one), makeTuple(many), seqSet(small)],
     ['UNION SUBSET', one, i(1, 70), bigUnion(powerSet(subsets))],
-  ])('does not list it: %s', (_, inside, outside, set) => {
+  ])('tests membership without enumerating: %s', (_, inside, outside, set) => {
     expect([memberOf(inside, set), memberOf(outside, set)]).toEqual([true, false]);
   });
 
-  it('is an error where only its elements could answer', () => {
+  it('throws if an operation needs too many elements', () => {
     expect(() => cardinality(small)).toThrow(expect.objectContaining({ code: 'too-large' }));
   });
 
-  it('leaves all other questions as they are', () => {
+  it('supports other operations by enumerating', () => {
     const pairs = setFilter(powerSet(i(1, 17)), (x) => cardinality(x) === 2);
     expect(cardinality(pairs)).toBe(136);
     expect(

@@ -11,7 +11,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 
-/** With characters that UTF-16 orders differently from their code points. */
+/** Includes characters whose UTF-16 order differs from their code point order. */
 const key = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '\uffff', '😀'), maxLength: 4 });
 const keys = fc.uniqueArray(key, { maxLength: 90, size: 'max' });
 
@@ -33,7 +33,7 @@ it('@@ on strings agrees with a Map, for records, large functions and ranges in 
   fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-it('the bytes of a value stay as they are while others are encoded', () => {
+it('encoding more values does not overwrite earlier results', () => {
   const values = Array.from({ length: 300 }, (_, index) =>
     makeTuple(index, 'x'.repeat(index % 7 === 0 ? index * 100 : index), index),
   );

@@ -29,7 +29,7 @@ function checkSizes(tree: Tree): number {
   return tree.size;
 }
 
-/** Nodes of a tree that are not nodes of another: what an update had to make. */
+/** Counts the nodes that an update allocated. */
 function newNodes(tree: Tree, before: Tree): number {
   const known = new Set<Tree>();
   const collect = (t: Tree): void => {
@@ -44,7 +44,7 @@ function newNodes(tree: Tree, before: Tree): number {
 }
 
 describe('a persistent tree', () => {
-  it('holds what a map holds, and stays balanced', () => {
+  it('behaves like a Map and stays balanced', () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(60)), { maxLength: 200 });
     fc.assert(
       fc.property(steps, (changes) => {
@@ -86,7 +86,7 @@ describe('a persistent tree', () => {
     expect(depth(tree)).toBeLessThan(32);
   });
 
-  it('is itself after removing what is not there', () => {
+  it('is returned unchanged when an absent key is removed', () => {
     const tree = treeFromSorted([1, 2, 3], [1, 2, 3]);
     expect(removeNode(tree, 9)).toBe(tree);
   });

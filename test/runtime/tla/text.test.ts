@@ -55,7 +55,7 @@ describe('printing', () => {
 });
 
 describe('parsing', () => {
-  it('reads back what was printed', () => {
+  it('round-trips printed values', () => {
     fc.assert(
       fc.property(anyValue, (value) => {
         expect(sameValue(parseTlaValue(toTlaString(value)), value)).toBe(true);
@@ -90,21 +90,21 @@ describe('parsing', () => {
     ['1 + 2', 2],
     ['9007199254740993', 0],
     ['(1 :> 2', 7],
-  ])('says where %s goes wrong', (text, offset) => {
+  ])('reports the error position in %s', (text, offset) => {
     expect(() => parseTlaValue(text)).toThrow(TlaParseError);
     expect(() => parseTlaValue(text)).toThrow(expect.objectContaining({ offset }));
   });
 
-  it('rejects text that stands for no value', () => {
+  it('rejects well-formed text with an invalid value', () => {
     expect(() => parseTlaValue('{1, "a"}')).toThrow(TlaParseError);
     expect(() => parseTlaValue('SUBSET 1')).toThrow(TlaParseError);
   });
 
-  it('rejects endless nesting', () => {
+  it('rejects excessive nesting', () => {
     expect(() => parseTlaValue('<<'.repeat(100_000))).toThrow(TlaParseError);
   });
 
-  it('gives a value or a TlaParseError for any text', () => {
+  it('returns a value or throws a TlaParseError for any text', () => {
     const pieces = fc.constantFrom(
       '1',
       '"a"',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ValueMap, interval, makeSet, makeTuple, modelValue } from '../../../runtime/tla/index.ts';
 
 describe('a map of values', () => {
-  it('tells all kinds of keys apart', () => {
+  it('distinguishes every kind of key', () => {
     const map = new ValueMap<number>();
     const keys = [
       1,
@@ -22,7 +22,7 @@ describe('a map of values', () => {
     keys.forEach((key) => expect(map.get(key)).toBeUndefined());
   });
 
-  it('takes equal values built differently for one key', () => {
+  it('treats equal values as one key, however they were built', () => {
     const map = new ValueMap<string>();
     map.set(makeSet([3, 2, 1]), 'old');
     map.set(interval(1, 3), 'new');

@@ -10,7 +10,7 @@ import {
   modelValue,
 } from '../../../runtime/tla/index.ts';
 
-/** A set or function of these values, or of the first alone where they cannot be compared. */
+/** Builds a set or function from the items, or from just the first if they are incomparable. */
 function orFirst<T>(make: (items: readonly T[]) => Value, items: readonly T[]): Value {
   try {
     return make(items);
@@ -22,7 +22,7 @@ function orFirst<T>(make: (items: readonly T[]) => Value, items: readonly T[]): 
 
 const name = fc.stringMatching(/^[a-z][a-z0-9_]{0,4}$/);
 
-/** Values of all kinds but lazy and infinite sets. */
+/** Values of every kind except lazy and infinite sets. */
 export const anyValue: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => {
   const items = fc.array(tie('value'), { maxLength: 5 });
   return {
@@ -51,5 +51,5 @@ export const anyValue: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) =
   };
 }).value;
 
-/** Sets of few small integers, as plain arrays. */
+/** Small sets of small integers, as plain arrays. */
 export const smallIntegers = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 6 });

@@ -12,7 +12,7 @@ describe('a message with a clock', () => {
     expect(received.clock).toEqual(clock);
   });
 
-  it('is left as it is if it has none', () => {
+  it('is passed through unchanged if the clock is absent', () => {
     const payload = encodeValue(value);
     expect(unsealed(payload)).toEqual({ payload, clock: undefined });
   });
