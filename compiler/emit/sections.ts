@@ -1,3 +1,23 @@
+/**
+ * Emits a critical section as one function. It loads variables into locals, and stores the changed ones only at the
+ * end of a path, so a blocked attempt has nothing to undo. Leaving out sites, `l: n := n + input; goto m;` becomes:
+ *
+ *     function A_l(iface, frame) {
+ *       let n = frame.n;
+ *       const input = iface.read(frame.input);
+ *       if (input === undefined) return BLOCKED;
+ *       n = add(n, input);
+ *       frame.n = n;
+ *       return label$A_m;
+ *     }
+ *
+ * The `BodyContext` selects one of three targets:
+ *
+ *     target             selected by        variables live in           a blocked attempt returns
+ *     program            (default)          the frame                   BLOCKED
+ *     model              context.places     the state being explored    BLOCKED
+ *     mapping macro      context.mapping    `target`, for $variable     undefined (read) or false (write)
+ */
 import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../lower/index.ts';
@@ -345,8 +365,8 @@ class SectionEmitter implements Caller {
       keys.length === 0 ? [] : keys.length === 1 ? [only ?? ''] : [list('[', keys, ']')];
     const written = value === undefined ? [] : [this.emitter.value(value, block)];
     // A model warns where an index is not there; a resource says itself what it makes of one.
-    const isTold = span !== undefined && keys.length > 0 && this.context.places !== undefined;
-    const site = isTold ? [this.module.site(span)] : [];
+    const passesSite = span !== undefined && keys.length > 0 && this.context.places !== undefined;
+    const site = passesSite ? [this.module.site(span)] : [];
     return callOf(`${block.use('iface')}.${verb}${suffix}`, [
       this.field(parameter),
       ...at,

@@ -11,7 +11,7 @@ import { parseModule } from '../syntax/index.ts';
 import type { Algorithm, Module, Name, ParsedModule, StringLiteral, Unit } from '../syntax/index.ts';
 import { withoutUnneededFormulas } from '../unneeded-formulas.ts';
 import { assemble } from './assembly.ts';
-import type { AssemblyNames } from './assembly.ts';
+import type { AssemblyNames } from './assembly-context.ts';
 import { withoutModular, withTranslation } from './markers.ts';
 import { extendedBy, extendedModules, neededModules } from './needed-modules.ts';
 import type { NeededModule } from './needed-modules.ts';

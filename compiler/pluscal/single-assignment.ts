@@ -1,3 +1,24 @@
+/**
+ * MPCal lets a step assign a variable many times, and PlusCal only once. This pass keeps the last assignment on each
+ * path. Earlier values are *pending*: a `with` names them, and later statements read that name.
+ *
+ *     a := a + 1; b := a; a := a + 2;                 =>  with (a1 = a + 1) { b := a1; a := a1 + 2; };
+ *
+ * An `if` that only computes becomes an IF value (summaries.ts). Other branches each get a copy of the rest of the step:
+ *
+ *     if (b = 1) { a := 1; }; a := a + 1;             =>  with (a1 = IF b = 1 THEN 1 ELSE a) { a := a1 + 1; };
+ *     either { a := 1; } or { a := 2; }; a := a + b;  =>  either { a := 1 + b; } or { a := 2 + b; };
+ *
+ * A path that ends with a value still pending *flushes* it into its variable:
+ *
+ *     a := 5; if (b = 1) { a := a + 1; };             =>  if (b = 1) { a := 5 + 1; } else { a := 5; };
+ *
+ * A call counts as assigning the callee's variables, and `return` as assigning the procedure's own. Inside `P(n)`:
+ *
+ *     n := n - 1; call P(n); return;                  =>  with (n1 = n - 1) { call P(n1); return; };
+ *
+ * Without the `return`, the call would have to save the new `n`. PlusCal cannot do that: see `Frames.cannotCall`.
+ */
 import { leavesStep } from '../syntax/index.ts';
 import type {
   AssignStatement,

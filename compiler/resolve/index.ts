@@ -22,6 +22,7 @@ export type { NeededModule } from './missing-modules.ts';
 export { hasActions, neverEnds } from './never-ends.ts';
 export { toldApart } from './told-apart.ts';
 export type { Declared } from './told-apart.ts';
+export { labelsIn } from './labels.ts';
 export { levelOf, levelOfConstruct } from './levels.ts';
 export type { FormulaLevel } from './levels.ts';
 export { levelOfTranslated, reservedNames, translatedName, translatedNames } from './translation-table.ts';

@@ -1,3 +1,18 @@
+/**
+ * Elaborates modules: resolves their units in order, and collects the names that each module exports.
+ *
+ *     form                   definitions of M        its constants, variables   visible as   exported
+ *     EXTENDS M              resolved once, shared   join the spec's            Op           yes
+ *     INSTANCE M             copied                  substituted                Op           unless LOCAL
+ *     I == INSTANCE M        copied                  substituted                I!Op         unless LOCAL
+ *     LET I == INSTANCE M    copied into the LET     substituted                I!Op         no
+ *
+ * Suppose M has `CONSTANT K` and `Plus(x) == x + K`. Then `By(n) == INSTANCE M WITH K <- n` in effect defines
+ * `By!Plus(n, x) == x + n`, and `By(5)!Plus(2)` applies that operator to 5 and 2. Later phases see no instances.
+ *
+ * The modules that an instantiated module extends are copied with it. Standard operators are never copied. A module
+ * from a file starts with a fresh scope, while a nested module sees the definitions above it.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type {
   Algorithm,
@@ -95,7 +110,7 @@ export class ModuleElaborator {
   private readonly standard = new StandardSymbols();
   private readonly extended = new Map<string, Extended>();
   /** The module whose unit is being resolved: instances inside LET see its nested modules. */
-  private present: Elaboration | undefined;
+  private current: Elaboration | undefined;
 
   constructor(
     findings: Findings,
@@ -165,9 +180,9 @@ export class ModuleElaborator {
         derived: instance?.outer.context.derived ?? ((_, symbol) => this.operators.push(symbol)),
       },
     };
-    const around = this.present;
+    const around = this.current;
     this.loader.during(module, () => {
-      this.present = elaboration;
+      this.current = elaboration;
       for (const name of module.extends) this.extend(name, elaboration);
       const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(module, instance, scope);
       module.units.forEach((unit, index) => {
@@ -181,7 +196,7 @@ export class ModuleElaborator {
         else this.unit(own(unit), following, elaboration);
       });
     });
-    this.present = around;
+    this.current = around;
     return elaboration;
   }
 
@@ -383,13 +398,13 @@ export class ModuleElaborator {
 
   /** An instance inside LET: its definitions belong to the LET, since what they are given may be local there. */
   private instanceInLet(unit: InstanceDefinition, context: DefinitionContext): void {
-    const { present } = this;
-    if (present === undefined) {
+    const { current } = this;
+    if (current === undefined) {
       context.scope.incomplete = true;
       this.loader.notFound(unit.module, context.scope);
       return;
     }
-    this.namedInstance(unit, { ...present, scope: context.scope, context, exports: new Map() });
+    this.namedInstance(unit, { ...current, scope: context.scope, context, exports: new Map() });
   }
 
   private unnamedInstance(unit: InstanceUnit, to: Elaboration): void {

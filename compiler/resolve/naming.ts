@@ -32,6 +32,14 @@ export class Findings {
     this.diagnostics.push(...diagnostics);
   }
 
+  /** Runs `resolve`, keeping its bindings but discarding its diagnostics. */
+  silently<T>(resolve: () => T): T {
+    const before = this.diagnostics.length;
+    const result = resolve();
+    this.diagnostics.length = before;
+    return result;
+  }
+
   /** Adds a related place to the problems reported since there were `before` of them, as far as they lie in `region`. */
   relate(before: number, region: Span, place: RelatedSpan): void {
     for (let index = before; index < this.diagnostics.length; index++) {

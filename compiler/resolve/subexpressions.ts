@@ -1,3 +1,16 @@
+/**
+ * Subexpression names (TLA+2, section 6), such as `Op(a)!2!(b)!lab(c)`. Each path becomes a derived operator beside
+ * `Op`, so later phases see an ordinary application. Given
+ *
+ *     Op(a) == a > 0 /\ \A x \in S : x > a
+ *
+ * `Op(1)!2!(5)` selects the second conjunct and then the quantifier's body. It applies this operator to 1 and 5:
+ *
+ *     Op!2!()(a, x) == x > a
+ *
+ * `Walk` follows the path, collecting the bound names as parameters and the LETs that must wrap the body. The body is
+ * a copy and is resolved again. That is done silently, because its errors were reported for the original.
+ */
 import { errorAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Definition, Expression, LetExpression, Name, OperatorParameter } from '../syntax/index.ts';
@@ -30,11 +43,7 @@ interface Home {
   readonly underWay: Set<string>;
 }
 
-/**
- * Names of subexpressions (TLA+2, section 6): `Op(a)!2!(b)!lab(c)`. For each path an operator is defined beside `Op` whose body is the
- * part that the path leads to, and whose parameters are those of `Op` and of all that is bound on the way; so a name of a subexpression is
- * an application like any other, and what stands in LETs on the way is around the part as well.
- */
+/** Creates and caches the derived operators. */
 export class SubexpressionNames {
   private readonly findings: Findings;
   private readonly expressions: ExpressionResolver;
@@ -81,11 +90,10 @@ export class SubexpressionNames {
     path: readonly Name[],
     key: string,
   ): Subexpression | undefined {
-    const before = this.findings.diagnostics.length;
-    const walk = new Walk(this.findings, this.resolveLet, this.homes, base, home.context.scope);
-    const reached = walk.along(at, path);
-    // The definitions around the part have been resolved where they stand, with what is wrong in them.
-    this.findings.diagnostics.length = before;
+    const { walk, reached } = this.findings.silently(() => {
+      const walk = new Walk(this.findings, this.resolveLet, this.homes, base, home.context.scope);
+      return { walk, reached: walk.along(at, path) };
+    });
     if ('message' in reached) {
       this.findings.report(
         errorAt('MP212', reached.span, reached.message, {
@@ -111,10 +119,10 @@ export class SubexpressionNames {
     walk: Walk,
     part: Expression,
   ): Subexpression {
-    const before = this.findings.diagnostics.length;
     const inner = copyTree(part);
-    this.expressions.expression(inner, walk.scope);
-    this.findings.diagnostics.length = before;
+    this.findings.silently(() => {
+      this.expressions.expression(inner, walk.scope);
+    });
     const body = walk.lets.reduceRight<Expression>(
       (around, definitions) => ({ kind: 'let', definitions, body: around, span: part.span }),
       inner,

@@ -1,3 +1,15 @@
+/**
+ * Splits a specification into its initial predicate, its next-state relation and its temporal assumptions. The plan
+ * uses the algorithm's compiled sections wherever it can. Here `Init`, `Next`, `Spec` and `P` come from pcal.trans:
+ *
+ *     specification                                     fields of the plan
+ *     Spec                                              assumptions: the algorithm's fairness
+ *     Init /\ x > 0 /\ [][Next /\ x' < 9]_vars          initialFilters: x > 0; stepFilters: x' < 9
+ *     Init /\ [][P(1)]_vars /\ WF_vars(P(1))            steps: those of P(1); assumptions: the WF
+ *     TypeOK /\ [][Next \/ Crash]_vars                  initial: TypeOK; actions: Next, Crash
+ *     Init /\ h = 0 /\ [][Next /\ h' = x]_<<vars, h>>   initial and actions, because the algorithm does not set h
+ *     Start /\ [][A \/ B]_v, without an algorithm       initial: Start; transitions: A, B
+ */
 import type { Core, Diagnostic, ModelLayout, ModelVariable, Span } from '../../../compiler/internals.ts';
 import { errorAt, variablesBeside } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
@@ -51,6 +63,15 @@ interface StepFormula {
   readonly boxed: Core;
 }
 
+/** The conjuncts of a specification, by role. */
+interface Conjuncts {
+  readonly initParts: readonly Core[];
+  readonly nextParts: readonly StepFormula[];
+  readonly assumptions: readonly FormulaPlan[];
+}
+
+const noConjuncts: Conjuncts = { initParts: [], nextParts: [], assumptions: [] };
+
 /** Takes the specification that a configuration names apart: Init, [][Next]_vars, fairness and what else is said of behaviours. */
 export class SpecificationPlanner {
   readonly diagnostics: Diagnostic[] = [];
@@ -64,8 +85,6 @@ export class SpecificationPlanner {
   private readonly steps: StepsPlan[] = [];
   private readonly stepFilters: number[] = [];
   private readonly assumptions: FormulaPlan[] = [];
-  private readonly initParts: Core[] = [];
-  private readonly nextParts: StepFormula[] = [];
   private readonly actions: PlannedAction[] = [];
   private readonly transitions: TransitionTree[] = [];
 
@@ -85,15 +104,16 @@ export class SpecificationPlanner {
 
   /** A temporal formula: SPECIFICATION. */
   ofFormula(core: Core, name: string, at: Span): SpecificationPlan {
-    this.formula(core);
+    const { initParts, nextParts, assumptions } = this.split(core);
+    this.assumptions.push(...assumptions);
     const hint = this.isPlain
       ? 'Write Init /\\ [][Next]_vars, or name INIT and NEXT in the configuration.'
       : 'Write Init /\\ [][Next]_vars /\\ ... with the names that pcal.trans defines.';
-    if (this.initParts.length === 0) this.problem(at, `${name} does not say how behaviours begin.`, hint);
-    else this.init(this.initParts);
-    if (this.nextParts.length === 0)
+    if (initParts.length === 0) this.problem(at, `${name} does not say how behaviours begin.`, hint);
+    else this.init(initParts);
+    if (nextParts.length === 0)
       this.problem(at, `${name} does not say what the steps of behaviours are.`, hint);
-    else this.next(this.nextParts);
+    else this.next(nextParts);
     return this.result();
   }
 
@@ -113,42 +133,45 @@ export class SpecificationPlanner {
     return { initial, initialFilters, steps, stepFilters, actions, transitions, assumptions };
   }
 
-  private formula(core: Core): void {
+  /** Sorts the conjuncts of a formula by role, unfolding definitions as needed. */
+  private split(core: Core): Conjuncts {
     if (core.kind === 'primitive' && core.operator === '/\\') {
-      for (const part of core.args) this.formula(part);
-      return;
+      const parts = core.args.map((part) => this.split(part));
+      return {
+        initParts: parts.flatMap((part) => part.initParts),
+        nextParts: parts.flatMap((part) => part.nextParts),
+        assumptions: parts.flatMap((part) => part.assumptions),
+      };
     }
     if (isTranslation(core, 'Spec')) {
-      this.initParts.push(translation('Init', core.span));
       const next = translation('Next', core.span);
-      this.nextParts.push({ action: next, boxed: boxOf(next, translation('vars', core.span)) });
-      this.assumptions.push({ kind: 'algorithmFairness' });
-      return;
+      return {
+        initParts: [translation('Init', core.span)],
+        nextParts: [{ action: next, boxed: boxOf(next, translation('vars', core.span)) }],
+        assumptions: [{ kind: 'algorithmFairness' }],
+      };
     }
-    if (this.levels.of(core) <= levelOf.state) {
-      this.initParts.push(core);
-      return;
-    }
+    if (this.levels.of(core) <= levelOf.state) return { ...noConjuncts, initParts: [core] };
     if (core.kind === 'primitive' && core.operator === '[]') {
       const [operand] = core.args;
-      if (operand?.kind === 'action' && operand.box) {
-        this.nextParts.push({ action: operand.action, boxed: operand });
-        return;
-      }
+      if (operand?.kind === 'action' && operand.box)
+        return { ...noConjuncts, nextParts: [{ action: operand.action, boxed: operand }] };
     }
     const unfolded =
       core.kind === 'let' ? this.unfolding.withoutLet(core, () => true) : this.unfolding.once(core);
-    if (unfolded !== undefined && unfolded !== core) this.formula(unfolded);
-    else this.assumptions.push(this.planner.plan(core));
+    if (unfolded !== undefined && unfolded !== core) return this.split(unfolded);
+    return { ...noConjuncts, assumptions: [this.planner.plan(core)] };
   }
 
   /** Whether there are variables of which the algorithm says nothing. */
-  private get hasMore(): boolean {
+  private get hasExtraVariables(): boolean {
     return variablesBeside(this.layout).length > 0;
   }
 
   private init(parts: readonly Core[]): void {
-    const filters = this.hasMore ? undefined : this.around(parts, (part) => isTranslation(part, 'Init'));
+    const filters = this.hasExtraVariables
+      ? undefined
+      : this.otherConjuncts(parts, (part) => isTranslation(part, 'Init'));
     if (filters === undefined) this.ownInit(parts);
     else this.initialFilters.push(...filters.map((part) => this.expressions.add(part)));
   }
@@ -209,16 +232,19 @@ export class SpecificationPlanner {
 
   private next(parts: readonly StepFormula[]): void {
     if (this.isPlain && parts.length === 1 && !parts.every(({ action }) => this.isAction(action))) return;
-    if (this.hasMore || this.isPlain) {
+    if (this.hasExtraVariables || this.isPlain) {
       this.nextTogether(parts);
       return;
     }
     for (const [position, { action }] of parts.entries()) {
       let steps: StepsPlan | undefined;
-      const filters = this.partsAround(action, (part) => (steps ??= this.planner.steps(part)) !== undefined);
+      const filters = this.otherConjunctsOf(
+        action,
+        (part) => (steps ??= this.planner.steps(part)) !== undefined,
+      );
       if (filters === undefined || steps === undefined) continue;
       if (steps.kind !== 'named' || steps.name !== 'Next') this.steps.push(steps);
-      this.filter([...filters, ...withoutPlace(parts, position).map(({ boxed }) => boxed)]);
+      this.filter([...filters, ...withoutIndex(parts, position).map(({ boxed }) => boxed)]);
       return;
     }
     const [first, ...others] = parts;
@@ -271,20 +297,23 @@ export class SpecificationPlanner {
   }
 
   /** All conjuncts of all parts besides the one wanted; undefined if that is not among them. */
-  private around(parts: readonly Core[], isWanted: (part: Core) => boolean): readonly Core[] | undefined {
+  private otherConjuncts(
+    parts: readonly Core[],
+    isWanted: (part: Core) => boolean,
+  ): readonly Core[] | undefined {
     for (const [position, part] of parts.entries()) {
-      const rest = this.partsAround(part, isWanted);
-      if (rest !== undefined) return [...rest, ...withoutPlace(parts, position)];
+      const rest = this.otherConjunctsOf(part, isWanted);
+      if (rest !== undefined) return [...rest, ...withoutIndex(parts, position)];
     }
     return undefined;
   }
 
   /** The conjuncts besides the one wanted; undefined if that is not among them. */
-  private partsAround(core: Core, isWanted: (part: Core) => boolean): readonly Core[] | undefined {
+  private otherConjunctsOf(core: Core, isWanted: (part: Core) => boolean): readonly Core[] | undefined {
     if (isWanted(core)) return [];
-    if (core.kind === 'primitive' && core.operator === '/\\') return this.around(core.args, isWanted);
+    if (core.kind === 'primitive' && core.operator === '/\\') return this.otherConjuncts(core.args, isWanted);
     const unfolded = this.unfolding.once(core);
-    return unfolded === undefined ? undefined : this.partsAround(unfolded, isWanted);
+    return unfolded === undefined ? undefined : this.otherConjunctsOf(unfolded, isWanted);
   }
 
   private problem(span: Span | undefined, message: string, hint: string): void {
@@ -327,8 +356,8 @@ function nameOf(core: Core): string | undefined {
   return core.kind === 'apply' ? core.operator.name : undefined;
 }
 
-function withoutPlace<T>(parts: readonly T[], place: number): readonly T[] {
-  return parts.filter((_, other) => other !== place);
+function withoutIndex<T>(parts: readonly T[], index: number): readonly T[] {
+  return parts.filter((_, other) => other !== index);
 }
 
 function isTranslation(core: Core, name: string): boolean {

@@ -28,6 +28,14 @@ describe('names that clash are told apart as pcal.trans does it', () => {
     expect(text).toContain('x := x_;');
   });
 
+  test('a label called Terminating is renamed, because pcal.trans defines that name', () => {
+    const text = formOfAlgorithm(`--mpcal Test {
+    archetype A() { Terminating: skip; }
+    process (P = 1) == instance A();
+}`);
+    expect(namesIn(text, ['Terminating'])).toEqual(['Terminating_']);
+  });
+
   test('of several processes the last one keeps it, the others get letters of theirs', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     archetype A() variables a = 1; { l: a := 2; }

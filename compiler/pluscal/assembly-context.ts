@@ -1,0 +1,135 @@
+import { errorAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import type { ResolvedSpec, Symbol } from '../resolve/index.ts';
+import { labelsIn, translatedNames } from '../resolve/index.ts';
+import { shownName } from '../resolve/modular-names.ts';
+import type { Span } from '../source/index.ts';
+import type { Algorithm, Expression, Name, Statement } from '../syntax/index.ts';
+import { DeclaredNames } from './declared-names.ts';
+import type { DeclaredKind, Renamed } from './declared-names.ts';
+import type { Frame, Storage } from './frames.ts';
+import { freeName, FreshNames, withNames } from './names.ts';
+import { Rewriting } from './rewriting.ts';
+import { variable, walk } from './trees.ts';
+
+export interface AssemblyNames {
+  /** Names that the module gives meanings, besides the algorithm's own. */
+  readonly module: ReadonlySet<string>;
+  /** Names that units behind the algorithm bind, so that no variable can have them, unless those units speak about that very variable. */
+  readonly boundAfter: ReadonlySet<string>;
+  /** What units behind the algorithm mention, with the first place. */
+  readonly mentionedAfter: ReadonlyMap<Symbol, Span>;
+  /** Labels, and texts that may be labels. */
+  readonly labelsAfter: ReadonlyMap<string, Span>;
+}
+
+/** The state that one run of the assembly shares between processes and procedures: names, storage and diagnostics. */
+export class AssemblyContext {
+  readonly spec: ResolvedSpec;
+  readonly source: Algorithm;
+  readonly names: AssemblyNames;
+  readonly fresh = new FreshNames();
+  private readonly declared = new DeclaredNames(this.fresh);
+  /** Names the PlusCal form cannot use again. */
+  private readonly taken = new Set<string>();
+  /** Names of labels and of all variables in the MPCal text: what is made up leaves them alone. */
+  private readonly written = new Set<string>();
+  /** Variables of the processes that are written out, which the procedures of PlusCal see. */
+  readonly ofProcesses = new Map<Symbol, Storage>();
+  /** The global variable with the parameters and locals of procedures; undefined if they are PlusCal's own. */
+  readonly activations: string | undefined;
+  readonly diagnostics: Diagnostic[] = [];
+  /** Whether something asks for `activations` that did not have them. */
+  needsActivations = false;
+
+  constructor(spec: ResolvedSpec, source: Algorithm, names: AssemblyNames, withActivations: boolean) {
+    this.spec = spec;
+    this.source = source;
+    this.names = names;
+    for (const one of [
+      ...this.names.module,
+      ...translatedNames.map((row) => row.name),
+      ...['self', 'Done', 'Error'],
+      ...source.variables.map((declared) => declared.name.text),
+      ...source.define.flatMap((definition) =>
+        definition.kind === 'recursive' ? [] : [definition.name.text],
+      ),
+      ...source.instances.map((instance) => instance.name.text),
+      ...source.processes.map((process) => process.name.text),
+    ])
+      this.taken.add(one);
+    for (const body of [...source.archetypes, ...source.procedures, ...source.processes]) {
+      for (const label of labelsIn(body.body)) this.written.add(label.text);
+      for (const declared of [...('params' in body ? body.params : []), ...body.variables])
+        this.written.add(declared.name.text);
+    }
+    this.activations = withActivations ? this.take('activations') : undefined;
+  }
+
+  take(base: string): string {
+    const chosen = freeName(base, (candidate) => this.taken.has(candidate) || this.written.has(candidate));
+    this.taken.add(chosen);
+    return chosen;
+  }
+
+  symbolOf(declared: Name): Symbol | undefined {
+    return this.spec.bindings.declarations.get(declared);
+  }
+
+  /** A variable of PlusCal for one of the algorithm. */
+  variableName(declared: Name, kind: DeclaredKind, owner: string): string {
+    const symbol = this.symbolOf(declared);
+    const spokenOf = symbol && this.names.mentionedAfter.get(symbol);
+    const isVariable = symbol?.kind === 'variable' || symbol?.kind === 'archetypeParameter';
+    return this.declared.add(isVariable ? shownName(symbol) : declared.text, kind, owner, spokenOf);
+  }
+
+  frame(owner: string, self: Expression, body: readonly Statement[]): Frame {
+    const { labelsAfter } = this.names;
+    const labels = new Map(
+      labelsIn(body).map(({ text: label }) => [
+        label,
+        this.declared.add(label, 'label', owner, labelsAfter.get(label)),
+      ]),
+    );
+    return { owner, variables: new Map(), references: new Map(), labels, self };
+  }
+
+  /** Rewrites what stands outside of all bodies. */
+  outside(self: Expression = variable('self')): Rewriting {
+    return new Rewriting(this.spec.bindings, this.fresh, { locationOf: () => undefined, self });
+  }
+
+  reportUnsupported(span: Span, message: string, hint: string): void {
+    this.diagnostics.push(errorAt('MP801', span, message, { hint }));
+  }
+
+  /** Replaces the placeholders in the finished algorithm with their final names. */
+  withFinalNames(result: Algorithm): Algorithm {
+    const { taken } = this;
+    const { procedures, processes } = result;
+    const parts = { variables: result.variables, procedures, processes };
+    const used = new Set<string>();
+    walk(parts, (node) => {
+      if (node.kind === 'name') used.add((node as Name).text);
+    });
+    const names = this.declared.decided(
+      [...procedures, ...processes].map((owner) => owner.name.text),
+      { byAll: taken, boundAfter: this.names.boundAfter },
+      (id) => used.has(id),
+    );
+    this.warnOf(this.declared.renamed(names));
+    return { ...result, ...withNames(parts, names, taken) };
+  }
+
+  /** Units after the algorithm mean something else in the PlusCal form if what they speak of has another name there. */
+  private warnOf(renamed: readonly Renamed[]): void {
+    for (const { written, kind, owner, name: text, spokenOf } of renamed) {
+      if (spokenOf === undefined) continue;
+      const what = kind === 'label' ? 'label' : 'variable';
+      const message = `In the PlusCal form the ${what} ${written} of ${owner} is called ${text}.`;
+      const hint = `There, ${written} is another ${what}: speak of both, or name them differently.`;
+      this.diagnostics.push(warningAt('MP907', spokenOf, message, { hint }));
+    }
+  }
+}

@@ -1,0 +1,315 @@
+import { errorAt } from '../diagnostics/index.ts';
+import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
+import { byName } from '../syntax/index.ts';
+import type {
+  CallStatement,
+  Expression,
+  Name,
+  Parameter,
+  ProcedureDefinition,
+  Statement,
+} from '../syntax/index.ts';
+import { entering, leaving } from './activations.ts';
+import { BodyTranslator } from './body-translator.ts';
+import type { CalledProcedure, Initial, Surroundings } from './body-translator.ts';
+import { fieldOfRunning, activationsOf, locationIn, plainly, referenceIn } from './frames.ts';
+import type { Frame, StoredReference } from './frames.ts';
+import { isMisplaced, withGotos } from './gotos.ts';
+import { SingleAssignments } from './single-assignment.ts';
+import { tidied } from './tidy.ts';
+import { applied, infix, name, numeral, nowhere, valueAt, variable } from './trees.ts';
+import type { AssemblyContext } from './assembly-context.ts';
+
+/** Procedures that are made for ever other references are given up. */
+const mostProcedures = 200;
+
+/** A procedure made for certain references. */
+interface MadeProcedure {
+  readonly name: string;
+  /** The variables of PlusCal that a call saves. */
+  readonly variables: readonly string[];
+  made: ProcedureDefinition | undefined;
+}
+
+/** Translates bodies, and specialises each procedure that they call for the references it is passed. */
+export class ProcedureAssembly {
+  private readonly context: AssemblyContext;
+  private readonly sourceProcedures: ReadonlyMap<string, ProcedureDefinition>;
+  private readonly procedures = new Map<string, MadeProcedure>();
+  /** Parameters by value and variables of the procedures made, by their names in the PlusCal form. */
+  private readonly ofProcedures = new Map<string, readonly string[]>();
+
+  constructor(context: AssemblyContext) {
+    this.context = context;
+    this.sourceProcedures = byName(context.source.procedures);
+  }
+
+  /** The procedures called by the bodies translated so far. */
+  definitions(): readonly ProcedureDefinition[] {
+    return [...this.procedures.values()].flatMap(({ made }) => (made === undefined ? [] : [made]));
+  }
+
+  body(
+    statements: readonly Statement[],
+    frame: Frame,
+    end: string | undefined,
+    own: readonly string[],
+  ): readonly Statement[] {
+    const translate = (list: readonly Statement[]): readonly Statement[] => {
+      const translated = new BodyTranslator(this.surroundings(frame)).statements(list);
+      return tidied(this.assignments(own).body(translated));
+    };
+    const structured = translate(statements);
+    return isMisplaced(structured) ? translate(withGotos(statements, end)) : structured;
+  }
+
+  surroundings(frame: Frame): Surroundings {
+    const { activations } = this.context;
+    return {
+      bindings: this.context.spec.bindings,
+      fresh: this.context.fresh,
+      self: frame.self,
+      locationOf: (symbol) => locationIn(frame, symbol),
+      referenceOf: (symbol) => referenceIn(frame, symbol),
+      labelOf: (label) => frame.labels.get(label) ?? label,
+      procedureFor: (call) => this.procedureFor(call, frame),
+      leaving: activations === undefined ? [] : leaving(activations, frame.self),
+    };
+  }
+
+  private assignments(own: readonly string[]): SingleAssignments {
+    return new SingleAssignments(this.context.fresh, {
+      own,
+      ofProcedure: (called) => this.ofProcedures.get(called) ?? [],
+      cannotCall: () => {
+        this.context.needsActivations = true;
+      },
+      tooDeep: (label) => {
+        const span =
+          label === undefined || label.span === nowhere ? this.context.source.name.span : label.span;
+        this.context.diagnostics.push(
+          errorAt('MP109', span, 'The PlusCal form of this step would nest too deeply, or become too long.', {
+            hint: 'Put a label into the step, or assign to each variable once.',
+          }),
+        );
+      },
+    });
+  }
+
+  /** A procedure by value only is made once; one with references is made for each choice of what they stand for. */
+  private procedureFor(call: CallStatement, caller: Frame): CalledProcedure | undefined {
+    const definition = this.sourceProcedures.get(call.procedure.text);
+    if (definition === undefined) return undefined;
+    const given = definition.params.map((param, position) => this.given(call, position, param, caller));
+    const key = [definition.name.text, ...given.map(keyOf)].join('|');
+    const known = this.procedures.get(key) ?? this.makeProcedure(key, definition, given, call);
+    if (known === undefined) return undefined;
+    const { activations } = this.context;
+    if (activations === undefined) return { name: known.name };
+    return {
+      name: known.name,
+      entering: (args, isTail, inner) => {
+        if (isTail) this.refuseOwn(call, caller);
+        const during: Frame = {
+          ...caller,
+          variables: new Map(),
+          references: new Map(
+            definition.params.flatMap((param, position) => {
+              const symbol = this.context.symbolOf(param.name);
+              const reference = this.seenByCaller(call, position, param, caller);
+              return symbol === undefined || reference === undefined ? [] : [[symbol, reference]];
+            }),
+          ),
+        };
+        const entry = {
+          name: activations,
+          self: caller.self,
+          fresh: this.context.fresh,
+          definition,
+          levels: definition.params.flatMap((param, position) => {
+            const level = this.levelOf(call, position, caller, activations);
+            return level === undefined ? [] : [[param.name.text, level] as const];
+          }),
+          bind: (declared: Name, bound: string) => {
+            const symbol = this.context.symbolOf(declared);
+            if (symbol !== undefined) during.variables.set(symbol, plainly(bound));
+          },
+          translator: new BodyTranslator(this.surroundings(during)),
+        };
+        return entering(entry, args, isTail, inner);
+      },
+    };
+  }
+
+  /** What the caller means by an argument by reference. */
+  private seenByCaller(
+    call: CallStatement,
+    position: number,
+    param: Parameter,
+    caller: Frame,
+  ): StoredReference | undefined {
+    const argument = call.args[position];
+    if (!param.ref || argument?.kind !== 'refArgument') return undefined;
+    const symbol = this.context.spec.bindings.references.get(argument) as
+      ArchetypeParameterSymbol | undefined;
+    if (symbol === undefined) return undefined;
+    const reference = caller.references.get(symbol);
+    if (reference !== undefined) return reference;
+    const storage = caller.variables.get(symbol) ?? plainly(argument.name.text);
+    return { storage, arity: param.arity, mapping: undefined };
+  }
+
+  /** What the procedure means by its parameter: of the activation of another procedure it knows by its own parameter which one it is. */
+  private given(
+    call: CallStatement,
+    position: number,
+    param: Parameter,
+    caller: Frame,
+  ): StoredReference | undefined {
+    const reference = this.seenByCaller(call, position, param, caller);
+    if (reference?.storage.kind !== 'activation') return reference;
+    return { ...reference, storage: { ...reference.storage, level: param.name.text } };
+  }
+
+  /** How many activations are older than the one whose variable an argument refers to. */
+  private levelOf(
+    call: CallStatement,
+    position: number,
+    caller: Frame,
+    activations: string,
+  ): Expression | undefined {
+    const param = this.sourceProcedures.get(call.procedure.text)?.params[position];
+    const storage = param && this.seenByCaller(call, position, param, caller)?.storage;
+    if (storage?.kind !== 'activation') return undefined;
+    if (storage.level !== undefined) return fieldOfRunning(activations, caller.self, storage.level);
+    return infix('-', applied('Len', valueAt(activationsOf(activations, caller.self))), numeral(1));
+  }
+
+  /** A call directly followed by `return` leaves its activation, so that no reference to its variables can go on. */
+  private refuseOwn(call: CallStatement, caller: Frame): void {
+    for (const argument of call.args) {
+      const symbol = this.context.spec.bindings.references.get(argument);
+      const storage = symbol && caller.variables.get(symbol);
+      if (argument.kind === 'refArgument' && storage?.kind === 'activation' && storage.level === undefined)
+        this.context.reportUnsupported(
+          argument.span,
+          `The call leaves the activation that has ${argument.name.text}.`,
+          'Put a label before the return.',
+        );
+    }
+  }
+
+  private makeProcedure(
+    key: string,
+    definition: ProcedureDefinition,
+    given: readonly (StoredReference | undefined)[],
+    call: CallStatement,
+  ): MadeProcedure | undefined {
+    if (this.procedures.size >= mostProcedures) {
+      if (this.context.activations === undefined) this.context.needsActivations = true;
+      else
+        this.context.reportUnsupported(
+          call.span,
+          'These references have no PlusCal form: every call would need a procedure of its own.',
+          'Have fewer procedures with references, or fewer variables that they are given.',
+        );
+      return undefined;
+    }
+    const chosen = this.context.take(definition.name.text);
+    const frame = this.context.frame(chosen, variable('self'), definition.body);
+    for (const [symbol, storage] of this.context.ofProcesses) frame.variables.set(symbol, storage);
+    const { params, variables } = definition;
+    const own = [
+      ...params.flatMap(({ name: declared }, position) =>
+        given[position] === undefined ? [[declared, 'parameter'] as const] : [],
+      ),
+      ...variables.map(({ name: declared }) => [declared, 'procedure variable'] as const),
+    ].map(([declared, kind]) => ({ declared, text: this.context.variableName(declared, kind, chosen) }));
+    for (const { declared, text } of own) this.store(declared, text, frame);
+    params.forEach((param, position) => {
+      const symbol = this.context.symbolOf(param.name);
+      const reference = given[position];
+      if (symbol !== undefined && reference !== undefined) frame.references.set(symbol, reference);
+    });
+    const procedure: MadeProcedure = {
+      name: chosen,
+      variables: this.context.activations === undefined ? own.map(({ text }) => text) : [],
+      made: undefined,
+    };
+    this.procedures.set(key, procedure);
+    this.ofProcedures.set(chosen, procedure.variables);
+    const textOf = (declared: Name): Name => ({
+      ...declared,
+      text: own.find((one) => one.declared === declared)?.text ?? declared.text,
+    });
+    procedure.made = {
+      kind: 'procedure',
+      name: name(chosen),
+      ...(this.context.activations === undefined
+        ? this.ownDeclarations(definition, given, frame, textOf)
+        : {
+            params: [],
+            // They are here only to have pcal.trans declare `defaultInitValue`.
+            variables: variables
+              .filter(({ initial }) => initial === undefined)
+              .map((declared) => ({ ...declared, name: textOf(declared.name) })),
+          }),
+      body: this.body(definition.body, frame, 'Error', procedure.variables),
+      span: definition.span,
+    };
+    return procedure;
+  }
+
+  /** Says where a parameter or local of a procedure is kept. */
+  private store(declared: Name, text: string, frame: Frame): void {
+    const symbol = this.context.symbolOf(declared);
+    if (symbol === undefined) return;
+    const { activations } = this.context;
+    if (activations === undefined) {
+      frame.variables.set(symbol, plainly(text));
+      return;
+    }
+    const field = declared.text;
+    frame.variables.set(symbol, { kind: 'activation', name: activations, field, level: undefined });
+    if (this.context.names.mentionedAfter.has(symbol))
+      this.context.reportUnsupported(
+        declared.span,
+        `The PlusCal form has ${field} in records of activations, so units after the algorithm cannot speak of it.`,
+        'Put labels before calls that change what they save, and pass no references to locals on by recursion.',
+      );
+  }
+
+  private ownDeclarations(
+    { params, variables }: ProcedureDefinition,
+    given: readonly (StoredReference | undefined)[],
+    frame: Frame,
+    textOf: (declared: Name) => Name,
+  ): Pick<ProcedureDefinition, 'params' | 'variables'> {
+    const initialOf = (initial: Initial | undefined): Initial | undefined => {
+      if (initial === undefined) return undefined;
+      const translated = new BodyTranslator(this.surroundings(frame)).initial(initial);
+      if (translated?.relation !== '=') this.context.needsActivations = true;
+      return translated;
+    };
+    return {
+      params: params.flatMap((param, position) =>
+        given[position] === undefined
+          ? [{ ...param, name: textOf(param.name), initial: initialOf(param.initial) }]
+          : [],
+      ),
+      variables: variables.map((declared) => ({
+        ...declared,
+        name: textOf(declared.name),
+        initial: initialOf(declared.initial),
+      })),
+    };
+  }
+}
+
+/** What tells the procedures apart that are made of one. */
+function keyOf(reference: StoredReference | undefined): string {
+  if (reference === undefined) return '';
+  const { storage, mapping } = reference;
+  const place = storage.kind === 'activation' ? `activation ${storage.field}` : storage.name;
+  return `${place} ${mapping?.name.text ?? ''}`;
+}
