@@ -13,6 +13,7 @@ import type { Unavailable } from './availability.ts';
 import { Block } from './block.ts';
 import { archetypeExpressions, collectDefinitions } from './definitions.ts';
 import { ExpressionEmitter } from './expressions.ts';
+import { emitFactories } from './factories.ts';
 import type { Doc } from './layout.ts';
 import { blockOf, callOf, hardLine, join, list, mark, wordsIn } from './layout.ts';
 import { reachableOperators } from './reachable-operators.ts';
@@ -119,7 +120,16 @@ class ModuleEmitter {
       .map((body) => this.archetypeValue(body));
     const lazyOperators = this.lazyOperators();
     const moduleValue = this.moduleValue();
-    const code = [moduleValue, ...operators, ...lazyOperators, ...bodies, ...tables, ...archetypes];
+    const factories = emitFactories(this.archetypeNames, this.needed, this.module);
+    const code = [
+      moduleValue,
+      ...operators,
+      ...lazyOperators,
+      ...bodies,
+      ...tables,
+      ...archetypes,
+      ...factories,
+    ];
     // What a `with` binds and nothing reads is left out, and may have been the only one to use some names.
     const used = wordsIn(code);
     const hoisted = this.hoisted(used);
@@ -176,7 +186,7 @@ class ModuleEmitter {
       (constant) => !this.needed.has(constant),
     );
     return [
-      `/** What the archetypes of ${this.spec.moduleName} share. */`,
+      `/** Metadata shared by the archetypes of ${this.spec.moduleName}. */`,
       hardLine,
       `export const mpcalModule: ${module.useType('MPCalModule')} = `,
       objectOf([

@@ -2,13 +2,17 @@
 // Comments and the names of sites ($line_column) give positions in dqueue.tla.
 
 import {
-  BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, differenceWith, elementAt,
-  elementCount, emptySet, equals, fail, interval, makeFunction, makeRecord, makeTuple, recordShape,
-  setMapMany, site,
+  BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, defineConstantOperator,
+  defineConstantValue, differenceWith, elementAt, elementCount, emptySet, ensureArchetypeRefParam,
+  ensureArchetypeValueParam, equals, fail, interval, makeFunction, makeRecord, makeTuple,
+  newMPCalContext, recordShape, setMapMany, site,
 } from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
+  MPCalProcTable, Resource, Value,
+} from 'mpcal-ts/runtime';
 
-/** What the archetypes of dqueue share. */
+/** Metadata shared by the archetypes of dqueue. */
 export const mpcalModule: MPCalModule = {
   name: 'dqueue',
   constantNames: ['NumProducers', 'NumConsumers', 'BufferSize', 'NumItems'],
@@ -178,6 +182,66 @@ export const AConsumer: MPCalArchetype = {
   newFrame: () => new AConsumerFrame(),
   preAmble: () => undefined,
 };
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly NumProducers?: Value;
+  readonly NumConsumers?: Value;
+  readonly BufferSize?: Value;
+  readonly NumItems?: Value;
+}
+
+export interface AProducerBindings {
+  readonly self: Value;
+  readonly constants?: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly stream: Resource;
+    readonly consumers: Value;
+  };
+}
+
+/** Creates a context that runs AProducer. */
+export function newAProducer(bindings: AProducerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AProducer, bindings, configs);
+}
+
+export interface AConsumerBindings {
+  readonly self: Value;
+  readonly constants?: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly out: Resource;
+  };
+}
+
+/** Creates a context that runs AConsumer. */
+export function newAConsumer(bindings: AConsumerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AConsumer, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $18_16 = site('dqueue.tla', 18, 16, '1..NumProducers');
 const $19_16 = site('dqueue.tla', 19, 16, '(NumProducers + 1)..(NumProducers + NumConsumers)');

@@ -2,12 +2,16 @@
 // Comments and the names of sites ($line_column) give positions in locksvc.tla.
 
 import {
-  BLOCKED, Frame, append, defaultInitValue, emptyTuple, equals, fail, failAssertion, fieldOf, head,
-  interval, makeRecord, makeSet, notEquals, recordShape, site, tail, union,
+  BLOCKED, Frame, append, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
+  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, fail, failAssertion, fieldOf, head,
+  interval, makeRecord, makeSet, newMPCalContext, notEquals, recordShape, site, tail, union,
 } from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
+  MPCalProcTable, Resource, Value,
+} from 'mpcal-ts/runtime';
 
-/** What the archetypes of locksvc share. */
+/** Metadata shared by the archetypes of locksvc. */
 export const mpcalModule: MPCalModule = {
   name: 'locksvc',
   constantNames: ['NumClients'],
@@ -201,6 +205,62 @@ export const AClient: MPCalArchetype = {
   newFrame: () => new AClientFrame(),
   preAmble: () => undefined,
 };
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly NumClients?: Value;
+}
+
+export interface AServerBindings {
+  readonly self: Value;
+  readonly constants?: Constants;
+  readonly params: {
+    readonly net: Resource;
+  };
+}
+
+/** Creates a context that runs AServer. */
+export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServer, bindings, configs);
+}
+
+export interface AClientBindings {
+  readonly self: Value;
+  readonly constants?: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly hasLock: Resource;
+    readonly server: Value;
+  };
+}
+
+/** Creates a context that runs AClient. */
+export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AClient, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $13_14 = site('locksvc.tla', 13, 14, '1..NumClients');
 const $14_14 = site('locksvc.tla', 14, 14, '{ServerId}');

@@ -3,16 +3,20 @@
 
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, cardinality, choose, concat, countWhere,
-  defaultInitValue, difference, differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple,
+  defaultInitValue, defineConstantOperator, defineConstantValue, difference, differenceWith, domain,
+  elementAt, elementCount, emptySet, emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam,
   equals, except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, greaterOrEqual,
   greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len, lessOrEqual, lessThan,
-  makeFunction, makeRecord, makeSet, makeTuple, memberOf, mergeFunctions, multiply, negate, notEquals,
-  notMemberOf, recordMaker, recordShape, selectSeq, setFilter, setMap, singletonFunction, site, subSeq,
-  subsetOf, subtract, tail, toStringOf, union, unionWith,
+  makeFunction, makeRecord, makeSet, makeTuple, memberOf, mergeFunctions, multiply, negate,
+  newMPCalContext, notEquals, notMemberOf, recordMaker, recordShape, selectSeq, setFilter, setMap,
+  singletonFunction, site, subSeq, subsetOf, subtract, tail, toStringOf, union, unionWith,
 } from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
+  MPCalProcTable, Resource, Value,
+} from 'mpcal-ts/runtime';
 
-/** What the archetypes of raftkvs share. */
+/** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
   constantNames: [
@@ -6946,6 +6950,388 @@ export const AClient: MPCalArchetype = {
   newFrame: () => new AClientFrame(),
   preAmble: AClient_preAmble,
 };
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly NumServers: Value;
+  readonly NumClients?: Value;
+  readonly MaxAppendEntries: Value;
+  readonly MaxApply: Value;
+  readonly MaxSessions: Value;
+  readonly AddedServers: Value;
+  readonly SendPulses: Value;
+  readonly Thrifty: Value;
+  readonly Debug: Value;
+  readonly LeaderTimeoutReset: Value;
+  readonly LogConcat: Value;
+  readonly LogPop: Value;
+  readonly LogDrop: Value;
+  readonly LogReset: Value;
+  readonly ExploreFail: Value;
+  readonly PerfectDetector?: Value;
+  readonly NumGuests?: Value;
+  readonly NumRequests?: Value;
+  readonly RequestTypes?: Value;
+  readonly RequestKeys?: Value;
+  readonly MaxClientTimeouts?: Value;
+  readonly MaxElections?: Value;
+  readonly MaxTerm?: Value;
+  readonly MaxCommitIndex?: Value;
+  readonly MaxNodeFail?: Value;
+  readonly BufferSize?: Value;
+  readonly Fitting: (x1: Value) => Value;
+  readonly SnapshotPart: (x1: Value, x2: Value) => Value;
+  readonly Listing: (x1: Value, x2: Value, x3: Value) => Value;
+  readonly WithoutKey: (x1: Value, x2: Value) => Value;
+}
+
+export interface AServerBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly leaseTimeout: Resource;
+    readonly foundingTimeout: Resource;
+    readonly changesCh: Resource;
+    readonly cluster: Resource;
+    readonly incarnation: Resource;
+    readonly isLearner: Resource;
+    readonly versions: Resource;
+    readonly members: Resource;
+    readonly joining: Resource;
+    readonly origins: Resource;
+    readonly heard: Resource;
+    readonly snapshot: Resource;
+    readonly transfers: Resource;
+    readonly preVotes: Resource;
+    readonly learnerVotes: Resource;
+  };
+}
+
+/** Creates a context that runs AServer. */
+export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServer, bindings, configs);
+}
+
+export interface AServerRequestVoteBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly quorumTimeout: Resource;
+    readonly cluster: Resource;
+    readonly incarnation: Resource;
+    readonly isLearner: Resource;
+    readonly versions: Resource;
+    readonly members: Resource;
+    readonly heard: Resource;
+    readonly reachable: Resource;
+    readonly preVotes: Resource;
+    readonly learnerVotes: Resource;
+  };
+}
+
+/** Creates a context that runs AServerRequestVote. */
+export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerRequestVote, bindings, configs);
+}
+
+export interface AServerAppendEntriesBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly bulkTimeout: Resource;
+    readonly cluster: Resource;
+    readonly members: Resource;
+    readonly snapshot: Resource;
+    readonly transfers: Resource;
+    readonly spare: Resource;
+    readonly isAnswering: Resource;
+  };
+}
+
+/** Creates a context that runs AServerAppendEntries. */
+export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerAppendEntries, bindings, configs);
+}
+
+export interface AServerAdvanceCommitIndexBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly members: Resource;
+    readonly joining: Resource;
+    readonly spare: Resource;
+    readonly isAnswering: Resource;
+  };
+}
+
+/** Creates a context that runs AServerAdvanceCommitIndex. */
+export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerAdvanceCommitIndex, bindings, configs);
+}
+
+export interface AServerBecomeLeaderBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly quorumTimeout: Resource;
+    readonly isLearner: Resource;
+    readonly members: Resource;
+    readonly joining: Resource;
+    readonly heard: Resource;
+    readonly reachable: Resource;
+    readonly learnerVotes: Resource;
+  };
+}
+
+/** Creates a context that runs AServerBecomeLeader. */
+export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerBecomeLeader, bindings, configs);
+}
+
+export interface AServerReconfigureBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly netEnabled: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly members: Resource;
+    readonly joining: Resource;
+    readonly changesCh: Resource;
+    readonly heard: Resource;
+    readonly reachable: Resource;
+    readonly sm: Resource;
+    readonly incarnation: Resource;
+    readonly versions: Resource;
+  };
+}
+
+/** Creates a context that runs AServerReconfigure. */
+export function newAServerReconfigure(bindings: AServerReconfigureBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerReconfigure, bindings, configs);
+}
+
+export interface AServerJoinBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly leaderTimeout: Resource;
+    readonly joinTimeout: Resource;
+    readonly foundingTimeout: Resource;
+    readonly log: Resource;
+    readonly commitIndex: Resource;
+    readonly votedFor: Resource;
+    readonly cluster: Resource;
+    readonly incarnation: Resource;
+    readonly isLearner: Resource;
+    readonly versions: Resource;
+    readonly members: Resource;
+    readonly origins: Resource;
+    readonly isVouchedFor: Resource;
+  };
+}
+
+/** Creates a context that runs AServerJoin. */
+export function newAServerJoin(bindings: AServerJoinBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerJoin, bindings, configs);
+}
+
+export interface AServerTakeSnapshotBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly netEnabled: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly sm: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly members: Resource;
+    readonly snapshot: Resource;
+    readonly compaction: Resource;
+  };
+}
+
+/** Creates a context that runs AServerTakeSnapshot. */
+export function newAServerTakeSnapshot(bindings: AServerTakeSnapshotBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerTakeSnapshot, bindings, configs);
+}
+
+export interface AServerCrasherBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+  };
+}
+
+/** Creates a context that runs AServerCrasher. */
+export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerCrasher, bindings, configs);
+}
+
+export interface AClientBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly fd: Resource;
+    readonly reqCh: Resource;
+    readonly respCh: Resource;
+    readonly timeout: Resource;
+    readonly versions: Resource;
+  };
+}
+
+/** Creates a context that runs AClient. */
+export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AClient, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $72_32 = site('raftkvs.tla', 72, 32, '1..NumServers');
 const $73_32 = site('raftkvs.tla', 73, 32, '(1 * NumServers + 1)..(2 * NumServers)');

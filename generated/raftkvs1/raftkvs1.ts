@@ -3,15 +3,19 @@
 
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, cardinality, choose, concat,
-  defaultInitValue, differenceWith, elementAt, elementCount, emptySet, emptyTuple, equals, except,
-  exists, fail, failAssertion, fieldOf, greaterOrEqual, greaterThan, head, inDomain, interval, lazy,
-  len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf, mergeFunctions,
-  multiply, notEquals, notMemberOf, recordMaker, recordShape, setFilter, setMap, singletonFunction,
-  site, subSeq, subtract, tail, toStringOf, union, unionWith,
+  defaultInitValue, defineConstantOperator, defineConstantValue, differenceWith, elementAt,
+  elementCount, emptySet, emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam, equals,
+  except, exists, fail, failAssertion, fieldOf, greaterOrEqual, greaterThan, head, inDomain, interval,
+  lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
+  mergeFunctions, multiply, newMPCalContext, notEquals, notMemberOf, recordMaker, recordShape,
+  setFilter, setMap, singletonFunction, site, subSeq, subtract, tail, toStringOf, union, unionWith,
 } from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
+  MPCalProcTable, Resource, Value,
+} from 'mpcal-ts/runtime';
 
-/** What the archetypes of raftkvs1 share. */
+/** Metadata shared by the archetypes of raftkvs1. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs1',
   constantNames: [
@@ -3231,6 +3235,250 @@ export const AClient: MPCalArchetype = {
   newFrame: () => new AClientFrame(),
   preAmble: AClient_preAmble,
 };
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly NumServers: Value;
+  readonly NumClients?: Value;
+  readonly MaxAppendEntries: Value;
+  readonly MaxApply: Value;
+  readonly Debug: Value;
+  readonly LeaderTimeoutReset: Value;
+  readonly LogConcat: Value;
+  readonly LogPop: Value;
+  readonly ExploreFail: Value;
+  readonly PerfectDetector?: Value;
+  readonly NumRequests?: Value;
+  readonly RequestTypes?: Value;
+  readonly RequestKeys?: Value;
+  readonly MaxClientTimeouts?: Value;
+  readonly MaxElections?: Value;
+  readonly MaxTerm?: Value;
+  readonly MaxCommitIndex?: Value;
+  readonly MaxNodeFail?: Value;
+  readonly BufferSize?: Value;
+}
+
+export interface AServerBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+  };
+}
+
+/** Creates a context that runs AServer. */
+export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServer, bindings, configs);
+}
+
+export interface AServerRequestVoteBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+  };
+}
+
+/** Creates a context that runs AServerRequestVote. */
+export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerRequestVote, bindings, configs);
+}
+
+export interface AServerAppendEntriesBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+  };
+}
+
+/** Creates a context that runs AServerAppendEntries. */
+export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerAppendEntries, bindings, configs);
+}
+
+export interface AServerAdvanceCommitIndexBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+  };
+}
+
+/** Creates a context that runs AServerAdvanceCommitIndex. */
+export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerAdvanceCommitIndex, bindings, configs);
+}
+
+export interface AServerBecomeLeaderBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+  };
+}
+
+/** Creates a context that runs AServerBecomeLeader. */
+export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerBecomeLeader, bindings, configs);
+}
+
+export interface AServerCrasherBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+  };
+}
+
+/** Creates a context that runs AServerCrasher. */
+export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerCrasher, bindings, configs);
+}
+
+export interface AClientBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly fd: Resource;
+    readonly reqCh: Resource;
+    readonly respCh: Resource;
+    readonly timeout: Resource;
+  };
+}
+
+/** Creates a context that runs AClient. */
+export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AClient, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $54_32 = site('raftkvs1.tla', 54, 32, '1..NumServers');
 const $55_32 = site('raftkvs1.tla', 55, 32, '(1 * NumServers + 1)..(2 * NumServers)');

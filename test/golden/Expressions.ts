@@ -11,7 +11,7 @@ import {
 } from 'mpcal-ts/runtime';
 import type { ArchetypeInterface, MPCalModule, Value } from 'mpcal-ts/runtime';
 
-/** What the archetypes of Expressions share. */
+/** Metadata shared by the archetypes of Expressions. */
 export const mpcalModule: MPCalModule = {
   name: 'Expressions',
   constantNames: ['Nodes', 'Threshold'],

@@ -2,15 +2,16 @@
 // Comments and the names of sites ($line_column) give positions in Names.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, head as head$, len, makeSet, makeTuple,
-  multiply, site as site$,
+  BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
+  ensureArchetypeRefParam, ensureArchetypeValueParam, head as head$, len, makeSet, makeTuple, multiply,
+  newMPCalContext, site as site$,
 } from 'mpcal-ts/runtime';
 import type {
-  ArchetypeInterface as ArchetypeInterface$, MPCalArchetype, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface as ArchetypeInterface$, MPCalArchetype, MPCalContext, MPCalContextConfig,
+  MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value,
 } from 'mpcal-ts/runtime';
 
-/** What the archetypes of Names share. */
+/** Metadata shared by the archetypes of Names. */
 export const mpcalModule: MPCalModule = {
   name: 'Names',
   constantNames: ['default', 'iface', 'class'],
@@ -262,6 +263,66 @@ export const Frame_: MPCalArchetype = {
   newFrame: () => new Frame_Frame(),
   preAmble: () => undefined,
 };
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly default: Value;
+  readonly iface: Value;
+  readonly class: Value;
+}
+
+export interface ArchetypeInterfaceBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly constructor: Resource;
+    readonly toString: Resource;
+    readonly new: Value;
+    readonly caller: Value;
+  };
+}
+
+/** Creates a context that runs ArchetypeInterface. */
+export function newArchetypeInterface(bindings: ArchetypeInterfaceBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(ArchetypeInterface, bindings, configs);
+}
+
+export interface Frame_Bindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly iface_: Resource;
+  };
+}
+
+/** Creates a context that runs Frame_. */
+export function newFrame_(bindings: Frame_Bindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Frame_, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $11_17 = site$('Names.tla', 11, 17, 'frame + iface');
 const $12_12 = site$('Names.tla', 12, 12, 'Head(s)');

@@ -2,12 +2,16 @@
 // Comments and the names of sites ($line_column) give positions in Procedures.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, elementAt, elementCount, fail, greaterThan, interval,
-  lessThan, site, subtract,
+  BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, elementAt,
+  elementCount, ensureArchetypeRefParam, ensureArchetypeValueParam, fail, greaterThan, interval,
+  lessThan, newMPCalContext, site, subtract,
 } from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
+  MPCalProcTable, Resource, Value,
+} from 'mpcal-ts/runtime';
 
-/** What the archetypes of Procedures share. */
+/** Metadata shared by the archetypes of Procedures. */
 export const mpcalModule: MPCalModule = {
   name: 'Procedures',
   constantNames: [],
@@ -236,6 +240,43 @@ export const Bank: MPCalArchetype = {
   newFrame: () => new BankFrame(),
   preAmble: Bank_preAmble,
 };
+
+// -------- typed factories --------
+
+export interface BankBindings {
+  readonly self: Value;
+  readonly params: {
+    readonly accounts: Resource;
+    readonly total: Resource;
+    readonly share: Value;
+  };
+}
+
+/** Creates a context that runs Bank. */
+export function newBank(bindings: BankBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Bank, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $9_16 = site('Procedures.tla', 9, 16, 'from[self] < amount');
 const $10_26 = site('Procedures.tla', 10, 26, 'from[self] - amount');

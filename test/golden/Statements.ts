@@ -2,14 +2,18 @@
 // Comments and the names of sites ($line_column) give positions in Statements.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
-  elementAt, elementCount, emptyTuple, equals, except, exceptPath, failAssertion, fieldOf,
-  greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, notEquals, recordMaker,
-  site, subtract, tail,
+  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue,
+  defineConstantOperator, defineConstantValue, differenceWith, elementAt, elementCount, emptyTuple,
+  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, except, exceptPath, failAssertion,
+  fieldOf, greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newMPCalContext,
+  notEquals, recordMaker, site, subtract, tail,
 } from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value } from 'mpcal-ts/runtime';
+import type {
+  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
+  MPCalProcTable, Resource, Value,
+} from 'mpcal-ts/runtime';
 
-/** What the archetypes of Statements share. */
+/** Metadata shared by the archetypes of Statements. */
 export const mpcalModule: MPCalModule = {
   name: 'Statements',
   constantNames: ['Nodes', 'Limit'],
@@ -422,6 +426,104 @@ export const Guards: MPCalArchetype = {
   newFrame: () => new GuardsFrame(),
   preAmble: Guards_preAmble,
 };
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly Nodes: Value;
+  readonly Limit: Value;
+  readonly Cost: (x1: Value, x2: Value) => Value;
+}
+
+export interface AssignmentsBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly x: Resource;
+    readonly table: Resource;
+    readonly board: Resource;
+  };
+}
+
+/** Creates a context that runs Assignments. */
+export function newAssignments(bindings: AssignmentsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Assignments, bindings, configs);
+}
+
+export interface BranchesBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly out: Resource;
+  };
+}
+
+/** Creates a context that runs Branches. */
+export function newBranches(bindings: BranchesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Branches, bindings, configs);
+}
+
+export interface LoopsBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly timer: Resource;
+  };
+}
+
+/** Creates a context that runs Loops. */
+export function newLoops(bindings: LoopsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Loops, bindings, configs);
+}
+
+export interface ChecksBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly state: Resource;
+  };
+}
+
+/** Creates a context that runs Checks. */
+export function newChecks(bindings: ChecksBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Checks, bindings, configs);
+}
+
+export interface GuardsBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly out: Resource;
+  };
+}
+
+/** Creates a context that runs Guards. */
+export function newGuards(bindings: GuardsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(Guards, bindings, configs);
+}
+
+function new$context(
+  archetype: MPCalArchetype,
+  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
+  configs: MPCalContextConfig[],
+): MPCalContext {
+  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
+  return newMPCalContext(
+    self,
+    archetype,
+    ...given(constants).map(([name, value]) =>
+      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
+    ),
+    ...given(params).map(([name, value]) =>
+      archetype.requiredRefParams.includes(archetype.name + '.' + name)
+        ? ensureArchetypeRefParam(name, value)
+        : ensureArchetypeValueParam(name, value),
+    ),
+    ...configs,
+  );
+}
 
 const $8_11 = site('Statements.tla', 8, 11, 'net[to] = <<>>');
 const $13_19 = site('Statements.tla', 13, 19, '[n \\in Nodes |-> 0]');
