@@ -1,11 +1,11 @@
 import yargs from 'yargs';
-import { addCommands, commandShapes } from './commands/index.ts';
+import { addCommands, verbs } from './commands/index.ts';
 import { InputProblem, UsageError } from './failures.ts';
+import { packageManifest } from './own-package.ts';
 import { protectedArguments } from './protected-arguments.ts';
 import { exitCode } from './terminal.ts';
 import type { ExitCode, Terminal } from './terminal.ts';
 import { usageProblem, verbOf, withoutTypes } from './usage.ts';
-import { packageVersion } from './version.ts';
 
 const summary =
   'Modular PlusCal in TypeScript: check specifications of distributed systems, and compile them to programs that run.';
@@ -23,7 +23,7 @@ export async function runProgram(given: readonly string[], terminal: Terminal): 
     })
       .scriptName('mpcal-ts')
       .usage(`$0 <command>\n\n${summary}`)
-      .version(packageVersion())
+      .version(packageManifest().version)
       .alias('help', 'h')
       .strict()
       .demandCommand(1)
@@ -34,7 +34,7 @@ export async function runProgram(given: readonly string[], terminal: Terminal): 
       .fail((message: string | null, error: Error | null | undefined) => {
         // yargs gives its own errors this name; all others come from a command.
         if (error !== undefined && error !== null && error.name !== 'YError') throw error;
-        throw new UsageError(usageProblem(args, commandShapes) ?? message ?? error?.message ?? 'wrong usage');
+        throw new UsageError(usageProblem(args, verbs) ?? message ?? error?.message ?? 'wrong usage');
       });
     let text = '';
     await parser.parseAsync([...args], {}, (_error, _argv, output) => {
@@ -42,14 +42,14 @@ export async function runProgram(given: readonly string[], terminal: Terminal): 
     });
     if (text !== '') terminal.out(`${text}\n`);
   } catch (error) {
-    return told(error, terminal, verbOf(args));
+    return reportFailure(error, terminal, verbOf(args));
   }
   return code;
 }
 
-function told(error: unknown, terminal: Terminal, verb: string | undefined): ExitCode {
+function reportFailure(error: unknown, terminal: Terminal, verb: string | undefined): ExitCode {
   if (error instanceof UsageError) {
-    const isCommand = commandShapes.some(({ usage }) => usage.split(' ')[0] === verb);
+    const isCommand = verbs.some(({ usage }) => usage.split(' ')[0] === verb);
     terminal.error(`mpcal-ts: ${error.message}\nTry mpcal-ts ${isCommand ? `${verb} ` : ''}--help.\n`);
     return exitCode.usage;
   }

@@ -15,7 +15,7 @@ export interface TraceFiles {
 
 /** Refuses, before anything is explored, files that must not be written. Throws InputProblem and UsageError. */
 export async function refuseTraceFiles({ traceTla, html }: TraceFiles, terminal: Terminal): Promise<void> {
-  if (html !== undefined) (await import('../tracing/page-file.ts')).refusePageFile(html, terminal);
+  if (html !== undefined) (await import('./page-file.ts')).refusePageFile(html, terminal);
   if (traceTla === undefined) return;
   const { writtenBy } = await import('../../checker/index.ts');
   const path = resolve(terminal.workingDirectory, traceTla);
@@ -38,7 +38,7 @@ export async function writeTraceFiles(
   if (trace === undefined) return;
   const { diagramOfTrace, traceToItf, traceToModule } = await import('../../checker/index.ts');
   if (html !== undefined) {
-    const { writePage } = await import('../tracing/page-file.ts');
+    const { writePage } = await import('./page-file.ts');
     writePage(html, diagramOfTrace(trace, message), terminal);
   }
   if (itf !== undefined) {

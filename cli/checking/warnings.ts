@@ -9,7 +9,7 @@ const leftovers: ReadonlySet<DiagnosticCode> = new Set(['MP901', 'MP902', 'MP903
  * Tells the warnings of a spec that is only checked. `wanted`: all in full, or none; undefined: a line for each that says that the spec means something
  * else than it seems to, and one line for all leftovers.
  */
-export async function tellWarnings(
+export async function printWarnings(
   warnings: readonly Diagnostic[],
   wanted: boolean | undefined,
   terminal: Terminal,

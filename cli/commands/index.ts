@@ -4,43 +4,45 @@ import { UsageError } from '../failures.ts';
 import { findSpec } from '../inputs.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { optionsKnownTo } from '../usage.ts';
-import { checkCommand } from './check.ts';
+import { checkCommand } from './check/index.ts';
 import { compileCommand } from './compile.ts';
 import { evalCommand } from './eval.ts';
 import { explainCommand } from './explain.ts';
 import { formatCommand } from './format.ts';
+import { initCommand } from './init/index.ts';
 import { parseCommand } from './parse.ts';
 import { pluscalCommand } from './pluscal.ts';
-import { replCommand } from './repl.ts';
-import { simulateCommand } from './simulate.ts';
-import { traceCommand } from './trace.ts';
+import { replCommand } from './repl/index.ts';
+import { simulateCommand } from './simulate/index.ts';
+import { traceCommand } from './trace/index.ts';
 
-/** What each verb takes. */
-export const commandShapes: readonly CommandShape[] = [
-  compileCommand,
-  checkCommand,
-  simulateCommand,
-  traceCommand,
-  pluscalCommand,
-  formatCommand,
-  parseCommand,
-  evalCommand,
-  replCommand,
-  explainCommand,
+/** A command with the type of its arguments hidden, so that all commands fit in one list. */
+interface Verb extends CommandShape {
+  readonly addTo: (yargs: Argv, terminal: Terminal, finished: (code: ExitCode) => void) => Argv;
+}
+
+/** Every verb, in the order of the help. */
+export const verbs: readonly Verb[] = [
+  verb(initCommand),
+  verb(compileCommand),
+  verb(checkCommand),
+  verb(simulateCommand),
+  verb(traceCommand),
+  verb(pluscalCommand),
+  verb(formatCommand),
+  verb(parseCommand),
+  verb(evalCommand),
+  verb(replCommand),
+  verb(explainCommand),
 ];
 
-/** Adds every verb, in the order of the help. `finished` takes the exit code of the one that runs. */
+/** Registers every verb. `finished` receives the exit code of the one that runs. */
 export function addCommands(yargs: Argv, terminal: Terminal, finished: (code: ExitCode) => void): Argv {
-  add(yargs, compileCommand, terminal, finished);
-  add(yargs, checkCommand, terminal, finished);
-  add(yargs, simulateCommand, terminal, finished);
-  add(yargs, traceCommand, terminal, finished);
-  add(yargs, pluscalCommand, terminal, finished);
-  add(yargs, formatCommand, terminal, finished);
-  add(yargs, parseCommand, terminal, finished);
-  add(yargs, evalCommand, terminal, finished);
-  add(yargs, replCommand, terminal, finished);
-  return add(yargs, explainCommand, terminal, finished);
+  return verbs.reduce((parser, { addTo }) => addTo(parser, terminal, finished), yargs);
+}
+
+function verb<Arguments>(command: Command<Arguments>): Verb {
+  return { ...command, addTo: (yargs, terminal, finished) => add(yargs, command, terminal, finished) };
 }
 
 function add<Arguments>(

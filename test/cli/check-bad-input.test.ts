@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { writeCheckpoint } from '../../cli/checking/checkpoint-file.ts';
+import { writeCheckpoint } from '../../cli/commands/check/checkpoint-file.ts';
 import { runProgram } from '../../cli/program.ts';
 import { folderWith, jsonOf } from './check-spec.ts';
 import { runIn, temporaryFolder } from './harness.ts';

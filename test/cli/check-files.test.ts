@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readCheckpoint, writeCheckpoint } from '../../cli/checking/checkpoint-file.ts';
+import { readCheckpoint, writeCheckpoint } from '../../cli/commands/check/checkpoint-file.ts';
 import { InputProblem } from '../../cli/failures.ts';
 import { runProgram } from '../../cli/program.ts';
 import { counterConfig, counterSpec, folderWith, jsonOf } from './check-spec.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { readTlcOutput } from '../../cli/checking/tlc-output.ts';
+import { readTlcOutput } from '../../cli/commands/check/tlc/output.ts';
 import { toTlaString } from '../../runtime/index.ts';
 import { counterConfig, counterSpec, folderWith, jsonOf } from './check-spec.ts';
 import { begin, figures, initialStates, progress, toolOutput } from './fake-java.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { commandShapes } from '../../cli/commands/index.ts';
+import { verbs } from '../../cli/commands/index.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 
 describe('mpcal-ts', () => {
@@ -65,7 +65,7 @@ describe('mpcal-ts', () => {
     expect(error).toContain(expected);
   });
 
-  it.each(commandShapes.map(({ usage }) => usage.split(' ')[0] ?? ''))(
+  it.each(verbs.map(({ usage }) => usage.split(' ')[0] ?? ''))(
     'keeps the help of %s within 80 columns',
     async (verb) => {
       const { out } = await runIn(temporaryFolder(), verb, '--help');

@@ -1,0 +1,135 @@
+import type { CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
+import type { Diagnostic } from '../../compiler/index.ts';
+import { printDiagnostics, wantedOf } from '../inputs.ts';
+import { exitCode } from '../terminal.ts';
+import type { ExitCode, Terminal } from '../terminal.ts';
+import { ProgressLine } from './progress.ts';
+import { readSpec } from './spec-files.ts';
+import type { SpecArguments } from './spec-files.ts';
+import { refuseTraceFiles, writeTraceFiles } from './trace-files.ts';
+import type { TraceFiles } from './trace-files.ts';
+import { printWarnings } from './warnings.ts';
+
+/** What all verbs that explore a model are asked. */
+export interface ModelRequest extends SpecArguments, TraceFiles {
+  readonly traceExpr: readonly string[];
+  readonly minimize: boolean;
+  readonly coverage: boolean;
+  readonly statistics: boolean;
+  readonly json: boolean;
+  /** Undefined: in short. */
+  readonly warnings: boolean | undefined;
+}
+
+/** Runs what may find that something the user wrote makes no sense, and tells that. */
+export async function reportingProblems(
+  { json }: Pick<ModelRequest, 'json'>,
+  terminal: Terminal,
+  action: () => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const { SpecProblem } = await import('../../checker/index.ts');
+  try {
+    return await action();
+  } catch (error) {
+    if (!(error instanceof SpecProblem)) throw error;
+    await printProblems(error.diagnostics, json, terminal);
+    return exitCode.inputProblem;
+  }
+}
+
+/** Compiles the spec; undefined if something is wrong with it, which has been told. */
+export async function prepare(request: ModelRequest, terminal: Terminal): Promise<PreparedModel | undefined> {
+  return prepareTexts(await textsOf(request, terminal), request, terminal);
+}
+
+export async function textsOf(request: ModelRequest, terminal: Terminal): Promise<SpecTexts> {
+  await refuseTraceFiles(request, terminal);
+  return readSpec(request, terminal);
+}
+
+export async function prepareTexts(
+  texts: SpecTexts,
+  request: ModelRequest,
+  terminal: Terminal,
+): Promise<PreparedModel | undefined> {
+  const { prepareModel } = await import('../../checker/index.ts');
+  const { value, diagnostics } = prepareModel(texts);
+  if (value === undefined && request.json) {
+    await printProblems(wantedOf(diagnostics, request.warnings !== false), true, terminal);
+    return undefined;
+  }
+  const isError = ({ severity }: Diagnostic): boolean => severity === 'error';
+  await printWarnings(
+    diagnostics.filter((diagnostic) => !isError(diagnostic)),
+    request.warnings,
+    terminal,
+  );
+  await printProblems(diagnostics.filter(isError), false, terminal);
+  return value;
+}
+
+/** Diagnostics for people, or as the one JSON object of a run that came to nothing. */
+export async function printProblems(
+  diagnostics: readonly Diagnostic[],
+  json: boolean,
+  terminal: Terminal,
+): Promise<void> {
+  if (json) {
+    const { diagnosticsToJson } = await import('../../compiler/index.ts');
+    terminal.out(`${JSON.stringify({ diagnostics: diagnosticsToJson(diagnostics) }, undefined, 2)}\n`);
+  } else await printDiagnostics(diagnostics, terminal);
+}
+
+/**
+ * Runs a search that the user may interrupt, with a line that says how far it is. What the spec prints comes before the report, or, if that is to be the
+ * only output (`json`), among the errors.
+ */
+export async function whileInterruptible<T>(
+  { json, warnings }: Pick<ModelRequest, 'json' | 'warnings'>,
+  terminal: Terminal,
+  search: (signal: AbortSignal, progress: ProgressLine) => Promise<T>,
+): Promise<{ readonly checked: T; readonly wasInterrupted: boolean }> {
+  const controller = new AbortController();
+  const progress = new ProgressLine(terminal);
+  const forget = terminal.onInterrupt?.(() => {
+    controller.abort();
+  });
+  const { setOutputHook } = await import('../../runtime/tla/index.ts');
+  setOutputHook((line) => {
+    progress.end();
+    if (json) terminal.error(`${line}\n`);
+    else terminal.out(`${line}\n`);
+  });
+  const { listenToWarnings } = await import('../../checker/index.ts');
+  const stopListening = listenToWarnings((message, at) => {
+    if (warnings === false) return;
+    progress.end();
+    const place = at === undefined ? '' : `${at.file}:${at.line}:${at.column}: `;
+    terminal.error(`${place}warning: ${message}\n`);
+  });
+  try {
+    const checked = await search(controller.signal, progress);
+    return { checked, wasInterrupted: controller.signal.aborted };
+  } finally {
+    forget?.();
+    setOutputHook(undefined);
+    stopListening();
+    progress.end();
+  }
+}
+
+/** Prints a report as asked, then writes its trace: what was found is told also if that fails. */
+export async function printReport(
+  report: CheckReport,
+  request: Pick<ModelRequest, 'json' | 'coverage' | 'statistics' | keyof TraceFiles>,
+  terminal: Terminal,
+): Promise<void> {
+  const { reportToJson } = await import('../../checker/index.ts');
+  if (request.json) terminal.out(`${JSON.stringify(reportToJson(report), undefined, 2)}\n`);
+  else {
+    const { reportText } = await import('./report-text.ts');
+    const { coverage, statistics } = request;
+    terminal.out(await reportText(report, { color: terminal.outColor ?? false, coverage, statistics }));
+  }
+  await writeTraceFiles(report, request, terminal);
+}

@@ -1,0 +1,125 @@
+import { availableParallelism } from 'node:os';
+import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { bytesOf, countOf, workersOf } from '../../checking/amounts.ts';
+import type { ModelArguments } from '../../checking/model-options.ts';
+import { withModelOptions } from '../../checking/model-options.ts';
+import type { Command } from '../../command.ts';
+import { UsageError } from '../../failures.ts';
+import { withExamples } from '../../options.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
+import type { TlcArguments } from './tlc/options.ts';
+import { distributedOf, withTlcOptions } from './tlc/options.ts';
+
+interface CheckArguments extends ModelArguments, TlcArguments {
+  readonly workers: string;
+  readonly 'depth-first': boolean;
+  readonly depth: number | undefined;
+  readonly memory: string | undefined;
+  readonly checkpoint: string | undefined;
+  readonly resume: string | undefined;
+  readonly dump: string | undefined;
+  readonly 'dump-to': string | undefined;
+  readonly replay: string | undefined;
+  readonly 'init-cfg': boolean;
+}
+
+/** `mpcal-ts check SPEC`: explores every state of a spec. */
+export const checkCommand: Command<CheckArguments> = {
+  usage: 'check <spec>',
+  summary: 'Check a spec by exploring every state',
+  options: (yargs: Argv): Argv<CheckArguments> =>
+    withExamples(
+      withTlcOptions(withModelOptions(yargs))
+        .option('workers', {
+          type: 'string',
+          default: '1',
+          requiresArg: true,
+          describe: 'Threads that search: a number, or auto for one per processor; by default 1',
+        })
+        .option('depth', {
+          type: 'number',
+          requiresArg: true,
+          describe: 'Explore no behaviour beyond this many states',
+        })
+        .option('depth-first', {
+          type: 'boolean',
+          default: false,
+          describe: 'Search depth-first; traces are then not the shortest ones',
+        })
+        .option('memory', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Keep waiting states on disk beyond this much memory: 4GB, 500MB',
+        })
+        .option('checkpoint', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Save the search to this file when it is interrupted (Ctrl-C)',
+        })
+        .option('resume', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Resume the search saved in this file',
+        })
+        .group(['workers', 'depth', 'depth-first', 'memory', 'checkpoint', 'resume'], 'How to search:')
+        .option('dump', {
+          choices: ['dot', 'json'],
+          requiresArg: true,
+          describe: 'Write the graph of all states, as dot or json; for small models',
+        })
+        .option('dump-to', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Write that graph to this file; by default <spec>.dot or <spec>.json',
+        })
+        .group(['dump', 'dump-to'], 'Files to write:')
+        .option('replay', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Follow this trace (of --json or --itf): does it still show a violation?',
+        })
+        .option('init-cfg', {
+          type: 'boolean',
+          default: false,
+          describe: 'Write a configuration for you to fill in',
+        })
+        .group(['replay', 'init-cfg'], 'Instead of a search:')
+        .group(
+          ['engine', 'tlc-distributed', 'tlc-host', 'tlc-port', 'tlc-fpsets', 'tlc-wait'],
+          'Search by TLC:',
+        )
+        .epilogue(
+          'Exit codes: 0 no violation, 1 problem in the input, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
+            '75 evaluation error, 130 interrupted.',
+        ),
+      [
+        ['$0 check queue.tla', 'With queue.cfg, if there is one'],
+        ['$0 check queue.tla --const N=3 --inv TypeOK', 'Without a configuration file'],
+        [
+          '$0 check raftkvs.tla -c models/MC.cfg --workers auto',
+          'With another configuration, and all processors',
+        ],
+        ['$0 check queue.tla --json > trace.json', 'Save the result, with the trace of a violation'],
+        ['$0 check queue.tla --replay trace.json', 'Is that violation still there?'],
+      ],
+    ),
+  run,
+};
+
+async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal): Promise<ExitCode> {
+  if (args.dumpTo !== undefined && args.dump === undefined)
+    throw new UsageError('--dump-to says where the graph goes: --dump dot or --dump json writes it');
+  if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
+    throw new UsageError('--replay follows a trace and does nothing else');
+  const { runCheck } = await import('./run-check.ts');
+  return runCheck(
+    {
+      ...args,
+      distributed: distributedOf(args),
+      workers: workersOf(args.workers, availableParallelism()),
+      depth: countOf('--depth', args.depth),
+      memory: args.memory === undefined ? undefined : bytesOf('--memory', args.memory),
+    },
+    terminal,
+  );
+}

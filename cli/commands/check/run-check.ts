@@ -1,0 +1,211 @@
+import { basename, resolve } from 'node:path';
+import type { CheckOptions, Checked, PreparedModel, SpecTexts } from '../../../checker/index.ts';
+import { grouped } from '../../checking/amounts.ts';
+import { exitCodeOf } from '../../checking/exit-codes.ts';
+import {
+  prepareTexts,
+  printReport,
+  reportingProblems,
+  printProblems,
+  textsOf,
+  whileInterruptible,
+} from '../../checking/model-run.ts';
+import type { ModelRequest } from '../../checking/model-run.ts';
+import { newConfigPath, readSpec } from '../../checking/spec-files.ts';
+import { causeOf, InputProblem } from '../../failures.ts';
+import { readText, writeAtomically } from '../../files.ts';
+import { shownPath } from '../../inputs.ts';
+import { exitCode } from '../../terminal.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
+import { readCheckpoint, writeCheckpoint } from './checkpoint-file.ts';
+import { stateMemory } from './memory.ts';
+import type { DistributedRequest } from './tlc/distributed.ts';
+
+export interface CheckRequest extends ModelRequest {
+  readonly workers: number;
+  readonly depthFirst: boolean;
+  readonly depth: number | undefined;
+  /** In bytes. */
+  readonly memory: number | undefined;
+  readonly checkpoint: string | undefined;
+  readonly resume: string | undefined;
+  readonly dump: string | undefined;
+  readonly dumpTo: string | undefined;
+  readonly replay: string | undefined;
+  readonly initCfg: boolean;
+  readonly engine: string;
+  /** Of TLC's distributed mode; undefined: the usual one. */
+  readonly distributed: DistributedRequest | undefined;
+}
+
+/** Does what `check` was asked to do. */
+export async function runCheck(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
+  return reportingProblems(request, terminal, () => checkAsAsked(request, terminal));
+}
+
+async function checkAsAsked(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
+  if (request.initCfg) return writeConfig(request, terminal);
+  const texts = await textsOf(request, terminal);
+  const { startCrew } = await import('../../../checker/index.ts');
+  const crew = mayUseThreads(request) ? startCrew(texts, request.workers) : undefined;
+  try {
+    return await checkTexts(texts, { ...request, crew }, terminal);
+  } finally {
+    await crew?.end();
+  }
+}
+
+/** Whether several threads may search, as far as the command line tells. */
+function mayUseThreads({ engine, replay, depthFirst, dump }: CheckRequest): boolean {
+  return engine === 'own' && replay === undefined && !depthFirst && dump === undefined;
+}
+
+/** A request with the threads that have been started for it. */
+type CrewedRequest = CheckRequest & Pick<CheckOptions, 'crew'>;
+
+async function checkTexts(texts: SpecTexts, request: CrewedRequest, terminal: Terminal): Promise<ExitCode> {
+  const prepared = await prepareTexts(texts, request, terminal);
+  if (prepared === undefined) return exitCode.inputProblem;
+  if (request.replay !== undefined) return followTrace(prepared, request, request.replay, terminal);
+  if (request.engine === 'tlc') {
+    const { checkByTlc } = await import('./tlc/run-tlc.ts');
+    const { report, wasInterrupted } = await checkByTlc(prepared, request, terminal);
+    await printReport(report, request, terminal);
+    return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
+  }
+  const { checked, wasInterrupted } = await search(prepared, request, terminal);
+  await printReport(checked.report, request, terminal);
+  if (request.dump !== undefined) await dumpGraph(prepared, checked, request, request.dump, terminal);
+  return wasInterrupted ? exitCode.interrupted : exitCodeOf(checked.report);
+}
+
+async function search(
+  prepared: PreparedModel,
+  request: CrewedRequest,
+  terminal: Terminal,
+): Promise<{ readonly checked: Checked; readonly wasInterrupted: boolean }> {
+  const {
+    BlockStoreFailure,
+    CheckpointMismatch,
+    DamagedCheckpoint,
+    NotSaveable,
+    OutOfMemory,
+    WorkerFailure,
+    checkModel,
+  } = await import('../../../checker/index.ts');
+  const foreseen = [BlockStoreFailure, CheckpointMismatch, DamagedCheckpoint, NotSaveable, OutOfMemory];
+  const { depth } = request;
+  const memory = await stateMemory(request.memory, request.workers);
+  try {
+    return await whileInterruptible(request, terminal, async (signal, progress) =>
+      checkModel(prepared, {
+        order: request.depthFirst ? 'depth-first' : 'breadth-first',
+        ...(depth === undefined ? {} : { maximumDepth: depth }),
+        ...checkpointOf(request, terminal),
+        workers: request.workers,
+        crew: request.crew,
+        ...memory,
+        traceExpressions: request.traceExpr,
+        minimize: request.minimize,
+        keepGraph: request.dump !== undefined,
+        signal,
+        onProgress: (state) => {
+          progress.show(state);
+        },
+      }),
+    );
+  } catch (error) {
+    const isForeseen = error instanceof WorkerFailure && error.isForeseen;
+    if (isForeseen || foreseen.some((kind) => error instanceof kind))
+      throw new InputProblem(causeOf(error), { cause: error });
+    throw error;
+  }
+}
+
+function checkpointOf(
+  { checkpoint, resume }: CheckRequest,
+  terminal: Terminal,
+): Pick<CheckOptions, 'checkpoint'> {
+  if (checkpoint === undefined && resume === undefined) return {};
+  const pathOf = (name: string): string => resolve(terminal.workingDirectory, name);
+  return {
+    checkpoint: {
+      resumed: resume === undefined ? undefined : readCheckpoint(pathOf(resume)),
+      save:
+        checkpoint === undefined
+          ? undefined
+          : async (pieces) => {
+              await writeCheckpoint(pathOf(checkpoint), pieces);
+              terminal.error(`saved the search: --resume ${checkpoint} goes on with it\n`);
+            },
+    },
+  };
+}
+
+async function dumpGraph(
+  { model }: PreparedModel,
+  { graph }: Checked,
+  request: CheckRequest,
+  format: string,
+  terminal: Terminal,
+): Promise<void> {
+  const { graphToDot, graphToJson, mostDumped } = await import('./graph-dump.ts');
+  if (graph === undefined) return;
+  if (graph.stateCount > mostDumped) {
+    const count = grouped(graph.stateCount);
+    throw new InputProblem(
+      `the graph has ${count} states; no more than ${grouped(mostDumped)} are written: make the model smaller, or bound it by --depth`,
+    );
+  }
+  const name = request.dumpTo ?? `${basename(request.spec).replace(/\.tla$/, '')}.${format}`;
+  const path = resolve(terminal.workingDirectory, name);
+  writeAtomically(path, format === 'dot' ? graphToDot(model, graph) : graphToJson(model, graph));
+  terminal.error(`wrote ${shownPath(path, terminal)}\n`);
+}
+
+async function writeConfig(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
+  const path = newConfigPath(resolve(terminal.workingDirectory, request.spec), request.config, terminal);
+  const texts = await readSpec({ ...request, config: undefined }, terminal);
+  const { initialConfigText, requirementsOf } = await import('../../../checker/index.ts');
+  const { value, diagnostics } = requirementsOf(texts.source, texts.findModule);
+  if (value === undefined) {
+    await printProblems(diagnostics, request.json, terminal);
+    return exitCode.inputProblem;
+  }
+  writeAtomically(path, initialConfigText(value));
+  terminal.out(`wrote ${shownPath(path, terminal)}\n`);
+  return exitCode.ok;
+}
+
+async function followTrace(
+  { model, config }: PreparedModel,
+  request: CheckRequest,
+  file: string,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const [{ TraceFormatError, readTrace, replay, replayReport, traceExpressions }, { agreementsWith }] =
+    await Promise.all([import('../../../checker/index.ts'), import('./tlc/trace.ts')]);
+  const text = readText(resolve(terminal.workingDirectory, file));
+  try {
+    const recorded = readTrace(text);
+    const expressions = traceExpressions(model, config, request.traceExpr);
+    const strict = replay(model, recorded);
+    // Locals of one name have been told apart in another order, so traces written then say the same values of other names.
+    const [, onValues] = agreementsWith(recorded, model.variables);
+    const renamed = strict.kind === 'notABehaviour' ? replay(model, recorded, onValues) : strict;
+    const outcome = renamed.kind === 'notABehaviour' ? strict : renamed;
+    const report = replayReport(model, recorded, outcome, expressions);
+    if (report.kind === 'reproduced') {
+      await printReport(report.report, request, terminal);
+      return exitCodeOf(report.report);
+    }
+    const refuted = { result: 'incomplete', reproduced: false, message: report.message };
+    if (request.json) terminal.out(`${JSON.stringify(refuted, undefined, 2)}\n`);
+    else terminal.out(`${report.message}\n`);
+    return exitCode.ok;
+  } catch (error) {
+    if (error instanceof TraceFormatError)
+      throw new InputProblem(`${file}: ${error.message}`, { cause: error });
+    throw error;
+  }
+}

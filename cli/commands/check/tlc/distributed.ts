@@ -1,0 +1,201 @@
+import { InputProblem } from '../../../failures.ts';
+import type { JavaEnd, Javas } from './java.ts';
+import { readTlcMessages, wordsOf } from './messages.ts';
+import { lacksCompiler, writeOnLoopback } from './on-loopback.ts';
+import { hasBegunToServe } from './output.ts';
+
+/** What TLC's distributed mode was asked to be like. */
+export interface DistributedRequest {
+  /** Workers that are started here; there may be others elsewhere if there is a host. */
+  readonly localWorkers: number;
+  /** The name of this machine by which others reach it; without one all stays on this machine. */
+  readonly host: string | undefined;
+  /** Undefined: TLC's own. */
+  readonly port: number | undefined;
+  /** Sets of fingerprints that are kept elsewhere, for which TLC waits; 0: it keeps them itself. */
+  readonly fingerprintSets: number;
+  /** How long the coordinator may take until workers can join, and to end when none is left. */
+  readonly waitSeconds: number;
+}
+
+interface Run extends DistributedRequest {
+  /** The working directory of the Java processes. */
+  readonly folder: string;
+  /** A class path. */
+  readonly jars: string;
+  /** Threads of each worker that is started here. */
+  readonly threads: number;
+  /** What the coordinator is told of the spec. */
+  readonly specArguments: readonly string[];
+  readonly say: (text: string) => void;
+}
+
+/** TLC's classes take their settings as properties of Java that begin with the class's name. */
+const coordinatorClass = 'tlc2.tool.distributed.TLCServer';
+const workerClass = 'tlc2.tool.distributed.TLCWorker';
+const fingerprintSetClass = 'tlc2.tool.distributed.fp.DistributedFPSet';
+
+/**
+ * Has a coordinator and workers of TLC check a spec; answers how the coordinator ended. All of `javas` are for the caller to stop. Throws InputProblem
+ * if the coordinator does not come up, or no worker is left.
+ */
+export async function runDistributed(javas: Javas, run: Run): Promise<JavaEnd> {
+  if (run.host !== undefined) run.say(forOtherMachines(run, run.host));
+  const launcher = run.host === undefined ? writeOnLoopback(run.folder) : [];
+  const waits = new AbortController();
+  const ready = new Signal();
+  let soFar = '';
+  const coordinator = javas.start(coordinatorArguments(run, launcher), (text) => {
+    if (ready.isGiven) return;
+    soFar += text;
+    if (hasBegunToServe(soFar)) ready.give();
+  });
+  try {
+    return await Promise.race([
+      coordinator.ended.then(able),
+      neverReady(ready, run, waits.signal),
+      noWorkerLeft(startWorkers(javas, run, launcher, waits.signal), run, waits.signal),
+    ]);
+  } finally {
+    waits.abort();
+  }
+}
+
+function coordinatorArguments(run: Run, launcher: readonly string[]): readonly string[] {
+  const { fingerprintSets, jars, specArguments } = run;
+  return [
+    '-XX:+UseParallelGC',
+    `-Djava.rmi.server.hostname=${run.host ?? localHost}`,
+    ...portProperty(run),
+    ...(fingerprintSets === 0 ? [] : [`-D${coordinatorClass}.expectedFPSetCount=${fingerprintSets}`]),
+    '-cp',
+    jars,
+    ...launcher,
+    coordinatorClass,
+    '-tool',
+    ...specArguments,
+  ];
+}
+
+const localHost = '127.0.0.1';
+
+function portProperty({ port }: DistributedRequest): readonly string[] {
+  return port === undefined ? [] : [`-D${coordinatorClass}.port=${port}`];
+}
+
+/** How the workers end, each on its own; a worker waits by itself for the coordinator to come up. */
+function startWorkers(
+  javas: Javas,
+  run: Run,
+  launcher: readonly string[],
+  finished: AbortSignal,
+): readonly Promise<JavaEnd>[] {
+  const host = run.host ?? localHost;
+  return Array.from({ length: run.localWorkers }, async (_, index) => {
+    const worker = javas.start([
+      '-XX:+UseParallelGC',
+      `-Djava.rmi.server.hostname=${host}`,
+      ...portProperty(run),
+      `-D${workerClass}.threadCount=${run.threads}`,
+      '-cp',
+      run.jars,
+      ...launcher,
+      workerClass,
+      host,
+    ]);
+    const end = able(await worker.ended);
+    // The coordinator ends workers when all is done, with code 0; what it was looking at it gives to another if one dies.
+    if (!end.isSuccess && !end.wasStopped && !finished.aborted)
+      run.say(`TLC's worker ${index + 1} ${end.end}\n`);
+    return end;
+  });
+}
+
+/** Throws InputProblem if a Java says that it cannot begin, which workers do with code 0: no other could either. */
+function able(end: JavaEnd): JavaEnd {
+  const { wasStopped } = end;
+  const out = `${end.out}\n${end.errors}`;
+  if (wasStopped) return end;
+  if (lacksCompiler(out))
+    throw new InputProblem(
+      'to listen on this machine only, --tlc-distributed needs a Java that can compile (a JDK); --tlc-host NAME does without, and listens at all addresses',
+    );
+  if (!/Failed to start worker/.test(out)) return end;
+  const cause = /java\.io\.NotSerializableException: \S+/.exec(out)?.[0];
+  throw new InputProblem(
+    cause === undefined
+      ? `TLC's workers cannot begin:\n${wordsOf(readTlcMessages(out))}`
+      : `this TLC cannot run distributed: its workers cannot take over what they need (${cause}). Leave --tlc-distributed out; --workers N searches with N threads`,
+  );
+}
+
+async function neverReady(ready: Signal, { waitSeconds }: Run, finished: AbortSignal): Promise<never> {
+  await Promise.race([ready.given, seconds(waitSeconds, finished)]);
+  if (ready.isGiven) return forever();
+  throw new InputProblem(
+    `TLC's coordinator was not ready for workers after ${waitSeconds} s; --tlc-wait lets it take longer`,
+  );
+}
+
+async function noWorkerLeft(
+  workers: readonly Promise<JavaEnd>[],
+  { host, waitSeconds }: Run,
+  finished: AbortSignal,
+): Promise<never> {
+  const ends = await Promise.all(workers);
+  // Others can join; and where all are stopped the coordinator is, too.
+  if (host !== undefined || ends.some(({ wasStopped }) => wasStopped)) return forever();
+  const failed = ends.findLast(({ isSuccess }) => !isSuccess) ?? ends.at(-1);
+  // Workers that have ended well were told to, by a coordinator that is about to end.
+  if (failed?.isSuccess === true) await seconds(waitSeconds, finished);
+  const words = failed === undefined ? '' : wordsOf(readTlcMessages(`${failed.out}\n${failed.errors}`));
+  throw new InputProblem(`no worker of TLC is left: the last ${failed?.end ?? 'never began'}\n${words}`);
+}
+
+/** What people run elsewhere so that other machines take part. */
+function forOtherMachines(run: Run, host: string): string {
+  const command = (className: string): string =>
+    ['java', '-Djava.rmi.server.hostname=THAT_MACHINE', ...portProperty(run), '-cp', 'tla2tools.jar']
+      .concat(className, host)
+      .join(' ');
+  const { fingerprintSets } = run;
+  const sets =
+    fingerprintSets === 0
+      ? ''
+      : `TLC waits for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints, each begun on another machine by\n  ${command(fingerprintSetClass)}\n`;
+  return (
+    `${sets}Other machines take part with the same tla2tools.jar, where THAT_MACHINE is the name by which this one reaches them:\n` +
+    `  ${command(workerClass)}\n`
+  );
+}
+
+/** Something that happens at most once, and may be waited for. */
+class Signal {
+  readonly given: Promise<void>;
+  isGiven = false;
+  private resolve: () => void = () => undefined;
+
+  constructor() {
+    this.given = new Promise((resolve) => {
+      this.resolve = resolve;
+    });
+  }
+
+  give(): void {
+    this.isGiven = true;
+    this.resolve();
+  }
+}
+
+/** Ends after so many seconds, or never if what it is for has finished. */
+function seconds(count: number, finished: AbortSignal): Promise<void> {
+  if (finished.aborted) return forever();
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, count * 1000);
+    finished.addEventListener('abort', () => void clearTimeout(timer));
+  });
+}
+
+function forever(): Promise<never> {
+  return new Promise(() => undefined);
+}

@@ -1,0 +1,254 @@
+import type { RecordedTrace } from '../../../../checker/index.ts';
+import { TlaParseError, parseTlaValue } from '../../../../runtime/tla/index.ts';
+import type { Value } from '../../../../runtime/tla/index.ts';
+import { readTlcMessages, wordsOf } from './messages.ts';
+import type { TlcMessage } from './messages.ts';
+
+/** The parts of TLC's tool-mode output that reports use. */
+export interface TlcOutput {
+  /** Undefined if it has not come to a verdict. */
+  readonly result: RecordedTrace['result'] | 'ok' | 'assumption' | 'incomplete' | undefined;
+  readonly violated: string | undefined;
+  readonly isLiveness: boolean;
+  /** What was wrong, in TLC's words. */
+  readonly message: string | undefined;
+  /** Why there is no verdict, as far as TLC and Java say it; empty if they say nothing. */
+  readonly failure: string;
+  readonly distinct: number;
+  readonly generated: number;
+  readonly depth: number;
+  /** Different initial states. */
+  readonly initial: number;
+  /** The output of the spec's print statements. */
+  readonly printed: string;
+  /** Of the distributed mode: how many threads of workers took part. */
+  readonly registered: number;
+  /** As TLC printed them, without their numbers. */
+  readonly stateTexts: readonly string[];
+  /** The same as values; undefined if there are none, or if one cannot be read. */
+  readonly trace: RecordedTrace | undefined;
+}
+
+// Of TLC's class EC.
+const code = {
+  general: 1000,
+  outOfMemory: 1001,
+  tooManyInitialStates: 1002,
+  firstState: 2102,
+  assumption: 2104,
+  assumptionFailed: 2105,
+  invariantInitial: 2107,
+  propertyInitial: 2108,
+  invariant: 2110,
+  actionProperty: 2112,
+  deadlock: 2114,
+  temporal: 2116,
+  noInitialState: 2118,
+  backToState: 2122,
+  assertion: 2132,
+  computingInitialStates: 2189,
+  initialStates: 2190,
+  initialStatesUnderConstraint: 2191,
+  success: 2193,
+  depth: 2194,
+  statistics: 2199,
+  progress: 2200,
+  state: 2217,
+  stuttering: 2218,
+  postcondition: 2404,
+  parsingFailed: 3002,
+  coordinatorRuns: 7000,
+  workerRegistered: 7001,
+} as const;
+
+/** Whether this, from a coordinator of the distributed mode, says that workers can join. */
+export function hasBegunToServe(text: string): boolean {
+  const signs = [code.coordinatorRuns, code.workerRegistered, code.progress];
+  return signs.some((number) => text.includes(`@!@!@STARTMSG ${number}:`)) || /server .*is ready/i.test(text);
+}
+
+/** Reads the output of TLC in tool mode, and what Java says besides. */
+export function readTlcOutput(text: string, errors = ''): TlcOutput {
+  const print = readTlcMessages(text);
+  const { messages } = print;
+  const last = (...codes: readonly number[]): string =>
+    messages.findLast((message) => codes.includes(message.code))?.text ?? '';
+  const error = messages.find(({ isError }) => isError);
+  const stateTexts = statesIn(messages, error);
+  // Of a TLC that was stopped, the progress it told last is all there is.
+  const [, generated, distinct] =
+    /([\d,]+) states generated(?: \([^)]*\))?, ([\d,]+) distinct/.exec(
+      last(code.statistics) || last(code.progress),
+    ) ?? [];
+  const depth =
+    /search is ([\d,]+)/.exec(last(code.depth)) ?? /^Progress\(([\d,]+)\)/.exec(last(code.progress));
+  const initial = /([\d,]+) of them distinct|([\d,]+) distinct state/.exec(
+    last(code.initialStates, code.initialStatesUnderConstraint),
+  );
+  const figures = {
+    distinct: count(distinct),
+    generated: count(generated),
+    depth: count(depth?.[1]),
+    initial: count(initial?.[1] ?? initial?.[2]),
+  };
+  const verdict = verdictIn(messages, error, figures);
+  return {
+    ...verdict,
+    // TLC tells no figures if it finds something wrong in an initial state: it has seen that one at least.
+    ...(error !== undefined && stateTexts.length === 1 && figures.generated === 0 ? oneState : figures),
+    failure:
+      verdict.result === undefined ? failureIn(wordsOf({ rest: `${print.rest}\n${errors}` }), error) : '',
+    printed: print.printed,
+    registered: messages.filter((message) => message.code === code.workerRegistered).length,
+    stateTexts,
+    trace: traceOf(verdict, stateTexts, endIn(messages)),
+  };
+}
+
+const oneState = { distinct: 1, generated: 1, depth: 1, initial: 1 };
+
+function count(digits: string | undefined): number {
+  return digits === undefined ? 0 : Number(digits.replaceAll(',', ''));
+}
+
+// --- the verdict ---
+
+type Verdict = Pick<TlcOutput, 'result' | 'violated' | 'isLiveness' | 'message'>;
+
+/** The first error decides the verdict; later ones only describe it. */
+function verdictIn(
+  messages: readonly TlcMessage[],
+  error: TlcMessage | undefined,
+  { distinct, generated }: Pick<TlcOutput, 'distinct' | 'generated'>,
+): Verdict {
+  const none: Verdict = { result: undefined, violated: undefined, isLiveness: false, message: undefined };
+  if (error !== undefined) {
+    const isAboutChecking =
+      [code.assumption, code.assumptionFailed].some((each) => each === error.code) ||
+      messages.some((message) => message.code === code.computingInitialStates);
+    return isAboutChecking ? { ...none, ...verdictOf(error) } : none;
+  }
+  if (!messages.some((message) => message.code === code.success)) return none;
+  if (distinct > 0) return { ...none, result: 'ok' };
+  const reason =
+    generated > 0 ? 'the constraints exclude every initial state' : 'the spec has no initial state';
+  return { ...none, result: 'incomplete', message: `Nothing was checked: ${reason}` };
+}
+
+function verdictOf(error: TlcMessage): Partial<Verdict> {
+  const message = readable(error);
+  const named = (pattern: RegExp): string | undefined => pattern.exec(message)?.[1];
+  switch (error.code) {
+    case code.outOfMemory:
+    case code.tooManyInitialStates:
+      return {};
+    case code.assumption:
+      return { result: 'assumption', message };
+    case code.postcondition:
+      return { result: 'assumption', message, violated: named(/^Postcondition (\S+)/) };
+    case code.noInitialState:
+      return { result: 'incomplete', message: 'Nothing was checked: the spec has no initial state' };
+    case code.invariant:
+    case code.invariantInitial:
+      return { result: 'invariant', message, violated: named(/^Invariant (\S+) is violated/) };
+    case code.actionProperty:
+    case code.propertyInitial:
+      return { result: 'property', message, violated: named(/roperty (\S+) is violated/) };
+    case code.temporal:
+      return {
+        result: 'property',
+        message,
+        isLiveness: true,
+        violated: named(/^Temporal property (\S+) was violated/),
+      };
+    case code.deadlock:
+      return { result: 'deadlock', message };
+    case code.assertion:
+      return { result: 'assert', message };
+    case code.general:
+      return generalVerdict(message);
+    default:
+      return { result: 'error', message };
+  }
+}
+
+/** Exceptions: also what workers of the distributed mode find wrong, in the words that TLC has for it otherwise. */
+function generalVerdict(message: string): Partial<Verdict> {
+  if (/\bOutOfMemoryError\b/.test(message)) return {};
+  if (/first argument of Assert evaluated to FALSE/.test(message)) return { result: 'assert', message };
+  const [, kind, violated] = /\b(Invariant|Action property) (\S+) is violated/.exec(message) ?? [];
+  if (kind !== undefined)
+    return { result: kind === 'Invariant' ? 'invariant' : 'property', message, violated };
+  return { result: /\bDeadlock reached/.test(message) ? 'deadlock' : 'error', message };
+}
+
+/** What an error says without the words that TLC has around every exception, and without the state, which is shown apart. */
+function readable({ text }: TlcMessage): string {
+  return text
+    .replace(/^TLC threw an unexpected exception\.[^]*?The exception was an? \S+\r?\n: /, '')
+    .replace(/( initial state):\s*\n(?:\/\\ )?\w+ = [^]*$/, '$1')
+    .trim();
+}
+
+/** Why TLC has no verdict. */
+function failureIn(words: string, error: TlcMessage | undefined): string {
+  // That parsing has failed the parser has said itself.
+  const own = error === undefined || error.code === code.parsingFailed ? '' : readable(error);
+  return [own, words].filter((part) => part !== '').join('\n');
+}
+
+// --- the trace ---
+
+/** The states of a behaviour, or the one initial state that an error is about. */
+function statesIn(messages: readonly TlcMessage[], error: TlcMessage | undefined): readonly string[] {
+  const states = messages
+    .filter((message) => message.code === code.state)
+    .map(({ text }) => text.replace(/^\d+: /, ''));
+  if (states.length > 0 || error === undefined) return states;
+  const first = messages.find((message) => message.code === code.firstState) ?? error;
+  const [, state] = / initial state:\s*\n((?:\/\\ )?\w+ = [^]*)$/.exec(first.text) ?? [];
+  return state === undefined ? [] : [`<Initial predicate>\n${state.trim()}`];
+}
+
+function endIn(messages: readonly TlcMessage[]): RecordedTrace['end'] {
+  if (messages.some((message) => message.code === code.stuttering)) return { kind: 'stuttering' };
+  const back = messages.find((message) => message.code === code.backToState);
+  const number = /^(\d+):/.exec(back?.text ?? '')?.[1];
+  return number === undefined ? undefined : { kind: 'lasso', backTo: Number(number) - 1, step: undefined };
+}
+
+function traceOf(
+  { result, violated }: Verdict,
+  stateTexts: readonly string[],
+  end: RecordedTrace['end'],
+): RecordedTrace | undefined {
+  if (result === undefined || result === 'ok' || result === 'assumption' || result === 'incomplete')
+    return undefined;
+  if (stateTexts.length === 0) return undefined;
+  const states = stateTexts.map(valuesIn);
+  if (!states.every((values) => values !== undefined)) return undefined;
+  return {
+    result,
+    violated,
+    // TLC names no step that this model knows; whoever follows the trace finds them.
+    states: states.map((values) => ({ step: undefined, values })),
+    end,
+  };
+}
+
+/** `/\ x = 1` and so on, values over several lines included. */
+function valuesIn(text: string): ReadonlyMap<string, Value> | undefined {
+  const body = text.slice(text.indexOf('\n') + 1);
+  const values = new Map<string, Value>();
+  for (const conjunct of body.split(/^(?:\/\\ )?(?=\w+ = )/m)) {
+    const [, name, value] = /^(\w+) = ([^]*)$/.exec(conjunct.trim()) ?? [];
+    if (name === undefined || value === undefined) continue;
+    try {
+      values.set(name, parseTlaValue(value.replace(/\s*\n\s*/g, ' ').trim()));
+    } catch (error) {
+      if (error instanceof TlaParseError) return undefined;
+      throw error;
+    }
+  }
+  return values.size === 0 ? undefined : values;
+}

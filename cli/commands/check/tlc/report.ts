@@ -1,0 +1,113 @@
+import type { CheckReport, PreparedModel, RecordedTrace, ReplayOutcome } from '../../../../checker/index.ts';
+import type { TlcOutput } from './output.ts';
+
+interface ReportRequest {
+  readonly traceExpr: readonly string[];
+  readonly workers: number;
+  readonly seconds: number;
+}
+
+/** TLC's trace is followed on our own model, which knows the labels, places and choices of the source. */
+export async function tlcReport(
+  prepared: PreparedModel,
+  output: TlcOutput,
+  request: ReportRequest,
+): Promise<CheckReport> {
+  const { model, config } = prepared;
+  const followed = output.trace === undefined ? undefined : await follow(prepared, output.trace);
+  const { replayReport, traceExpressions } = await import('../../../../checker/index.ts');
+  const expressions = traceExpressions(model, config, request.traceExpr);
+  const outcome = followed?.outcome;
+  // TLC sees errors that the own engine does not: its numbers end at 2^31. The behaviour is the same.
+  const shown =
+    followed === undefined || outcome === undefined || outcome.kind === 'notABehaviour'
+      ? undefined
+      : replayReport(model, followed.trace, { kind: 'reproduced', path: outcome.path }, expressions);
+  const report = shown?.kind === 'reproduced' ? shown.report : undefined;
+  const { explain } = await import('../../../../checker/explain.ts');
+  const failure = report?.path?.end?.kind === 'failure' ? report.path.end.message : undefined;
+  return {
+    spec: model.name,
+    result: output.result ?? 'incomplete',
+    violated: output.violated ?? report?.violated,
+    isLiveness: output.isLiveness,
+    message: messageOf(output, report?.violated, failure),
+    place: undefined,
+    explanation:
+      report !== undefined && outcome?.kind === 'reproduced' ? explain(prepared, report) : undefined,
+    trace: report?.trace,
+    path: report?.path,
+    distinct: output.distinct,
+    generated: output.generated,
+    depth: output.depth,
+    initial: output.initial,
+    statistics: undefined,
+    walks: undefined,
+    coverage: [],
+    notes: notesOf(output, outcome),
+    seconds: request.seconds,
+    workers: request.workers,
+    seed: undefined,
+  };
+}
+
+interface Followed {
+  readonly trace: RecordedTrace;
+  readonly outcome: ReplayOutcome;
+}
+
+/** The first way of reading a trace in which it shows what TLC says, else the one that comes closest. */
+async function follow({ model }: PreparedModel, trace: RecordedTrace): Promise<Followed | undefined> {
+  const [{ replay }, { agreementsWith }] = await Promise.all([
+    import('../../../../checker/index.ts'),
+    import('./trace.ts'),
+  ]);
+  // TLC does not always name the property, or names a part of it.
+  const properties = model.properties.map(({ name }) => name);
+  const isNamed = trace.result !== 'property' || properties.includes(trace.violated ?? '');
+  const attempts: Followed[] = [];
+  for (const agrees of agreementsWith(trace, model.variables)) {
+    for (const violated of isNamed ? [trace.violated] : properties) {
+      const attempt = { ...trace, violated };
+      const outcome = replay(model, attempt, agrees);
+      if (outcome.kind === 'reproduced') return { trace: attempt, outcome };
+      attempts.push({ trace: attempt, outcome });
+    }
+  }
+  return attempts.find(({ outcome }) => outcome.kind === 'harmless') ?? attempts[0];
+}
+
+/** What was found, in the words of the own engine; of a failure what it says of the source, since TLC speaks of what pcal.trans has written. */
+function messageOf(
+  { result, message, violated }: TlcOutput,
+  shown: string | undefined,
+  failure: string | undefined,
+): string {
+  const name = violated ?? shown;
+  switch (result) {
+    case 'invariant':
+      return name === undefined ? (message ?? '') : `Invariant ${name} is violated`;
+    case 'property':
+      return name === undefined ? (message ?? '') : `Property ${name} is violated`;
+    case 'assert':
+      return failure === undefined ? (message ?? '') : `An assertion failed: ${failure}`;
+    case 'error':
+      return failure === undefined ? (message ?? '') : `The evaluation failed: ${failure}`;
+    case 'deadlock':
+      return 'Deadlock: nothing can happen any more, and not every process is done';
+    case 'assumption':
+      return name === undefined ? (message ?? '') : `Postcondition ${name} is not TRUE`;
+    default:
+      return message ?? 'TLC found nothing wrong';
+  }
+}
+
+function notesOf({ result, stateTexts }: TlcOutput, outcome: ReplayOutcome | undefined): readonly string[] {
+  if (stateTexts.length === 0 || outcome?.kind === 'reproduced') return [];
+  if (outcome?.kind === 'harmless')
+    return result === 'error' || result === 'assert'
+      ? ['The own engine evaluates what fails in TLC']
+      : [`The own engine finds nothing wrong in this behaviour: ${outcome.reason}`];
+  const reason = outcome === undefined ? '' : ` (at state ${outcome.state + 1}, ${outcome.reason})`;
+  return [`TLC's trace could not be followed in the source${reason}; as TLC gave it:`, ...stateTexts];
+}

@@ -1,0 +1,72 @@
+import { availableParallelism } from 'node:os';
+import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { countOf, seedOf, workersOf } from '../../checking/amounts.ts';
+import type { ModelArguments } from '../../checking/model-options.ts';
+import { withModelOptions } from '../../checking/model-options.ts';
+import type { Command } from '../../command.ts';
+import { withExamples } from '../../options.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
+
+interface SimulateArguments extends ModelArguments {
+  readonly num: number;
+  readonly depth: number;
+  readonly seed: number | undefined;
+  readonly workers: string;
+}
+
+/** `mpcal-ts simulate SPEC`: random walks through the states of a spec. */
+export const simulateCommand: Command<SimulateArguments> = {
+  usage: 'simulate <spec>',
+  summary: 'Look for violations of a spec by random walks',
+  options: (yargs: Argv): Argv<SimulateArguments> =>
+    withExamples(
+      withModelOptions(yargs)
+        .option('num', {
+          type: 'number',
+          default: 1000,
+          requiresArg: true,
+          describe: 'Number of walks; by default 1000',
+        })
+        .option('depth', {
+          type: 'number',
+          default: 100,
+          requiresArg: true,
+          describe: 'Number of states after which a walk ends; by default 100',
+        })
+        .option('seed', {
+          type: 'number',
+          requiresArg: true,
+          describe: 'Repeat the walks of this seed; by default a new seed, which is printed',
+        })
+        .option('workers', {
+          type: 'string',
+          default: '1',
+          requiresArg: true,
+          describe: 'Threads that walk: a number, or auto for one per processor; by default 1',
+        })
+        .group(['num', 'depth', 'seed', 'workers'], 'How to search:')
+        .epilogue(
+          'Walks that find no violation prove nothing: the result is then "incomplete", with exit code 0. The other exit codes are those of check.',
+        ),
+      [
+        ['$0 simulate raftkvs.tla -c models/SIM.cfg --depth 400', '1000 walks of up to 400 states'],
+        ['$0 simulate raftkvs.tla -c models/SIM.cfg --seed 42', 'The walks of seed 42 again'],
+        ['$0 simulate queue.tla --minimize --json > trace.json', 'Save a short trace, for check --replay'],
+      ],
+    ),
+  run,
+};
+
+async function run(args: ArgumentsCamelCase<SimulateArguments>, terminal: Terminal): Promise<ExitCode> {
+  const { runSimulate } = await import('./run-simulate.ts');
+  return runSimulate(
+    {
+      ...args,
+      num: countOf('--num', args.num) ?? 1,
+      depth: countOf('--depth', args.depth) ?? 1,
+      seed: seedOf(args.seed),
+      workers: workersOf(args.workers, availableParallelism()),
+    },
+    terminal,
+  );
+}

@@ -1,0 +1,44 @@
+import { exitCodeOf } from '../../checking/exit-codes.ts';
+import type { ModelRequest } from '../../checking/model-run.ts';
+import { prepare, printReport, reportingProblems, whileInterruptible } from '../../checking/model-run.ts';
+import { exitCode } from '../../terminal.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
+
+export interface SimulateRequest extends ModelRequest {
+  readonly num: number;
+  readonly depth: number;
+  /** Undefined: one is made up. */
+  readonly seed: number | undefined;
+  readonly workers: number;
+}
+
+/** Does what `simulate` was asked to do. */
+export async function runSimulate(request: SimulateRequest, terminal: Terminal): Promise<ExitCode> {
+  return reportingProblems(request, terminal, () => simulateAsAsked(request, terminal));
+}
+
+async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Promise<ExitCode> {
+  const prepared = await prepare(request, terminal);
+  if (prepared === undefined) return exitCode.inputProblem;
+  const { simulateModel } = await import('../../../checker/index.ts');
+  const seed = request.seed ?? Math.floor(Math.random() * 2 ** 32);
+  const { checked: report, wasInterrupted } = await whileInterruptible(
+    request,
+    terminal,
+    async (signal, progress) =>
+      simulateModel(prepared, {
+        walks: request.num,
+        depth: request.depth,
+        seed,
+        traceExpressions: request.traceExpr,
+        minimize: request.minimize,
+        signal,
+        workers: request.workers,
+        onProgress: (states) => {
+          progress.showWalks(states);
+        },
+      }),
+  );
+  await printReport(report, request, terminal);
+  return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
+}

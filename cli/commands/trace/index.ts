@@ -1,0 +1,89 @@
+import type { ArgumentsCamelCase } from 'yargs';
+import { countOf, seedOf } from '../../checking/amounts.ts';
+import type { Command } from '../../command.ts';
+import { InputProblem, UsageError } from '../../failures.ts';
+import { printDiagnostics } from '../../inputs.ts';
+import { withoutProtection } from '../../protected-arguments.ts';
+import { exitCode } from '../../terminal.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
+import { optionsOfAction, withTraceOptions } from './options.ts';
+import type { TraceArguments } from './options.ts';
+
+type Arguments = ArgumentsCamelCase<TraceArguments>;
+
+/** `mpcal-ts trace validate | show | harvest` */
+export const traceCommand: Command<TraceArguments> = {
+  usage: 'trace [action] [files..]',
+  summary: 'Validate, draw or collect recorded runs',
+  options: withTraceOptions,
+  run,
+};
+
+async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+  const { action } = args;
+  if (action !== 'validate' && action !== 'show' && action !== 'harvest')
+    throw new UsageError(
+      `trace needs validate, show or harvest${action === undefined ? '' : `, not ${action}`}.`,
+    );
+  for (const option of Object.values(optionsOfAction).flat())
+    if ([args[option] ?? []].flat().length > 0 && !optionsOfAction[action].includes(option))
+      throw new UsageError(`--${option} is not an option of trace ${action}.`);
+  const { LogProblem, SpecProblem } = await import('../../../checker/index.ts');
+  try {
+    return await { validate, show, harvest }[action](args, terminal);
+  } catch (error) {
+    if (error instanceof LogProblem) throw new InputProblem(error.message, { cause: error });
+    if (!(error instanceof SpecProblem)) throw error;
+    await printDiagnostics(error.diagnostics, terminal);
+    return exitCode.inputProblem;
+  }
+}
+
+async function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+  const [spec, ...logs] = args.files;
+  if (spec === undefined || logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
+    throw new UsageError('name the spec, then its logs: mpcal-ts trace validate queue.tla logs/');
+  const { maxUnlogged = 0 } = args;
+  if (!Number.isSafeInteger(maxUnlogged) || maxUnlogged < 0)
+    throw new UsageError('--max-unlogged: expected a whole number from 0 up');
+  const maxAttempts = countOf('--max-attempts', args.maxAttempts);
+  const maxMegabytes = countOf('--max-megabytes', args.maxMegabytes);
+  const { runValidate } = await import('./run-validate.ts');
+  return runValidate({ ...args, spec, logs, inputs: args.input, maxAttempts, maxMegabytes }, terminal);
+}
+
+async function show(
+  { files: logs, output, html, maxMegabytes }: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  if (logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
+    throw new UsageError('show needs logs and no spec: mpcal-ts trace show logs/');
+  if (output !== undefined && html !== undefined)
+    throw new UsageError('-o and --html both name the page. Give one of them.');
+  const { runShow } = await import('./run-show.ts');
+  return runShow(
+    { logs, output: output ?? html ?? 'trace.html', maxMegabytes: countOf('--max-megabytes', maxMegabytes) },
+    terminal,
+  );
+}
+
+async function harvest(
+  { files, runs, seed, timeout = 60, output = 'harvest' }: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  if ((files[0] ?? '') === '')
+    throw new UsageError('harvest needs a command: mpcal-ts trace harvest -- node main.js');
+  if (!(timeout > 0)) throw new UsageError('--timeout: expected a positive number of seconds');
+  const { runHarvest } = await import('./run-harvest.ts');
+  const command = files.map(withoutProtection);
+  return runHarvest(
+    {
+      command,
+      runs: countOf('--runs', runs) ?? 10,
+      firstSeed: seedOf(seed) ?? 1,
+      timeoutSeconds: timeout,
+      output,
+    },
+    terminal,
+  );
+}

@@ -1,0 +1,25 @@
+import type { Diagnostic, GivenConstants } from '../../compiler/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { UsageError } from '../failures.ts';
+import { readText } from '../files.ts';
+import { pathOf, shownPath } from '../inputs.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** The values and replacements of a configuration file; nothing without one. Throws InputProblem if it cannot be read. */
+export async function readConstants(
+  config: string | undefined,
+  spec: string | undefined,
+  terminal: Terminal,
+): Promise<{ readonly constants: GivenConstants<Value>; readonly diagnostics: readonly Diagnostic[] }> {
+  if (config === undefined) return { constants: { values: [], replacements: [] }, diagnostics: [] };
+  if (spec === undefined)
+    throw new UsageError('a configuration gives values to the constants of a spec: name one with -s');
+  const [{ parseConfig }, { Source }] = await Promise.all([
+    import('../../checker/config/index.ts'),
+    import('../../compiler/index.ts'),
+  ]);
+  const path = pathOf(config, terminal);
+  const source = new Source(shownPath(path, terminal), readText(path));
+  const { value: constants, diagnostics } = parseConfig(source);
+  return { constants, diagnostics: diagnostics.filter(({ severity }) => severity === 'error') };
+}
