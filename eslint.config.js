@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import importX from 'eslint-plugin-import-x';
 import tseslint from 'typescript-eslint';
 
@@ -106,6 +107,23 @@ const layerZones = modelLayers.flatMap((layer, index) =>
   })),
 );
 
+/** Shared code imports none of its users, and a system imports no other system. */
+const sharingZones = [
+  {
+    target: ['./cli/checking', './cli/evaluating'],
+    from: './cli/commands',
+    message: 'code that verbs share must not import a verb',
+  },
+  ...readdirSync(new URL('systems', import.meta.url), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => ({
+      target: `./systems/${name}`,
+      from: './systems',
+      except: [...new Set([name, 'shared'])],
+      message: 'move code that systems share to systems/shared',
+    })),
+];
+
 const internalsZone = {
   target: ['./cli', './playground'],
   from: './compiler/internals.ts',
@@ -167,7 +185,10 @@ export default tseslint.config(
       'prefer-const': 'error',
       'import-x/no-default-export': 'error',
       'import-x/no-cycle': ['error', { ignoreExternal: true }],
-      'import-x/no-restricted-paths': ['error', { zones: [...zones.flat(), ...layerZones, internalsZone] }],
+      'import-x/no-restricted-paths': [
+        'error',
+        { zones: [...zones.flat(), ...layerZones, ...sharingZones, internalsZone] },
+      ],
     },
   },
   {

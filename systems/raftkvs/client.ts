@@ -1,15 +1,15 @@
 #!/usr/bin/env node
 import { open } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
-import { runSession } from './client-session.ts';
-import { clientsInWords, loadConfig } from './config.ts';
-import { durationExpectation, parseDuration } from './duration.ts';
+import { durationFlag, idFlag, requiredFlag, FlagError } from '../shared/flags.ts';
+import type { Flag, FlagValues } from '../shared/flags.ts';
+import { exitCodes, runProgram } from '../shared/program.ts';
+import { messageOf } from '../shared/text.ts';
+import { runSession } from './client/session.ts';
+import { clientsInWords, loadConfig } from './config/config.ts';
 import { RaftkvsError } from './errors.ts';
-import { idFlag, parseFlags, requiredFlag, UsageError } from './flags.ts';
-import type { Flag } from './flags.ts';
+import { explain } from './explain.ts';
 import { connect } from './index.ts';
-import { exitCodes, runProgram } from './program.ts';
-import { messageOf } from './text.ts';
 
 const usage = `raftkvs-client reads and writes a replicated key-value store.
 
@@ -38,21 +38,15 @@ const flags: readonly Flag[] = [
   { name: 'config', aliases: ['c'], kind: 'text' },
   { name: 'workload', aliases: ['f'], kind: 'text' },
   { name: 'give-up', aliases: ['giveUp'], kind: 'text' },
-  { name: 'help', aliases: ['h'], kind: 'switch' },
 ];
 
-async function main(argv: readonly string[]): Promise<number> {
-  const values = parseFlags(argv, flags);
-  if (values.isSet('help')) {
-    process.stdout.write(`${usage}\n`);
-    return exitCodes.ok;
-  }
+async function main(values: FlagValues): Promise<number> {
   const id = values.text('client-id') === undefined ? undefined : idFlag(values, 'client-id', '-clientId ID');
   const config = loadConfig(requiredFlag(values, 'config', '-c FILE'));
   if (id !== undefined && !config.clients.has(id)) {
-    throw new UsageError(`-clientId ${id}: the configuration has ${clientsInWords(config)}`);
+    throw new FlagError(`-clientId ${id}: the configuration has ${clientsInWords(config)}`);
   }
-  const giveUp = giveUpFlag(values.text('give-up'));
+  const giveUp = durationFlag(values, 'give-up');
   const workload = values.text('workload');
   const input = workload === undefined ? process.stdin : await openWorkload(workload);
   const clientIds = id === undefined ? [] : [id];
@@ -91,13 +85,6 @@ async function main(argv: readonly string[]): Promise<number> {
   }
 }
 
-function giveUpFlag(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  const milliseconds = parseDuration(text);
-  if (milliseconds !== undefined) return milliseconds;
-  throw new UsageError(`--give-up expects ${durationExpectation}, but got ${JSON.stringify(text)}`);
-}
-
 async function openWorkload(path: string): Promise<NodeJS.ReadableStream> {
   try {
     const file = await open(path);
@@ -109,4 +96,4 @@ async function openWorkload(path: string): Promise<NodeJS.ReadableStream> {
   }
 }
 
-await runProgram('raftkvs-client', usage, () => main(process.argv.slice(2)));
+await runProgram({ name: 'raftkvs-client', usage, flags, explain }, main);

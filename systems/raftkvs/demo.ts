@@ -1,11 +1,12 @@
 import { createInterface } from 'node:readline';
 import { styleText } from 'node:util';
-import { runSession } from './client-session.ts';
+import { exitCodes, runProgram } from '../shared/program.ts';
+import { runSession } from './client/session.ts';
+import { RaftkvsError } from './errors.ts';
+import { explain } from './explain.ts';
 import { connect } from './index.ts';
 import type { RaftkvsClient } from './index.ts';
 import { LocalCluster } from './local-cluster.ts';
-import { exitCodes, runProgram } from './program.ts';
-import { RaftkvsError } from './errors.ts';
 
 /** The tour behind `make run`: three servers, a few puts and gets, a crash of the leader, its return. */
 
@@ -129,4 +130,4 @@ async function converse(store: RaftkvsClient): Promise<void> {
   });
 }
 
-await runProgram('raftkvs-demo', usage, main);
+await runProgram({ name: 'raftkvs-demo', usage, flags: [], explain }, main);

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { tcpTransport } from 'mpcal-ts/runtime';
 import { stringify } from 'yaml';
-import { loadConfig } from './config.ts';
-import type { RaftkvsConfig } from './config.ts';
+import { loadConfig } from './config/config.ts';
+import type { RaftkvsConfig } from './config/config.ts';
 import { RaftkvsError } from './errors.ts';
-import type { ServerStatus } from './status.ts';
+import type { ServerStatus } from './server/status.ts';
 
 export interface LocalClusterOptions {
   readonly numServers: number;

@@ -1,14 +1,15 @@
 #!/usr/bin/env node
-import { parseAddress, addressExpectation } from './address.ts';
-import { startServer } from './bootstrap.ts';
-import type { RunningServer } from './bootstrap.ts';
-import { loadConfig, serversInWords } from './config.ts';
-import { tuneEngine } from './engine-settings.ts';
-import { idFlag, parseFlags, requiredFlag, UsageError } from './flags.ts';
-import type { Flag } from './flags.ts';
-import { makeLogger } from './log.ts';
-import { exitCodes, runProgram } from './program.ts';
-import { serveStatus } from './status.ts';
+import { parseAddress, addressExpectation } from '../shared/address.ts';
+import { idFlag, requiredFlag, FlagError } from '../shared/flags.ts';
+import type { Flag, FlagValues } from '../shared/flags.ts';
+import { makeLogger } from '../shared/log.ts';
+import { exitCodes, runProgram, stopSignal } from '../shared/program.ts';
+import { loadConfig, serversInWords } from './config/config.ts';
+import { explain } from './explain.ts';
+import { startServer } from './server/bootstrap.ts';
+import type { RunningServer } from './server/bootstrap.ts';
+import { tuneEngine } from './server/engine-settings.ts';
+import { serveStatus } from './server/status.ts';
 
 const usage = `raftkvs-server runs one server of a replicated key-value store.
 
@@ -35,23 +36,17 @@ const flags: readonly Flag[] = [
   { name: 'status', aliases: [], kind: 'text' },
   { name: 'trust-data', aliases: [], kind: 'text' },
   { name: 'json', aliases: [], kind: 'switch' },
-  { name: 'help', aliases: ['h'], kind: 'switch' },
 ];
 
-async function main(argv: readonly string[]): Promise<number> {
-  const values = parseFlags(argv, flags);
-  if (values.isSet('help')) {
-    process.stdout.write(`${usage}\n`);
-    return exitCodes.ok;
-  }
+async function main(values: FlagValues): Promise<number> {
   const id = idFlag(values, 'srv-id', '-srvId ID');
   const config = loadConfig(requiredFlag(values, 'config', '-c FILE'));
   if (!config.servers.has(id)) {
-    throw new UsageError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
+    throw new FlagError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
   }
   const statusAddress = values.text('status');
   if (statusAddress !== undefined && parseAddress(statusAddress) === undefined) {
-    throw new UsageError(`--status expects ${addressExpectation}, but got ${JSON.stringify(statusAddress)}`);
+    throw new FlagError(`--status expects ${addressExpectation}, but got ${JSON.stringify(statusAddress)}`);
   }
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
   const server = await startServer(config, id, {
@@ -64,9 +59,7 @@ async function main(argv: readonly string[]): Promise<number> {
 
 /** Runs until a signal comes or the server fails. */
 async function serve(server: RunningServer, statusAddress: string | undefined): Promise<number> {
-  const stopped = new Promise<void>((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
-  });
+  const stopped = stopSignal();
   try {
     const status = statusAddress === undefined ? undefined : await serveStatus(statusAddress, server);
     try {
@@ -80,4 +73,4 @@ async function serve(server: RunningServer, statusAddress: string | undefined): 
   return exitCodes.ok;
 }
 
-await runProgram('raftkvs-server', usage, () => main(process.argv.slice(2)));
+await runProgram({ name: 'raftkvs-server', usage, flags, explain }, main);

@@ -1,5 +1,5 @@
+import { codeOf, messageOf } from '../shared/text.ts';
 import { RaftkvsError } from './errors.ts';
-import { codeOf, messageOf } from './text.ts';
 
 /** Cause and remedy by the code of an error, completing a sentence that begins with what could not be used. */
 const explanations: Readonly<Record<string, string>> = {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { validateRun } from '../../checker/index.ts';
-import { connect } from '../../systems/raftkvs/connect.ts';
-import type { RaftkvsClient } from '../../systems/raftkvs/connect.ts';
+import { connect } from '../../systems/raftkvs/client/connect.ts';
+import type { RaftkvsClient } from '../../systems/raftkvs/client/connect.ts';
 import { LocalCluster } from '../../systems/raftkvs/local-cluster.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { raftkvsAssumptions, recordedSpec } from './raftkvs-spec.ts';

@@ -21,14 +21,14 @@ import {
   withoutKey,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { boundParameters } from '../../../systems/raftkvs/bind-server.ts';
-import { Gauge } from '../../../systems/raftkvs/gauge.ts';
-import { emptySnapshot } from '../../../systems/raftkvs/members.ts';
-import { NodeIds } from '../../../systems/raftkvs/node-ids.ts';
-import { listing } from '../../../systems/raftkvs/portions.ts';
-import { serverParameters } from '../../../systems/raftkvs/server-parameters.ts';
-import { newServerVariables } from '../../../systems/raftkvs/server-variables.ts';
-import type { ServerVariables } from '../../../systems/raftkvs/server-variables.ts';
+import { boundParameters } from '../../../systems/raftkvs/protocol/bind-server.ts';
+import { Gauge } from '../../../systems/shared/gauge.ts';
+import { emptySnapshot } from '../../../systems/raftkvs/protocol/members.ts';
+import { NodeIds } from '../../../systems/raftkvs/protocol/node-ids.ts';
+import { listing } from '../../../systems/raftkvs/protocol/portions.ts';
+import { serverParameters } from '../../../systems/raftkvs/server/parameters.ts';
+import { newServerVariables } from '../../../systems/raftkvs/protocol/server-variables.ts';
+import type { ServerVariables } from '../../../systems/raftkvs/protocol/server-variables.ts';
 import type { Random } from '../../seeded-random.ts';
 import { RandomChooser, RandomScheduler } from '../simulated-kernel.ts';
 import type { VirtualClock } from '../simulated-kernel.ts';

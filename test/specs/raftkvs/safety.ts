@@ -7,7 +7,7 @@ import {
   sameValue,
 } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { emptySnapshot, votersOf } from '../../../systems/raftkvs/members.ts';
+import { emptySnapshot, votersOf } from '../../../systems/raftkvs/protocol/members.ts';
 import type { Server } from './cluster.ts';
 import { dataOf } from './reference-store.ts';
 import { LogView } from './log-view.ts';

@@ -1,6 +1,6 @@
 import { emptySet, interval, makeRecordFromObject } from '../../../runtime/tla/index.ts';
-import { Gauge } from '../../../systems/raftkvs/gauge.ts';
-import { serversOf, votersOf } from '../../../systems/raftkvs/members.ts';
+import { Gauge } from '../../../systems/shared/gauge.ts';
+import { serversOf, votersOf } from '../../../systems/raftkvs/protocol/members.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { below } from '../random.ts';
 import type { Random } from '../../seeded-random.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseClientLine, quoteWord } from '../../../systems/raftkvs/client-lines.ts';
+import { parseClientLine, quoteWord } from '../../../systems/raftkvs/client/lines.ts';
 
 describe('a line of the client', () => {
   it.each([

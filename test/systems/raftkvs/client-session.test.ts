@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { runSession } from '../../../systems/raftkvs/client-session.ts';
-import { MapStore } from './map-store.ts';
+import { runSession } from '../../../systems/raftkvs/client/session.ts';
 import type {
   KeyValueStore,
   SessionOptions,
   SessionSummary,
-} from '../../../systems/raftkvs/client-session.ts';
+} from '../../../systems/raftkvs/client/session.ts';
+import { MapStore } from './map-store.ts';
 
 async function* linesOf(text: string): AsyncGenerator<string> {
   yield* text.split('\n');

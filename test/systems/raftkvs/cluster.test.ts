@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { RaftkvsClient } from '../../../systems/raftkvs/connect.ts';
+import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import { TestCluster, until } from './cluster.ts';
 
 let cluster: TestCluster | undefined;
@@ -126,7 +126,7 @@ describe('a cluster', () => {
     await store.put('key', '1');
     await running.stopServer(1);
     await running.stopServer(2);
-    const impatient = await import('../../../systems/raftkvs/connect.ts');
+    const impatient = await import('../../../systems/raftkvs/client/connect.ts');
     await store.close();
     const other = await impatient.connect(running.config, { requestTimeoutMilliseconds: 300 });
     await expect(other.get('key')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });

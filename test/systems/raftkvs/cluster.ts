@@ -1,16 +1,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Interpose } from '../../../systems/raftkvs/bind-server.ts';
-import { startServer } from '../../../systems/raftkvs/bootstrap.ts';
-import type { RunningServer, ServerOptions } from '../../../systems/raftkvs/bootstrap.ts';
-import { parseConfig } from '../../../systems/raftkvs/config.ts';
-import type { RaftkvsConfig } from '../../../systems/raftkvs/config.ts';
-import { connect } from '../../../systems/raftkvs/connect.ts';
-import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/connect.ts';
+import { connect } from '../../../systems/raftkvs/client/connect.ts';
+import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
+import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
+import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
-import { silentLogger } from '../../../systems/raftkvs/log.ts';
-import type { ServerStatus } from '../../../systems/raftkvs/status.ts';
+import type { Interpose } from '../../../systems/raftkvs/protocol/bind-server.ts';
+import { startServer } from '../../../systems/raftkvs/server/bootstrap.ts';
+import type { RunningServer, ServerOptions } from '../../../systems/raftkvs/server/bootstrap.ts';
+import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
+import { silentLogger } from '../../../systems/shared/log.ts';
 
 export interface TestClusterOptions {
   readonly servers: number;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { RaftkvsClient } from '../../../systems/raftkvs/connect.ts';
+import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster } from './cluster.ts';
 import { ask, isLinearizable } from './linearizability.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makeRecordFromObject, makeTuple, makeTupleFrom } from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
-import { CompactionPolicy } from '../../../systems/raftkvs/compaction-policy.ts';
+import { CompactionPolicy } from '../../../systems/raftkvs/server/compaction-policy.ts';
 import { VirtualClock } from '../../specs/simulated-kernel.ts';
 
 class Policy extends CompactionPolicy {

@@ -2,7 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { ConfigError, loadConfig, parseConfig } from '../../../systems/raftkvs/config.ts';
+import { ConfigError, loadConfig, parseConfig } from '../../../systems/raftkvs/config/config.ts';
 import { temporaryFolder } from '../../cli/harness.ts';
 
 const sound = `numServers: 2

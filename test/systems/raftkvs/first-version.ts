@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import * as rt from '../../../runtime/index.ts';
-import { boundParameters } from '../../../systems/raftkvs/bind-server.ts';
-import { logConcat, logPop } from '../../../systems/raftkvs/constants.ts';
 import * as first from '../../../systems/raftkvs/index.ts';
+import { boundParameters } from '../../../systems/raftkvs/protocol/bind-server.ts';
+import { logConcat, logPop } from '../../../systems/raftkvs/protocol/constants.ts';
 
 /** Any of these in a message makes a server of the first version refuse it. */
 const laterWords = /mcluster|mtype \|-> "(?!rv|ap|ri|cpq|cgq)| type \|-> "(?!put|get)|session \|-> -/;

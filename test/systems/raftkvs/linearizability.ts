@@ -1,4 +1,4 @@
-import type { KeyValueStore } from '../../../systems/raftkvs/client-session.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
 
 /** A request as its user saw it. */
 export interface Operation {

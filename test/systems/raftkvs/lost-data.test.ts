@@ -2,7 +2,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { openLevelStorage } from '../../../runtime/index.ts';
-import { silentLogger } from '../../../systems/raftkvs/log.ts';
+import { silentLogger } from '../../../systems/shared/log.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 
 async function started({ onTestFinished }: TestContext, running = [1, 2, 3]): Promise<TestCluster> {

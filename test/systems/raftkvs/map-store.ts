@@ -1,4 +1,4 @@
-import type { KeyValueStore } from '../../../systems/raftkvs/client-session.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
 
 /** A store in the memory of one process: what a cluster should answer. Keys are taken to have no characters above U+FFFF. */
 export class MapStore implements KeyValueStore {

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import type { ServerAddresses } from '../../../systems/raftkvs/config.ts';
+import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { decodeValue, encodeValue, parseTlaValue } from '../../../runtime/tla/index.ts';
-import { parseConfig } from '../../../systems/raftkvs/config.ts';
-import { clientMessageCheck, serverMessageCheck } from '../../../systems/raftkvs/messages.ts';
-import { requestLimitBytes } from '../../../systems/raftkvs/requests.ts';
+import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
+import { clientMessageCheck, serverMessageCheck } from '../../../systems/raftkvs/protocol/messages.ts';
+import { requestLimitBytes } from '../../../systems/raftkvs/protocol/requests.ts';
 
 const config = parseConfig(
   `numServers: 2

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { connect } from '../../../systems/raftkvs/connect.ts';
+import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import { freePorts, LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
 import { programArguments, runProgram } from './run-program.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Environment } from '../../../runtime/kernel/index.ts';
-import { RequestPool } from '../../../systems/raftkvs/request-pool.ts';
-import type { Lane } from '../../../systems/raftkvs/request-pool.ts';
+import { RequestPool } from '../../../systems/raftkvs/client/request-pool.ts';
+import type { Lane } from '../../../systems/raftkvs/client/request-pool.ts';
 
 /** A lane that answers when told to. */
 class ManualLane implements Lane<string, string> {

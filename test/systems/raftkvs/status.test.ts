@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import { newServerMetrics } from '../../../systems/raftkvs/metrics.ts';
-import { serveStatus } from '../../../systems/raftkvs/status.ts';
-import type { Observable, ServerStatus, StatusServer } from '../../../systems/raftkvs/status.ts';
-import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
 import { startHub, nodeEnvironment } from '../../../runtime/index.ts';
+import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
+import { newServerMetrics } from '../../../systems/raftkvs/server/metrics.ts';
+import { serveStatus } from '../../../systems/raftkvs/server/status.ts';
+import type { Observable, ServerStatus, StatusServer } from '../../../systems/raftkvs/server/status.ts';
 
 const status: ServerStatus = {
   id: 2,

@@ -1,0 +1,140 @@
+import {
+  ensureArchetypeRefParam,
+  mailboxLength,
+  newInputChannel,
+  newMPCalContext,
+  newOutputChannel,
+  withScheduler,
+} from 'mpcal-ts/runtime';
+import type {
+  Environment,
+  Mailboxes,
+  MPCalContext,
+  MPCalContextConfig,
+  Resource,
+  Scheduler,
+  Value,
+} from 'mpcal-ts/runtime';
+import { AClient } from '../../../generated/raftkvs/raftkvs.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { RaftkvsError } from '../errors.ts';
+import type { Interpose } from '../protocol/bind-server.ts';
+import { decodeAnswer, encodeRequest } from '../protocol/requests.ts';
+import type { Answer, Request } from '../protocol/requests.ts';
+import type { Start } from '../protocol/sessions.ts';
+import type { Lane } from './request-pool.ts';
+import { RequestTimer } from './request-timer.ts';
+import type { Backlog } from './request-timer.ts';
+
+/** Who a client of the cluster is. */
+export interface ClientIdentity {
+  /** Its node id. */
+  readonly node: number;
+  readonly start: Start;
+}
+
+/** What the clients of one process share. */
+export interface ClientResources {
+  readonly config: RaftkvsConfig;
+  /** Has the client's mailbox. */
+  readonly net: Mailboxes;
+  readonly failureDetector: Resource;
+  readonly versions: Resource;
+  readonly constants: MPCalContextConfig;
+  readonly backlog: Backlog;
+  readonly environment: Environment;
+  readonly scheduler: Scheduler;
+  readonly interpose?: Interpose | undefined;
+}
+
+interface Pending {
+  readonly request: Request;
+  readonly resolve: (answer: Answer) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** One client of the cluster: an `AClient` with its channels. */
+export class ClientLane implements Lane<Request, Answer> {
+  private readonly context: MPCalContext;
+  private readonly identity: ClientIdentity;
+  private readonly backlog: Backlog;
+  private readonly requests = newInputChannel({ capacity: 1 });
+  private readonly timer: RequestTimer;
+  private resetsBefore = 0;
+  private pending: Pending | undefined = undefined;
+  private broken: RaftkvsError | undefined = undefined;
+
+  constructor(identity: ClientIdentity, resources: ClientResources) {
+    const { config, net, failureDetector, versions, constants, backlog, environment, scheduler } = resources;
+    const { interpose = (_name, resource) => resource } = resources;
+    const bind = (name: string, resource: Resource): MPCalContextConfig =>
+      ensureArchetypeRefParam(name, interpose(name, resource));
+    this.identity = identity;
+    this.backlog = backlog;
+    this.timer = new RequestTimer(config.clientRequestTimeout, backlog, environment);
+    this.context = newMPCalContext(
+      identity.node,
+      AClient,
+      constants,
+      withScheduler(scheduler),
+      bind('net', net),
+      bind('netLen', mailboxLength(net)),
+      bind('fd', failureDetector),
+      bind('versions', versions),
+      bind('reqCh', this.requests),
+      bind('respCh', newOutputChannel({ consumer: (value) => this.answer(value) })),
+      bind('timeout', this.timer),
+    );
+  }
+
+  /** Runs the client until it is stopped; `onFailure` is called if it cannot go on. */
+  start(onFailure: (error: RaftkvsError) => void): void {
+    this.context.run().catch((cause: unknown) => {
+      this.broken = new RaftkvsError('RAFTKVS_FAILED', 'a client failed', { cause });
+      this.pending?.reject(this.broken);
+      onFailure(this.broken);
+    });
+  }
+
+  send(request: Request): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      if (this.broken === undefined) this.ask({ request, resolve, reject });
+      else reject(this.broken);
+    });
+  }
+
+  async stop(): Promise<void> {
+    await this.context.stop();
+    // A running timer would keep the process alive.
+    await this.timer.close();
+  }
+
+  private ask(pending: Pending): void {
+    this.pending = pending;
+    this.resetsBefore = this.timer.resets;
+    this.backlog.bytes += sizeOf(pending.request);
+    this.requests.push(encodeRequest(this.identity.start, pending.request));
+  }
+
+  private answer(value: Value): void {
+    const pending = this.pending;
+    this.pending = undefined;
+    if (pending === undefined) return;
+    this.backlog.bytes -= sizeOf(pending.request);
+    const answer = decodeAnswer(value);
+    if (answer.isEnded && this.hasNoEffect()) this.ask(pending);
+    else pending.resolve(answer);
+  }
+
+  /**
+   * Whether a request whose session had been ended has not taken effect. One that was sent once has not: the cluster found its only entry in the log
+   * behind the end of the session.
+   */
+  private hasNoEffect(): boolean {
+    return this.timer.resets === this.resetsBefore + 1;
+  }
+}
+
+function sizeOf(request: Request): number {
+  return request.key.length + ('value' in request ? request.value.length : 0);
+}

@@ -1,0 +1,130 @@
+import { asFunction, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
+import type { RaftkvsConfig } from '../config/config.ts';
+import type { RaftkvsError } from '../errors.ts';
+import { AddressBook } from '../protocol/address-book.ts';
+import type { Interpose } from '../protocol/bind-server.ts';
+import { clusterConstants } from '../protocol/constants.ts';
+import { clientMessageCheck } from '../protocol/messages.ts';
+import { PeerVersions } from '../protocol/peer-versions.ts';
+import { frameLimitBytes } from '../protocol/requests.ts';
+import { ServerDetectors } from '../protocol/server-detectors.ts';
+import { guestStart } from '../protocol/sessions.ts';
+import { startFailure } from '../start-failure.ts';
+import { ClientLane } from './bind-client.ts';
+import type { ClientIdentity } from './bind-client.ts';
+
+export interface ClientLanesOptions {
+  readonly environment: Environment;
+  readonly interpose?: Interpose | undefined;
+  /** Called if a client cannot go on. */
+  readonly onFailure: (error: RaftkvsError) => void;
+}
+
+/** The clients of one process, with their place in the network. */
+export class ClientLanes {
+  readonly versions: PeerVersions;
+  private readonly config: RaftkvsConfig;
+  private readonly options: ClientLanesOptions;
+  private readonly hub: Hub;
+  private readonly addresses: AddressBook;
+  private readonly failureDetector: ServerDetectors;
+  private readonly backlog = { bytes: 0 };
+  private readonly scheduler: Scheduler;
+  private readonly isMessage: (message: Value) => boolean;
+  private readonly lanes: ClientLane[] = [];
+  private readonly nets: Mailboxes[] = [];
+
+  private constructor(config: RaftkvsConfig, hub: Hub, options: ClientLanesOptions) {
+    const { environment } = options;
+    this.config = config;
+    this.options = options;
+    this.hub = hub;
+    this.scheduler = new Scheduler(environment);
+    this.isMessage = clientMessageCheck(config);
+    this.addresses = new AddressBook(config, (server) => {
+      for (const net of this.nets) net.readdress(server);
+      this.failureDetector.readdress(server);
+    });
+    this.failureDetector = new ServerDetectors(config, this.addresses, environment);
+    this.versions = new PeerVersions(this.newMailboxes([]), config.numServers, environment.clock);
+  }
+
+  /** Rejects with RAFTKVS_CANNOT_START if `listen` names an address that cannot be used; without it, no port is opened. */
+  static async open(
+    config: RaftkvsConfig,
+    listen: { readonly address: string; readonly owner: string } | undefined,
+    options: ClientLanesOptions,
+  ): Promise<ClientLanes> {
+    const { environment } = options;
+    const place = listen === undefined ? {} : { listenAddress: listen.address };
+    const hub = await startHub({ ...place, environment, frameLimitBytes }).catch((error: unknown) => {
+      throw startFailure(error, `the address ${listen?.address} of ${listen?.owner}`);
+    });
+    return new ClientLanes(config, hub, options);
+  }
+
+  get length(): number {
+    return this.lanes.length;
+  }
+
+  /** Starts clients, which take requests from now on. */
+  start(identities: readonly ClientIdentity[]): readonly ClientLane[] {
+    const { config, failureDetector, scheduler, versions, backlog } = this;
+    const { environment, interpose, onFailure } = this.options;
+    const net = this.newMailboxes(identities.map(({ node }) => node));
+    const constants = clusterConstants(config, this.addresses.addedServers);
+    const resources = {
+      config,
+      net,
+      failureDetector,
+      versions,
+      constants,
+      backlog,
+      environment,
+      scheduler,
+      interpose,
+    };
+    const lanes = identities.map((identity) => new ClientLane(identity, resources));
+    for (const lane of lanes) lane.start(onFailure);
+    this.lanes.push(...lanes);
+    return lanes;
+  }
+
+  /** Starts a client that no configuration names. */
+  startGuest(): ClientLane {
+    const node = lowestGuest + Math.floor(this.options.environment.random() * guestCount);
+    return this.start([{ node, start: guestStart }])[0] as ClientLane;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.lanes.map((lane) => lane.stop()));
+    await this.versions.close();
+    await Promise.all([...this.nets.map((net) => net.close()), this.failureDetector.close()]);
+    await this.hub.close();
+  }
+
+  private newMailboxes(local: readonly number[]): Mailboxes {
+    const isAcceptable = (message: Value): boolean => this.admit(message);
+    const net = newRelaxedMailboxes({
+      ...this.addresses.mailboxesOptions,
+      hub: this.hub,
+      local,
+      isAcceptable,
+    });
+    this.nets.push(net);
+    return net;
+  }
+
+  /** Checks a message, and notes the addresses of servers if it has any. */
+  private admit(message: Value): boolean {
+    if (!this.isMessage(message)) return false;
+    const servers = asFunction(message).get('mservers');
+    if (servers !== undefined) this.addresses.learn(servers);
+    return true;
+  }
+}
+
+/** The node ids of guests are drawn from these: far above those of any configuration, and so many that no two are the same. */
+const lowestGuest = 2 ** 40;
+const guestCount = Number.MAX_SAFE_INTEGER - lowestGuest;

@@ -1,0 +1,34 @@
+import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
+import { serverAddressesText } from '../config/server-addresses.ts';
+import { RaftkvsError } from '../errors.ts';
+import { removedServer } from '../protocol/requests.ts';
+import type { Answer, Request } from '../protocol/requests.ts';
+
+/** Cause and remedy, by the word that `Refusal` of the specification gives. */
+const refusals: Readonly<Record<string, string>> = {
+  id: 'ids go up to six times numServers; use the id of a removed server',
+  member: 'it is a member already; to replace it, start it with an empty data directory',
+  stranger: 'it is no member; /status of a server lists the members',
+  quorum: 'no majority of the remaining voters would be running; start or remove the failed servers first',
+};
+
+/** Adds a server, or removes it if there are no addresses. Rejects with RAFTKVS_BAD_REQUEST if the cluster refuses. */
+export async function changeServer(
+  config: RaftkvsConfig,
+  server: number,
+  addresses: ServerAddresses | undefined,
+  ask: (request: Request) => Promise<Answer>,
+): Promise<void> {
+  const value = addresses === undefined ? removedServer : serverAddressesText(addresses);
+  const refused = (reason: string): RaftkvsError =>
+    new RaftkvsError(
+      'RAFTKVS_BAD_REQUEST',
+      `server ${server} was not ${addresses === undefined ? 'removed' : 'added'}: ${reason}`,
+    );
+  const listed = config.servers.get(server)?.mailboxAddr;
+  if (addresses !== undefined && listed !== undefined && listed !== addresses.mailboxAddr) {
+    throw refused(`the configuration has it at ${listed}; use that address, or another id`);
+  }
+  const answer = await ask({ type: 'server', key: '', server, value });
+  if (!answer.ok) throw refused(refusals[answer.value] ?? 'the cluster was changing; try again');
+}

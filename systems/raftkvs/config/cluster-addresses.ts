@@ -1,0 +1,38 @@
+import { addressExpectation, parseAddress } from '../../shared/address.ts';
+import { showValue } from '../../shared/text.ts';
+import { RaftkvsError } from '../errors.ts';
+import type { RaftkvsConfig } from './config.ts';
+import { configSchema } from './schema.ts';
+
+/** Where a client finds the servers, if it has no configuration file. */
+export interface ClusterAddresses {
+  /** In the order of the servers' ids, from 1: `mailboxAddr`, or both addresses. With `monitorAddr`, a client notices sooner that a server is gone. */
+  readonly servers: readonly (string | { readonly mailboxAddr: string; readonly monitorAddr?: string })[];
+}
+
+/** Suits servers at any distance. */
+const settings = {
+  fd: { pullInterval: '500ms', timeout: '1s' },
+  mailboxes: { dialTimeout: '2s', writeTimeout: '5s' },
+};
+
+/** What a client needs of a configuration; servers without monitor have an empty `monitorAddr`. Throws RAFTKVS_CANNOT_START for bad addresses. */
+export function configOfAddresses({ servers }: ClusterAddresses): RaftkvsConfig {
+  if (servers.length === 0) throw new RaftkvsError('RAFTKVS_CANNOT_START', 'servers must name at least one');
+  const addresses = servers.map((entry, index) => {
+    const { mailboxAddr, monitorAddr } =
+      typeof entry === 'string' ? { mailboxAddr: entry, monitorAddr: undefined } : entry;
+    checkAddress(`the address of server ${index + 1}`, mailboxAddr);
+    if (monitorAddr !== undefined) checkAddress(`monitorAddr of server ${index + 1}`, monitorAddr);
+    return [index + 1, { mailboxAddr, monitorAddr: monitorAddr ?? '' }] as const;
+  });
+  const byDefault = configSchema.parse({ numServers: servers.length, servers: {}, ...settings });
+  return { ...byDefault, servers: new Map(addresses), clients: new Map() };
+}
+
+/** Throws RAFTKVS_CANNOT_START unless `text` is an address. */
+function checkAddress(subject: string, text: unknown): void {
+  if (typeof text === 'string' && parseAddress(text) !== undefined) return;
+  const message = `${subject} expects ${addressExpectation}, but got ${showValue(text)}`;
+  throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
+}

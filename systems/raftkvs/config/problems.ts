@@ -1,0 +1,135 @@
+import { isMap, isNode, isPair, isScalar, LineCounter, parseDocument, visit } from 'yaml';
+import type { Document, Node, Pair } from 'yaml';
+import { messageOf, showValue } from '../../shared/text.ts';
+
+/** One thing wrong with a configuration file. */
+export interface ConfigProblem {
+  /** Path of the key, such as `servers.2.mailboxAddr`; empty for the file as a whole. */
+  readonly key: string;
+  /** What the file has there; undefined when the key is missing. */
+  readonly value: unknown;
+  /** What was expected, completing "expected ...". */
+  readonly expected: string;
+  /** A way out, where there is one to suggest. */
+  readonly hint?: string;
+  /** Place in the file, both from 1. */
+  readonly line: number;
+  readonly column: number;
+}
+
+/** A configuration that cannot be used; names everything that is wrong with it. */
+export class ConfigError extends Error {
+  readonly code = 'RAFTKVS_CONFIG';
+  readonly problems: readonly ConfigProblem[];
+
+  constructor(fileName: string, problems: readonly ConfigProblem[], options?: ErrorOptions) {
+    super(problems.map((problem) => describe(fileName, problem)).join('\n'), options);
+    this.name = 'ConfigError';
+    this.problems = problems;
+  }
+}
+
+function describe(fileName: string, { key, value, expected, hint, line, column }: ConfigProblem): string {
+  const subject = key === '' ? '' : `${key}: `;
+  const found = value === undefined ? 'but it is missing' : `but found ${showValue(value)}`;
+  return `${fileName}:${line}:${column}: ${subject}expected ${expected}, ${found}${hint === undefined ? '' : ` (${hint})`}`;
+}
+
+/** A parsed file that knows where its keys stand. */
+export interface ConfigText {
+  /** The file's content as plain data; undefined when it is no YAML, and then `problems` says why. */
+  readonly content: unknown;
+  readonly problems: readonly ConfigProblem[];
+  /** Place of the key at `path`, or of the innermost enclosing key that exists. */
+  position(path: readonly PropertyKey[]): { readonly line: number; readonly column: number };
+}
+
+/** Reads YAML, keeping positions. Ids may be written as numbers: paths compare keys as text. */
+export function readConfigText(text: string): ConfigText {
+  const lines = new LineCounter();
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    strict: true,
+    uniqueKeys: true,
+    prettyErrors: false,
+    // Or keys that are lists are warned of on standard error, beside what is said of them here.
+    logLevel: 'error',
+  });
+  const place = (offset: number): { line: number; column: number } => {
+    const { line, col } = lines.linePos(offset);
+    return { line: Math.max(1, line), column: Math.max(1, col) };
+  };
+  const problemAt = (offset: number, reason: string): ConfigProblem => {
+    const { line, column } = place(offset);
+    return { key: '', value: lineAt(text, line), expected: `well-formed YAML: ${reason}`, line, column };
+  };
+  // A tag that means nothing here would change the value in silence.
+  const faults = [...document.errors, ...document.warnings].map(({ code, pos, message }) =>
+    problemAt(pos[0], code === 'MULTIPLE_DOCS' ? 'only one document' : message),
+  );
+  const aliases = faults.length > 0 ? [] : aliasesOf(document);
+  const problems = [
+    ...faults,
+    ...aliases.flatMap(({ offset, fault }) => (fault === undefined ? [] : [problemAt(offset, fault)])),
+  ];
+  let content: unknown;
+  if (problems.length === 0) {
+    try {
+      content = document.toJS();
+    } catch (error) {
+      // Aliases of aliases stand for more than memory can hold.
+      problems.push(problemAt(aliases[0]?.offset ?? 0, messageOf(error)));
+    }
+  }
+  return { content, problems, position: (path) => place(offsetOf(document, path)) };
+}
+
+interface AliasUse {
+  readonly offset: number;
+  /** Why it stands for nothing; undefined if it does. */
+  readonly fault: string | undefined;
+}
+
+function aliasesOf(document: Document): readonly AliasUse[] {
+  const uses: AliasUse[] = [];
+  visit(document, {
+    Alias: (_, alias, path) => {
+      const target = alias.resolve(document);
+      const fault =
+        target === undefined
+          ? `the alias *${alias.source} has no anchor &${alias.source} before it`
+          : path.includes(target)
+            ? `the alias *${alias.source} is inside of what it stands for`
+            : undefined;
+      uses.push({ offset: alias.range?.[0] ?? 0, fault });
+    },
+  });
+  return uses;
+}
+
+function lineAt(text: string, line: number): string {
+  return text.split('\n')[line - 1]?.trim() ?? '';
+}
+
+function offsetOf(document: Document, path: readonly PropertyKey[]): number {
+  let node: unknown = document.contents;
+  let offset = 0;
+  for (const key of path) {
+    if (!isMap(node)) break;
+    const pair: Pair<unknown, unknown> | undefined = node.items.find(
+      (item) => isPair(item) && keyText(item.key) === String(key),
+    );
+    if (pair === undefined) break;
+    offset = startOf(pair.key) ?? offset;
+    node = pair.value;
+  }
+  return offset;
+}
+
+function keyText(key: unknown): string {
+  return isScalar(key) ? String(key.value) : String(key);
+}
+
+function startOf(key: unknown): number | undefined {
+  return isNode(key) ? (key as Node).range?.[0] : undefined;
+}

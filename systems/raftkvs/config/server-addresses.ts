@@ -1,0 +1,21 @@
+import { addressExpectation, parseAddress } from '../../shared/address.ts';
+import { RaftkvsError } from '../errors.ts';
+import type { ServerAddresses } from './config.ts';
+
+/** The addresses of a server as the members of a cluster have them: one text, both addresses with a space between them. */
+export function serverAddressesText({ mailboxAddr, monitorAddr }: ServerAddresses): string {
+  for (const address of [mailboxAddr, monitorAddr]) {
+    if (typeof address !== 'string' || parseAddress(address) === undefined) {
+      const message = `a server has ${addressExpectation}, but not ${JSON.stringify(address)}`;
+      throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
+    }
+  }
+  return `${mailboxAddr} ${monitorAddr}`;
+}
+
+/** Reads what `serverAddressesText` wrote; undefined for any other text. */
+export function readServerAddresses(text: string): ServerAddresses | undefined {
+  const [mailboxAddr = '', monitorAddr = '', ...rest] = text.split(' ');
+  const areAddresses = [mailboxAddr, monitorAddr].every((address) => parseAddress(address) !== undefined);
+  return areAddresses && rest.length === 0 ? { mailboxAddr, monitorAddr } : undefined;
+}

@@ -1,0 +1,172 @@
+import { asTuple, fieldOf, isRecord, isTuple } from 'mpcal-ts/runtime';
+import type { Value } from 'mpcal-ts/runtime';
+import {
+  atMostOne,
+  boolean,
+  byField,
+  either,
+  functionOf,
+  integer,
+  natural,
+  oneOf,
+  record,
+  sequenceOf,
+  setOf,
+  text,
+  within,
+} from '../../shared/shapes.ts';
+import type { Check } from '../../shared/shapes.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { serversOf, votersOf } from './members.ts';
+import { NodeIds } from './node-ids.ts';
+import { isStorable } from './requests.ts';
+import { nil } from './server-variables.ts';
+
+/**
+ * The shapes of the specification's messages. A process takes from the network only what the archetypes can work with: anything else would
+ * be an evaluation error there, and a peer must not be able to stop a server.
+ */
+
+/** The fields of all commands. Sessions below 0 are those of guests. */
+const common = { session: integer, idx: natural, type: text, key: text, value: text };
+
+const plainCommand = record(common);
+
+/** Commands of clients that servers of the first version do not know. */
+const clientCommands = {
+  delete: plainCommand,
+  open: plainCommand,
+  cas: record({ ...common, expected: atMostOne(text) }),
+  list: record({ ...common, from: text, limit: natural }),
+  server: record({ ...common, server: natural }),
+};
+
+/** A key and a value that fit into a message. */
+function isSmall(command: Value): boolean {
+  return isRecord(command) && isStorable(command.get('key') as string, command.get('value') as string);
+}
+
+const isPutOrGet = oneOf('get', 'put');
+const command: Check = (value) =>
+  plainCommand(value) && isRecord(value) && isPutOrGet(value.get('type') as Value) && isSmall(value);
+
+const otherCommand = byField('type', clientCommands);
+const anyCommand: Check = (value) => otherCommand(value) && isSmall(value);
+
+/** A configuration has voters, all of them members, and an incarnation for each server. */
+function isCoherent(members: Value): boolean {
+  const [servers, voters] = [serversOf(members), votersOf(members)];
+  const lengthOf = (name: string): number => asTuple(fieldOf(members, name)).length;
+  return (
+    voters.length > 0 &&
+    voters.every((id) => servers.has(id)) &&
+    lengthOf('servers') === lengthOf('incarnations')
+  );
+}
+
+/** Whether a message may go into the mailbox of server `id`. */
+export function serverMessageCheck(config: RaftkvsConfig, id: number): Check {
+  const ids = new NodeIds(config.numServers);
+  // A cluster may get more servers than the configuration of this one names, and clients that none names.
+  const server = within(1, ids.lastServer);
+  const client = within(ids.client(1), Number.MAX_SAFE_INTEGER);
+  const peer: Check = (value) => value !== id && server(value);
+
+  const membersShape = record({
+    index: natural,
+    cluster: text,
+    servers: sequenceOf(text),
+    incarnations: sequenceOf(record({ name: text, index: natural })),
+    voters: setOf(server),
+    leaving: setOf(server),
+  });
+  const members: Check = (value) => membersShape(value) && isCoherent(value);
+  const loggedCommand = byField('type', {
+    ...clientCommands,
+    noop: plainCommand,
+    members: record({ ...common, members }),
+    server: record({ ...common, server: natural, refusal: text, members }),
+    end: record({ ...common, unused: functionOf(client, natural) }),
+  });
+  const entry = record({
+    term: natural,
+    client: either(client, within(nil, nil)),
+    cmd: either(command, loggedCommand),
+  });
+  const session = record({ session: integer, idx: natural, ok: boolean, nonce: natural });
+  const content = record({
+    data: functionOf(text, text),
+    sessions: functionOf(client, session),
+    last: isTuple,
+    isLast: boolean,
+  });
+
+  const between = (fields: Readonly<Record<string, Check>>): Check => {
+    const plain = { mtype: text, mterm: natural, msource: peer, mdest: within(id, id), ...fields };
+    return either(record({ ...plain, mcluster: text, mlearner: text }), record(plain));
+  };
+  const request = record({ mtype: text, mcmd: command, msource: client, mdest: within(id, id) });
+  const vote = between({ mlastLogTerm: natural, mlastLogIndex: natural });
+  return byField('mtype', {
+    rvq: vote,
+    // A leader that resigns sends one to itself.
+    rvp: between({ msource: server, mvoteGranted: boolean }),
+    apq: between({
+      mprevLogIndex: natural,
+      mprevLogTerm: natural,
+      mentries: sequenceOf(entry),
+      mcommitIndex: natural,
+    }),
+    app: between({ msuccess: boolean, mmatchIndex: natural, mprevLogIndex: natural }),
+    riq: between({ mround: natural }),
+    rip: between({ mround: natural }),
+    cpq: request,
+    cgq: request,
+    ccq: record({ mtype: text, mcmd: anyCommand, msource: client, mdest: within(id, id) }),
+    pvq: vote,
+    pvp: between({ masked: natural, mvoteGranted: boolean }),
+    isq: between({
+      mindex: natural,
+      mindexTerm: natural,
+      mmembers: members,
+      mopened: natural,
+      mpart: natural,
+      mcontent: atMostOne(content),
+    }),
+    isp: between({ mindex: natural, mpart: natural, masked: natural }),
+    jnq: between({}),
+    jnp: between({ mincarnation: text, misEmpty: boolean }),
+  });
+}
+
+/** Whether a message may go into the mailbox of a client of this process. */
+export function clientMessageCheck(config: RaftkvsConfig): Check {
+  const ids = new NodeIds(config.numServers);
+  const server = within(1, ids.lastServer);
+  const result = { session: integer, idx: natural, key: text, value: text, ok: boolean };
+  const listed = sequenceOf(
+    (pair) => isTuple(pair) && pair.length === 2 && text(pair.at(0) as Value) && text(pair.at(1) as Value),
+  );
+  const response = (check: Check): Check => {
+    const fields = {
+      mtype: text,
+      msuccess: boolean,
+      mresponse: check,
+      // Nil, if the session is not open any more.
+      mleaderHint: either(server, within(nil, nil)),
+      msource: server,
+      mdest: within(ids.client(1), Number.MAX_SAFE_INTEGER),
+    };
+    return either(record(fields), record({ ...fields, mservers: sequenceOf(text) }));
+  };
+  const [plain, opened, found] = [
+    record(result),
+    record({ ...result, opened: integer }),
+    record({ ...result, found: listed }),
+  ];
+  return byField('mtype', {
+    cpp: response(plain),
+    cgp: response(plain),
+    ccp: response((value) => plain(value) || opened(value) || found(value)),
+  });
+}

@@ -1,0 +1,92 @@
+import {
+  asTuple,
+  domain,
+  emptySet,
+  emptyTuple,
+  fieldOf,
+  interval,
+  makeFunction,
+  newLocalSharedVariable,
+} from 'mpcal-ts/runtime';
+import type { LocalSharedVariable, Value } from 'mpcal-ts/runtime';
+import { newObservedVariable } from '../../shared/observed-variable.ts';
+import { membersOf } from './members.ts';
+
+/** `Nil` of the specification. */
+export const nil = 0;
+
+type VariableName =
+  | 'state'
+  | 'log'
+  | 'commitIndex'
+  | 'nextIndex'
+  | 'matchIndex'
+  | 'votesResponded'
+  | 'votesGranted'
+  | 'preVotes'
+  | 'learnerVotes'
+  | 'leader'
+  | 'sm'
+  | 'smDomain'
+  | 'members'
+  | 'joining'
+  | 'origins'
+  | 'spare'
+  | 'isAnswering'
+  | 'heard'
+  | 'reachable'
+  | 'transfers';
+
+/** The variables that the archetypes of one server share, but for the durable ones. */
+export type ServerVariables = Readonly<Record<VariableName, LocalSharedVariable>>;
+
+/** By variable, a function that is called with each newly committed value. */
+export type VariableObservers = Readonly<
+  Partial<Record<VariableName, (value: Value, before: Value) => void>>
+>;
+
+/** The index of the last entry of a log. */
+export function lastIndexOf(log: Value): number {
+  return (fieldOf(log, 'index') as number) + asTuple(fieldOf(log, 'entries')).length;
+}
+
+/** The variables of a server that starts with this log and this snapshot, both as the specification has them. */
+export function newServerVariables(
+  log: Value,
+  snapshot: Value,
+  observers: VariableObservers = {},
+): ServerVariables {
+  const members = membersOf(log, fieldOf(snapshot, 'members'));
+  const servers = interval(1, asTuple(fieldOf(members, 'servers')).length);
+  const sm = fieldOf(snapshot, 'sm');
+  const initial: Record<VariableName, Value> = {
+    state: 'follower',
+    log,
+    commitIndex: fieldOf(snapshot, 'index'),
+    nextIndex: makeFunction(servers, () => 1),
+    matchIndex: makeFunction(servers, () => 0),
+    votesResponded: emptySet,
+    votesGranted: emptySet,
+    preVotes: emptySet,
+    learnerVotes: emptySet,
+    leader: nil,
+    sm,
+    smDomain: domain(fieldOf(sm, 'data')),
+    members,
+    joining: emptyTuple,
+    origins: emptyTuple,
+    spare: emptySet,
+    isAnswering: false,
+    heard: emptySet,
+    reachable: fieldOf(members, 'voters'),
+    transfers: emptyTuple,
+  };
+  const variables = Object.entries(initial).map(([name, value]) => {
+    const observer = observers[name as VariableName];
+    return [
+      name,
+      observer === undefined ? newLocalSharedVariable(value) : newObservedVariable(value, observer),
+    ];
+  });
+  return Object.fromEntries(variables) as ServerVariables;
+}

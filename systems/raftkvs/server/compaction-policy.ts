@@ -1,0 +1,103 @@
+import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
+import type { Clock, Value } from 'mpcal-ts/runtime';
+import { Gauge } from '../../shared/gauge.ts';
+import { sizeOfEntry } from '../protocol/portions.ts';
+
+/** A snapshot is due when the log has this many bytes, however few entries. */
+const longestLogBytes = 32 * 1024 * 1024;
+/** This share of the longest log stays for followers that are a little behind. */
+const keptShare = 0.25;
+/** The log may grow to this many bytes for a follower that is catching up. */
+const longestHeldLogBytes = 256 * 1024 * 1024;
+/** A follower that has made no progress for so long is not waited for. */
+const patienceMilliseconds = 5_000;
+
+interface Progress {
+  /** The follower needs the entries behind this index. */
+  readonly index: number;
+  readonly atMilliseconds: number;
+}
+
+/**
+ * `compaction[srvId]` of the specification. Reads block until a snapshot pays, and then give the index up to which entries should go. The log is held
+ * for followers that are catching up: under load, they would otherwise need the next snapshot as soon as they have one.
+ */
+export class CompactionPolicy extends Gauge {
+  private readonly longestLogEntries: number;
+  private readonly clock: Clock;
+  private readonly followers = new Map<Value, Progress>();
+  private start = 0;
+  /** For each index from `start` on, the bytes of the entries up to it, from an arbitrary origin. */
+  private sums = [0];
+
+  constructor(longestLogEntries: number, clock: Clock) {
+    super();
+    this.longestLogEntries = longestLogEntries;
+    this.clock = clock;
+  }
+
+  /** To be called with every log that is committed. An entry that replaces another one is taken to be as large. */
+  observeLog(log: Value): void {
+    const start = fieldOf(log, 'index') as number;
+    const entries = asTuple(fieldOf(log, 'entries'));
+    if (start !== this.start || entries.length < this.sums.length - 1) {
+      const kept = this.sums.slice(start - this.start, start - this.start + entries.length + 1);
+      this.sums = kept.length === 0 ? [0] : kept;
+      this.start = start;
+      this.show(undefined);
+    }
+    const { sums } = this;
+    while (sums.length <= entries.length) {
+      sums.push((sums.at(-1) as number) + sizeOfEntry(entries.at(sums.length - 1) as Value));
+    }
+    if (this.reading === undefined) this.decide();
+  }
+
+  /** To be called with the leader's `matchIndex`, and its value before. */
+  observeMatches(matches: Value, before: Value): void {
+    this.noteProgress(matches, before, (index) => index as number);
+  }
+
+  /** To be called with the leader's `transfers`, and their value before. */
+  observeTransfers(transfers: Value, before: Value): void {
+    this.noteProgress(
+      transfers,
+      before,
+      (transfer) => fieldOf(fieldOf(transfer, 'snapshot'), 'index') as number,
+    );
+  }
+
+  private noteProgress(byServer: Value, before: Value, indexOf: (value: Value) => number): void {
+    const [now, earlier] = [asFunction(byServer), asFunction(before)];
+    for (let position = 0; position < now.size; position += 1) {
+      const [server, value] = [now.keyAt(position), now.valueAt(position)];
+      if (value === earlier.get(server)) continue;
+      this.followers.set(server, { index: indexOf(value), atMilliseconds: this.clock.nowMilliseconds() });
+    }
+  }
+
+  private bytesBehind(count: number): number {
+    return (this.sums.at(-1) as number) - (this.sums[count] as number);
+  }
+
+  private decide(): void {
+    const length = this.sums.length - 1;
+    const bytes = this.bytesBehind(0);
+    if (length < this.longestLogEntries && bytes < longestLogBytes) return;
+    const free = bytes < longestHeldLogBytes ? this.firstNeeded() - this.start : length;
+    // A snapshot that frees little would soon be followed by the next.
+    if (free < length / 2) return;
+    let dropped = Math.max(1, length - Math.floor(keptShare * this.longestLogEntries));
+    while (this.bytesBehind(dropped) > keptShare * longestLogBytes) dropped += 1;
+    this.show(this.start + Math.min(dropped, free));
+  }
+
+  /** The lowest index behind which an active follower needs entries that the log still has. */
+  private firstNeeded(): number {
+    const since = this.clock.nowMilliseconds() - patienceMilliseconds;
+    const active = [...this.followers.values()].filter(
+      ({ index, atMilliseconds }) => atMilliseconds > since && index >= this.start,
+    );
+    return Math.min(...active.map(({ index }) => index));
+  }
+}

@@ -1,0 +1,132 @@
+import type { NetworkCounters, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
+import type { Logger } from '../../shared/log.ts';
+import { serversOf, votersOf } from '../protocol/members.ts';
+import { lastIndexOf, nil } from '../protocol/server-variables.ts';
+import type { ServerStorage } from './storage.ts';
+
+/** Ends of connections that an operator need not hear of: they belong to stops, restarts and reconnects. */
+const ordinaryCauses: ReadonlySet<string> = new Set(['ended', 'reset', 'local', 'superseded']);
+
+/** A learner explains why it waits at the third report, and again after so many. */
+const reportsBetweenReminders = 60;
+
+/** Tells an operator what a server does, one entry per thing that happened. */
+export class ServerLog {
+  private readonly logger: Logger;
+  private readonly storage: ServerStorage;
+  private readonly reportedDrops = new Map<string, number>();
+  private readonly foreigners = new Set<Value | undefined>();
+  private reportsAsLearner = 0;
+  private reportedMembers = '';
+
+  constructor(logger: Logger, storage: ServerStorage) {
+    this.logger = logger;
+    this.storage = storage;
+  }
+
+  /** Reports the contents of the data directory. */
+  recovered(): void {
+    const { logger } = this;
+    const { directory, incarnation, interrupted, recovered, currentTerm } = this.storage;
+    const [term, entries] = [Number(currentTerm.value), lastIndexOf(recovered)];
+    const fields = { event: 'recovered', directory, term, entries, incarnation };
+    if (directory === undefined)
+      logger.warn({ event: 'notPersistent' }, 'keeps nothing on disk: a restart forgets everything');
+    else if (term === 0 && entries === 0) logger.info(fields, `new data directory ${directory}`);
+    else logger.info(fields, `recovered from ${directory}: term ${term}, ${entries} log entries`);
+    if (interrupted !== undefined) {
+      logger.warn(
+        { event: 'repaired' },
+        `left out an unfinished write, which was never acknowledged: ${interrupted}`,
+      );
+    }
+    if (this.storage.exchanges === undefined) {
+      logger.warn(
+        { event: 'noNote' },
+        `cannot write beside ${directory}, and may not notice if it is exchanged: make dataDir writable`,
+      );
+    }
+    this.standing();
+  }
+
+  /** To be called every second. Reports that the server is a learner, that it remains one, and that it counts again. */
+  standing(): void {
+    const { isLearner, incarnation, recovered } = this.storage;
+    if (isLearner.value === false) {
+      if (this.reportsAsLearner > 0)
+        this.logger.info({ event: 'accepted' }, 'the cluster has accepted this data directory');
+      this.reportsAsLearner = 0;
+      return;
+    }
+    const cause = lastIndexOf(recovered) > 0 ? 'may be an outdated copy' : 'is new';
+    this.reportsAsLearner += 1;
+    if (this.reportsAsLearner === 1) {
+      this.logger.info(
+        { event: 'learner' },
+        `does not vote until the cluster accepts its data directory, which ${cause}`,
+      );
+    } else if (this.reportsAsLearner % reportsBetweenReminders === 3) {
+      this.logger.warn(
+        { event: 'stillLearner', incarnation },
+        `still does not vote: its data directory ${cause}. Start the other servers; a server that is no member needs add-server. ` +
+          `If the others are lost for good, restart with --trust-data ${incarnation}, which may lose acknowledged writes`,
+      );
+    }
+  }
+
+  members(members: Value, self: number): void {
+    const [servers, voters] = [[...serversOf(members).keys()], votersOf(members)];
+    const outside = servers.includes(self) ? '' : '; this server is no member';
+    const text = `the cluster has servers ${servers.join(', ')}; voters: ${voters.join(', ')}${outside}`;
+    if (text !== this.reportedMembers) this.logger.info({ event: 'members', servers, voters }, text);
+    this.reportedMembers = text;
+  }
+
+  /** Reports the sender of a message if it belongs to another cluster, once. */
+  message(message: TlaFunctionLike): void {
+    const [theirs = '', own] = [message.get('mcluster'), this.storage.cluster.value];
+    if (theirs === own || theirs === '' || own === '') return;
+    const server = message.get('msource');
+    if (this.foreigners.has(server)) return;
+    this.foreigners.add(server);
+    this.logger.error(
+      { event: 'foreignCluster', server },
+      `ignores server ${String(server)}: its data belong to cluster ${String(theirs)}, ours to ${String(own)}. ` +
+        'Correct the addresses, or move the wrong data directory away and restart its server',
+    );
+  }
+
+  role(role: Value): void {
+    const term = this.storage.currentTerm.value;
+    if (role === 'candidate')
+      this.logger.info({ event: 'election', term }, `stands for election in term ${String(term)}`);
+    else if (role === 'leader') this.logger.info({ event: 'leader', term }, `leads in term ${String(term)}`);
+    else this.logger.info({ event: 'follower', term }, `follows in term ${String(term)}`);
+  }
+
+  leader(leader: Value, self: number): void {
+    const term = this.storage.currentTerm.value;
+    if (leader === nil)
+      this.logger.info({ event: 'noLeader', term }, `knows of no leader in term ${String(term)}`);
+    else if (leader !== self) {
+      this.logger.info(
+        { event: 'follows', leader, term },
+        `follows server ${String(leader)} in term ${String(term)}`,
+      );
+    }
+  }
+
+  /** Reports connections dropped for what their peers did, since the last report. */
+  drops(counters: NetworkCounters, port: string): void {
+    for (const [cause, count] of Object.entries(counters.droppedConnections)) {
+      const key = `${port} ${cause}`;
+      const news = count - (this.reportedDrops.get(key) ?? 0);
+      if (news === 0 || ordinaryCauses.has(cause)) continue;
+      this.reportedDrops.set(key, count);
+      this.logger.warn(
+        { event: 'droppedConnections', port, cause, count: news },
+        `dropped ${news} connection${news === 1 ? '' : 's'} to the ${port} port: ${cause}`,
+      );
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import { join } from 'node:path';
+import {
+  DurableStore,
+  fieldOf,
+  makeRecordFromObject,
+  newMemoryStorage,
+  newPersistentLog,
+  newPersistentStructure,
+  newPersistentValue,
+  openLevelStorage,
+} from 'mpcal-ts/runtime';
+import type {
+  IdentifiedStorage,
+  PersistentLog,
+  PersistentStructure,
+  PersistentValue,
+  Scheduler,
+  Value,
+} from 'mpcal-ts/runtime';
+import { codeOf, messageOf } from '../../shared/text.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { RaftkvsError } from '../errors.ts';
+import { logConcat, logDrop, logPop, logReset } from '../protocol/constants.ts';
+import { emptySnapshot } from '../protocol/members.ts';
+import { nil } from '../protocol/server-variables.ts';
+import { startFailure } from '../start-failure.ts';
+import { countExchanges } from './directory-note.ts';
+
+/** What a server must not forget: with it, a killed server takes up where it was. */
+export interface ServerStorage {
+  readonly store: DurableStore;
+  readonly currentTerm: PersistentValue;
+  readonly votedFor: PersistentValue;
+  readonly log: PersistentLog;
+  /** The log as the specification has it, when it was opened: its entries, and where they begin. */
+  readonly recovered: Value;
+  readonly snapshot: PersistentStructure;
+  /** The name of the cluster; empty until it is known. */
+  readonly cluster: PersistentValue;
+  /** TRUE in a new or copied directory, until the cluster has accepted it. */
+  readonly isLearner: PersistentValue;
+  /** Tells the data directory from others that the server had or will have. */
+  readonly incarnation: string;
+  /** The number of times the server's directory was exchanged on this machine; undefined if that cannot be noted. */
+  readonly exchanges: number | undefined;
+  /** A write that a power failure cut short, and that was left out. */
+  readonly interrupted: string | undefined;
+  /** Where it is on disk; undefined if the configuration says that nothing is kept. */
+  readonly directory: string | undefined;
+}
+
+/**
+ * Opens a server's data directory and recovers what is in it. Rejects with RAFTKVS_CANNOT_START when the directory cannot be used, belongs to
+ * another server or holds data that is damaged.
+ */
+export async function openServerStorage(
+  config: RaftkvsConfig,
+  server: number,
+  scheduler: Scheduler,
+): Promise<ServerStorage> {
+  const directory = config.persist ? join(config.dataDir, `server-${server}`) : undefined;
+  try {
+    const storage = await openStorage(directory, `raftkvs server ${server} of ${config.numServers}`);
+    try {
+      const exchanges = directory === undefined ? 0 : await countExchanges(directory, storage.incarnation);
+      return { directory, ...(await recover(storage, exchanges, scheduler, config.numServers)) };
+    } catch (error) {
+      await storage.close();
+      throw error;
+    }
+  } catch (error) {
+    if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
+      const remedy = 'If you changed numServers, change it back, and list new servers under addedServers';
+      throw new RaftkvsError('RAFTKVS_CANNOT_START', `${messageOf(error)}. ${remedy}`, { cause: error });
+    }
+    throw startFailure(error, `the data directory ${directory ?? ''}`);
+  }
+}
+
+type OpenStorage = IdentifiedStorage & { readonly interrupted?: string | undefined };
+
+function openStorage(directory: string | undefined, identity: string): Promise<OpenStorage> {
+  return directory === undefined
+    ? Promise.resolve(newMemoryStorage())
+    : openLevelStorage(directory, { identity });
+}
+
+async function recover(
+  storage: OpenStorage,
+  exchanges: number | undefined,
+  scheduler: Scheduler,
+  numServers: number,
+): Promise<Omit<ServerStorage, 'directory'>> {
+  const store = new DurableStore(storage, scheduler);
+  const { origin, interrupted } = storage;
+  const isExchanged = (exchanges ?? 0) > 0;
+  const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;
+  const [currentTerm, votedFor, log, snapshot, cluster, isLearner] = await Promise.all([
+    newPersistentValue('currentTerm', store, 0),
+    newPersistentValue('votedFor', store, nil),
+    newPersistentLog('plog', store, { concat: logConcat, pop: logPop, drop: logDrop, reset: logReset }),
+    newPersistentStructure('snapshot', store, emptySnapshot(numServers)),
+    newPersistentValue('cluster', store, ''),
+    // Each incarnation has a value of its own, so that a copy does not inherit the trust in its original.
+    newPersistentValue(`isLearner-${incarnation}`, store, isExchanged || origin !== 'upgrade'),
+  ]);
+  const start = fieldOf(snapshot.value, 'start');
+  const recovered = makeRecordFromObject({
+    index: log.dropped,
+    term: fieldOf(start, 'term'),
+    entries: log.value,
+  });
+  return {
+    store,
+    currentTerm,
+    votedFor,
+    log,
+    recovered,
+    snapshot,
+    cluster,
+    isLearner,
+    incarnation,
+    exchanges,
+    interrupted,
+  };
+}

@@ -1,0 +1,55 @@
+import { FlagError, parseFlags } from './flags.ts';
+import type { Flag, FlagValues } from './flags.ts';
+import { messageOf } from './text.ts';
+
+/** How our programs end. */
+export const exitCodes = {
+  ok: 0,
+  /** The configuration, an address, a directory or the data in it cannot be used; or a request got no answer. */
+  problem: 1,
+  usage: 2,
+  /** A bug, or storage that failed under a running server. */
+  failure: 70,
+} as const;
+
+export interface Program {
+  readonly name: string;
+  /** The help text. */
+  readonly usage: string;
+  readonly flags: readonly Flag[];
+  /** Returns the message for an error that the user can fix, or undefined for a bug. */
+  readonly explain: (error: unknown, name: string) => string | undefined;
+}
+
+const helpFlag: Flag = { name: 'help', aliases: ['h'], kind: 'switch' };
+
+/** Parses the command line, handles `--help` and runs `main`. A thrown error becomes a message on standard error and an exit code. */
+export async function runProgram(
+  program: Program,
+  main: (values: FlagValues) => Promise<number>,
+): Promise<void> {
+  try {
+    const values = parseFlags(process.argv.slice(2), [...program.flags, helpFlag]);
+    if (values.isSet('help')) process.stdout.write(`${program.usage}\n`);
+    else process.exitCode = await main(values);
+  } catch (error) {
+    const [message, code] = report(program, error);
+    process.stderr.write(`${message}\n`);
+    process.exitCode = code;
+  }
+}
+
+/** Resolves on the first SIGINT or SIGTERM. */
+export function stopSignal(): Promise<void> {
+  return new Promise((resolve) => {
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
+  });
+}
+
+function report({ name, usage, explain }: Program, error: unknown): readonly [string, number] {
+  if (error instanceof FlagError) return [`${name}: ${error.message}\n\n${usage}`, exitCodes.usage];
+  const explanation = explain(error, name);
+  if (explanation !== undefined) return [explanation, exitCodes.problem];
+  const trace = error instanceof Error ? (error.stack ?? error.message) : messageOf(error);
+  return [`${name}: ${trace}`, exitCodes.failure];
+}
