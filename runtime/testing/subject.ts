@@ -24,6 +24,8 @@ export interface ResourceCapabilities {
   readonly bounded?: boolean;
   /** The resource accepts only one value. Further writes fail with RESOURCE_CLOSED. */
   readonly sendsOnce?: boolean;
+  /** Only other sections receive the sent values, so they need not wait for a sync. */
+  readonly staysInProcess?: boolean;
   /** The resource registers durable changes when it commits. */
   readonly durable?: boolean;
   /** A read blocks until its I/O completes, and then wakes its section. */

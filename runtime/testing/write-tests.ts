@@ -72,6 +72,14 @@ export function sendingTests(capabilities: ResourceCapabilities, it: DefineTest)
     attempt.abort();
     assertSameValues(driver.delivered(), []);
   });
+  if (capabilities.staysInProcess !== true) {
+    it('holds its output until earlier durable changes are synced', async (driver) => {
+      driver.harness.domain.durable({ collect: () => undefined });
+      await driver.commitWrite(driver.first);
+      assertSameValues(driver.delivered(), []);
+      assertSameValues(await driver.deliveries(1), [driver.first]);
+    });
+  }
   if (capabilities.sendsOnce === true) {
     it('sends one value and rejects a second', async (driver) => {
       await driver.commitWrite(driver.first);

@@ -23,7 +23,14 @@ resourceSuite(
 resourceSuite(
   it,
   'a channel',
-  { reads: 'takes', writes: 'sends', bounded: true, indexable: false, afterClose: 'error' },
+  {
+    reads: 'takes',
+    writes: 'sends',
+    staysInProcess: true,
+    bounded: true,
+    indexable: false,
+    afterClose: 'error',
+  },
   () => {
     const channel = newChannel(3);
     const harness = new Harness();
