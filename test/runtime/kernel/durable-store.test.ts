@@ -342,8 +342,10 @@ describe('closing a store', () => {
     expect(await failure).toMatchObject({ code: 'DURABILITY_LOST' });
     expect(storage.batches).toEqual([]);
   });
+});
 
-  it('a context without a store cannot write a durable resource', async () => {
+describe('a context without a store', () => {
+  it('cannot write a durable resource', async () => {
     const { environment, scheduler } = makeWorld();
     const run = newMPCalContext(
       1,

@@ -110,7 +110,7 @@ describe('a durable resource', () => {
   });
 
   it.each(kinds)(
-    'of another database than the context is refused at the start: %s',
+    'is rejected at startup if the context uses a different database: %s',
     async (_, value, open) => {
       const world = makeWorld();
       const [own, other] = [newDisk(world), newDisk(world)];
@@ -466,22 +466,19 @@ describe('closing a context', () => {
     expect(hub.isClosed).toBe(true);
   });
 
-  it.each(['stop', 'close'] as const)(
-    'from the consumer of its output does not wait for itself: %s',
-    async (how) => {
-      const world = makeWorld();
-      let isOver = false;
-      const target = newOutputChannel({
-        consumer: async (value) => {
-          await Promise.resolve();
-          if (value !== 2) return;
-          await context[how]();
-          isOver = true;
-        },
-      });
-      const context = newMPCalContext(1, writes(1e9), ...binding({ target }), withScheduler(world.scheduler));
-      expect(await outcomeOf(world, context.run())).toBe('resolved');
-      expect(isOver).toBe(true);
-    },
-  );
+  it.each(['stop', 'close'] as const)('from its own output consumer does not deadlock: %s', async (how) => {
+    const world = makeWorld();
+    let isOver = false;
+    const target = newOutputChannel({
+      consumer: async (value) => {
+        await Promise.resolve();
+        if (value !== 2) return;
+        await context[how]();
+        isOver = true;
+      },
+    });
+    const context = newMPCalContext(1, writes(1e9), ...binding({ target }), withScheduler(world.scheduler));
+    expect(await outcomeOf(world, context.run())).toBe('resolved');
+    expect(isOver).toBe(true);
+  });
 });

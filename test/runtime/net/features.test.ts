@@ -17,7 +17,7 @@ async function pair(features: readonly string[]): Promise<{ world: HubWorld; a: 
 
 describe('features of a hub', () => {
   it.each(['relaxed', 'reliable'] as const)(
-    'are known to both ends of a %s connection, whoever dialled',
+    'are known to both ends of a %s connection, whichever side dialled',
     async (kind) => {
       const { world, a, b } = await pair(['snapshots/2']);
       expect([a.featuresOf(B), b.featuresOf(A)]).toEqual([undefined, undefined]);
@@ -63,7 +63,7 @@ describe('features of a hub', () => {
   });
 
   it.each([1, 2] as const)(
-    'are not announced to a released peer that dials (protocol %s)',
+    'are not announced to an older peer that dials (protocol %s)',
     async (protocol) => {
       const { world, b } = await pair([]);
       const inbox = new TextInbox();

@@ -74,7 +74,7 @@ describe('raw input to a hub', () => {
     ['one wrong byte', 'garbage', [Buffer.from('M'), Buffer.from('Q')]],
     ['another version', 'version', [preamble(1, 9)]],
     ['an unknown protocol', 'version', [preamble(77)]],
-    ['the protocol of monitors', 'malformed', [preamble(3)]],
+    ['the monitor protocol', 'malformed', [preamble(3)]],
     ['nothing', 'handshakeTimeout', []],
     ['half a preamble', 'handshakeTimeout', [reliable.subarray(0, 5)]],
     ['no hello', 'handshakeTimeout', [reliable]],
@@ -91,8 +91,8 @@ describe('raw input to a hub', () => {
     ['data out of order', 'malformed', [reliable, hello, opened, data(2, 'a')]],
     ['data numbered 0', 'malformed', [reliable, hello, opened, data(0, 'a')]],
     ['more than was granted', 'creditExceeded', [reliable, hello, opened, data(1, ...texts(17))]],
-    ['a message that is none', 'badMessage', [reliable, hello, opened, data(1, 'invalid')]],
-    ['a mailbox id that is no value', 'badMessage', [reliable, hello, oneFrame(frameKinds.open, 1, 1, 255)]],
+    ['an invalid message', 'badMessage', [reliable, hello, opened, data(1, 'invalid')]],
+    ['an undecodable mailbox id', 'badMessage', [reliable, hello, oneFrame(frameKinds.open, 1, 1, 255)]],
     ['a channel numbered 0', 'malformed', [reliable, hello, oneFrame(frameKinds.open, 0, 1, 255)]],
     [
       'a channel opened for two mailboxes',
@@ -101,8 +101,8 @@ describe('raw input to a hub', () => {
     ],
     ['relaxed data on a channel never opened', 'malformed', [relaxed, data(0, 'a')]],
     ['relaxed data with a number', 'malformed', [relaxed, opened, data(5, 'a')]],
-    ['a relaxed message that is none', 'badMessage', [relaxed, opened, data(0, 'invalid')]],
-    ['a relaxed mailbox id that is no value', 'badMessage', [relaxed, oneFrame(frameKinds.open, 1, 1, 255)]],
+    ['an invalid relaxed message', 'badMessage', [relaxed, opened, data(0, 'invalid')]],
+    ['an undecodable relaxed mailbox id', 'badMessage', [relaxed, oneFrame(frameKinds.open, 1, 1, 255)]],
   ];
 
   it.each(cases)('%s drops only that connection, with cause %s', async (_name, cause, pieces) => {
@@ -211,7 +211,7 @@ function oversizedHeader(): Buffer {
 describe('a reliable sender', () => {
   it.each([
     [
-      'a welcome it cannot mean',
+      'an impossible welcome',
       (builder: FrameBuilder) => [
         builder.begin(),
         builder.integer(frameKinds.welcome),

@@ -23,7 +23,7 @@ describe('an address', () => {
   });
 
   it.each(['', 'localhost', '8001', 'a:b', '::1:80', 'host:65536', 'host:-1', 'http://host:80', 'a b:1'])(
-    'is not read from %j',
+    '%j is rejected',
     (text) => {
       expect(codeOf(() => parseAddress(text))).toBe('ADDRESS_INVALID');
       expect(() => parseAddress(text)).toThrow(NetworkError);

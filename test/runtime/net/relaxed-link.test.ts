@@ -36,7 +36,7 @@ describe('a relaxed link', () => {
   });
 
   it.each(['relaxed', 'reliable'] as const)(
-    'reaches a peer that is farther away than the dial time-out (%s)',
+    'reaches a peer whose round trip exceeds the dial timeout (%s)',
     async (kind) => {
       const world = new HubWorld();
       world.network.distanceMilliseconds = 50;

@@ -217,7 +217,7 @@ describe('a file system', () => {
   });
 
   it.each(['../outside', '..', '/etc/hostname', '', '.', 'a/../..', 'a\u0000b'])(
-    'refuses the path %j',
+    'rejects the path %j',
     (path) => {
       expect(codeOf(() => files.readAt(harness.attempt(), path))).toBe('RESOURCE_FILE');
     },

@@ -44,8 +44,8 @@ describe('a LevelDB database', () => {
   });
 
   it.each([
-    ['at once', () => Promise.resolve()],
-    ['also when it is replaced', () => mkdir(directory).then(() => writeFile(join(directory, 'LOCK'), ''))],
+    ['if it stays missing', () => Promise.resolve()],
+    ['even if it is replaced', () => mkdir(directory).then(() => writeFile(join(directory, 'LOCK'), ''))],
   ])('detects the removal of its directory while idle, %s', async (_when, replace) => {
     const storage = await openLevelStorage(directory);
     const failure = new Promise((resolve) => storage.onFailure?.(resolve));

@@ -121,7 +121,7 @@ describe('a persistent log', () => {
     makeRecordFromObject({ cmd: commands.reset, dropped: 'all' }),
   ];
   it.each(nonsense.map((value) => [toTlaString(value), value] as const))(
-    'refuses %s, and says what it takes',
+    'rejects %s and lists the valid commands',
     async (_text, value) => {
       const { log, harness } = await open(newMemoryStorage());
       const write = (): unknown => log.write(harness.attempt(), value);

@@ -139,15 +139,15 @@ describe('decoding untrusted bytes', () => {
     ['the negative integer -2^53', [version, 0xc3, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f]],
     ['text that is not UTF-8', [version, 0x82, 0xc3, 0x28]],
     ['half a UTF-16 unit', [version, 0xc5, 0x01, 0x41]],
-    ['a shape never introduced', [version, 0xc8, 0x00, 0x01]],
+    ['an undefined shape', [version, 0xc8, 0x00, 0x01]],
     ['field names out of order', [version, 0xc7, 0x03, 0x62, 0x00, 0x61, 0x01, 0x02]],
     ['a field name twice', [version, 0xc7, 0x03, 0x61, 0x00, 0x61, 0x01, 0x02]],
-    ['an interval upside down', [version, 0xcb, 0x05, 0x01]],
+    ['a reversed interval', [version, 0xcb, 0x05, 0x01]],
     ['an interval of a string', [version, 0xcb, 0x81, 0x41, 0x05]],
     ['an argument given twice', [version, 0xc9, 0x02, 0x01, 0x05, 0x01, 0x06]],
     ['a set of incomparable elements', [version, 0xca, 0x02, 0x01, 0x81, 0x41]],
     ['an unknown named set', [version, 0xcd, 0x63]],
-    ['nesting without end', [version, ...Array.from({ length: 5000 }, () => 0xa1)]],
+    ['excessive nesting', [version, ...Array.from({ length: 5000 }, () => 0xa1)]],
   ])('rejects %s', (_, bytes) => {
     expect(() => decodeValue(Uint8Array.from(bytes))).toThrow(TlaCodecError);
   });

@@ -254,7 +254,7 @@ describe('SequencesExt', () => {
       '{<<>>, <<1>>, <<2>>, <<1, 2>>, <<2, 1>>, <<1, 2, 1>>}',
     ],
     [
-      'a sequence in a BoundedSeq that nobody could list',
+      'a sequence in a BoundedSeq too large to enumerate',
       () => tla.memberOf(t(1, 9), tla.boundedSeq(i(1, 9), 12)),
       'TRUE',
     ],

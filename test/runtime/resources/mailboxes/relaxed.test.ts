@@ -1,0 +1,108 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts';
+import { startHub } from '../../../../runtime/net/index.ts';
+import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes.ts';
+import type { Value } from '../../../../runtime/tla/index.ts';
+import { codeOf, Harness, TestAttempt, until } from '../../../../runtime/testing/index.ts';
+import { closeAll, hub, lengthOf, open, pair, receive, send } from './world.ts';
+
+afterEach(closeAll);
+
+describe('relaxed mailboxes', () => {
+  it('drop and count messages to a full remote mailbox', async () => {
+    const world = await pair(newRelaxedMailboxes, { receiveChanSize: 3, sendChanSize: 100 });
+    send(world, world.near, 2, 0, 1, 2, 3, 4, 5, 6);
+    await until(() => world.hubs[1].counters.messagesDroppedMailboxFull === 4);
+    for (const expected of [0, 1, 2]) expect(await receive(world, world.far, 2)).toBe(expected);
+    expect(lengthOf(world.far, 2, world.harness.attempt())).toBe(0);
+  });
+
+  it('drop and count messages to a full local mailbox', async () => {
+    const world = await pair(newRelaxedMailboxes, { receiveChanSize: 2 });
+    send(world, world.near, 1, 1, 2, 3);
+    expect(lengthOf(world.near, 1, world.harness.attempt())).toBe(2);
+    expect(world.hubs[0].counters.messagesDroppedMailboxFull).toBe(1);
+  });
+
+  it('never block a writer, even to a process that is down', async () => {
+    const world = await pair(newRelaxedMailboxes, { receiveChanSize: 2 });
+    await world.hubs[1].close();
+    for (let count = 0; count < 1_000; count += 1) send(world, world.near, 2, count);
+    const { counters } = world.hubs[0];
+    await until(() => counters.dialFailures > 0);
+    await until(() => counters.messagesDroppedPeerDown + counters.messagesDroppedQueueFull >= 1_000);
+  });
+});
+
+describe('the options of relaxed mailboxes', () => {
+  it('replyRoutes reaches clients that do not listen, and drops messages without a route', async () => {
+    const environment = nodeEnvironment();
+    const [serverHub, clientHub] = [await hub(), await startHub({ environment, features: ['one'] })];
+    const addressOf = (id: Value): string | undefined => (id === 1 ? serverHub.address : undefined);
+    const far = newRelaxedMailboxes({ hub: serverHub, local: [1], addressOf, replyRoutes: true });
+    const near = newRelaxedMailboxes({ hub: clientHub, local: ['client'], addressOf });
+    open.push(serverHub, clientHub, near, far);
+    const world = { harness: new Harness() };
+    send(world, far, 'client', 'too early');
+    expect(serverHub.counters.messagesDroppedNoRoute).toBe(1);
+    send(world, near, 1, 'question');
+    expect(await receive(world, far, 1)).toBe('question');
+    expect(far.featuresOf('client')).toEqual(['one']);
+    send(world, far, 'client', 'answer');
+    expect(await receive(world, near, 'client')).toBe('answer');
+    // Many clients come and go.
+    for (let id = 0; id < 5_000; id += 1) send(world, far, `gone ${id}`, 'answer');
+    expect(serverHub.counters.messagesDroppedNoRoute).toBe(5_001);
+    send(world, far, 'client', 'another answer');
+    expect(await receive(world, near, 'client')).toBe('another answer');
+    expect(codeOf(() => near.writeAt(world.harness.attempt(), 'nobody', 1))).toBe('UNKNOWN_MAILBOX');
+  });
+
+  it('TCP mailboxes reject replyRoutes and isUrgent', async () => {
+    const options = { hub: await hub(), local: [], addressOf: () => undefined };
+    open.push(options.hub);
+    for (const more of [{ replyRoutes: true }, { isUrgent: () => true }])
+      expect(codeOf(() => newTcpMailboxes({ ...options, ...more }))).toBe('OPTION_INVALID');
+  });
+
+  it('urgent messages skip the sync while urgentSkipsDisk returns true', async () => {
+    let maySkip = false;
+    const world = await pair(newRelaxedMailboxes, {
+      isUrgent: (message) => message !== 'usual',
+      urgentSkipsDisk: () => maySkip,
+    });
+    const held: (() => void)[] = [];
+    const commit = (message: Value): void => {
+      const attempt = new TestAttempt(
+        { durable: () => undefined, release: (effect) => void held.push(effect) },
+        1,
+      );
+      world.near.writeAt(attempt, 2, message);
+      attempt.commitNow();
+    };
+    commit('held');
+    maySkip = true;
+    commit('usual');
+    commit('overtaking');
+    expect(await receive(world, world.far, 2)).toBe('overtaking');
+    expect(held).toHaveLength(2);
+  });
+
+  it('connect learns the features of a peer without sending a message', async () => {
+    const world = await pair(newRelaxedMailboxes);
+    expect(world.near.featuresOf(2)).toBeUndefined();
+    world.near.connect(2);
+    await expect.poll(() => world.near.featuresOf(2), { timeout: 10_000 }).toEqual([]);
+    expect(world.hubs[0].counters.messagesOut).toBe(0);
+  });
+
+  it('urgent messages use a separate connection', async () => {
+    const world = await pair(newRelaxedMailboxes, { isUrgent: (message) => message === 'urgent' });
+    send(world, world.near, 2, 'usual', 'urgent');
+    const received = [await receive(world, world.far, 2), await receive(world, world.far, 2)];
+    expect(received.sort()).toEqual(['urgent', 'usual']);
+    expect(world.hubs[0].counters.connectionsOpened).toBe(2);
+    send(world, world.near, 1, 'urgent');
+    expect(await receive(world, world.near, 1)).toBe('urgent');
+  });
+});
