@@ -1,7 +1,10 @@
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
+import * as resources from '../../runtime/resources/index.ts';
 
 /** The folder is inside the project, so that `mpcal-ts/runtime` resolves to the sources. */
 const folder = mkdtempSync(fileURLToPath(new URL('.programs-', import.meta.url)));
@@ -64,7 +67,7 @@ async function run(text: string): Promise<{ readonly printed: string; readonly a
 describe('the page on host programs', () => {
   compileSpecs('host-programs.md');
   it.each(blocks('host-programs.md', 'ts'))(
-    'has a program that does what it says: $place',
+    'the program at $place prints its documented output',
     async ({ text }) => {
       const { printed, announced } = await run(text);
       expect(printed).toBe(announced);
@@ -73,12 +76,50 @@ describe('the page on host programs', () => {
   );
 });
 
-describe('the page on resources', () => {
+describe.each(['resources.md', 'mailboxes.md'])('docs/%s', (page) => {
   compileSpecs('resources.md');
-  const [beginning, ...examples] = blocks('resources.md', 'ts');
-  it.each(examples)('has an example that does what it says: $place', async ({ text }) => {
-    const { printed, announced } = await run(`${beginning?.text ?? ''}\n${text}`);
+  const [preamble] = blocks('resources.md', 'ts');
+  const examples = blocks(page, 'ts').filter(({ place }) => place !== preamble?.place);
+  it.each(examples)('the example at $place prints its documented output', async ({ text }) => {
+    const { printed, announced } = await run(`${preamble?.text ?? ''}\n${text}`);
     expect(printed).toBe(announced);
     expect(announced).not.toBe('');
+  });
+});
+
+it('docs/resources.md has an example for every resource factory', () => {
+  const examples = blocks('resources.md', 'ts');
+  const factories = Object.keys(resources).filter((name) => /^(new|mailbox)/.test(name));
+  expect(factories.filter((name) => !examples.some(({ text }) => text.includes(`rt.${name}(`)))).toEqual([]);
+});
+
+describe('docs/writing-resources.md', () => {
+  compileSpecs('writing-resources.md');
+  const [resource = '', program = '', ...tests] = blocks('writing-resources.md', 'ts').map(
+    ({ text }) => text,
+  );
+  writeFileSync(`${folder}/publisher.ts`, resource);
+
+  it('the host program prints its documented output', async () => {
+    const { printed, announced } = await run(program);
+    expect(printed).toBe(announced);
+    expect(announced).not.toBe('');
+  });
+
+  it('the resource passes its tests under node:test', async () => {
+    const paths = {
+      'mpcal-ts/runtime': ['../../../runtime/index.ts'],
+      'mpcal-ts/testing': ['../../../runtime/testing/index.ts'],
+    };
+    writeFileSync(`${folder}/paths.json`, JSON.stringify({ compilerOptions: { paths } }));
+    // Not named *.test.ts, or a concurrent run of vitest would collect it.
+    writeFileSync(`${folder}/publisher-tests.ts`, tests.join('\n'));
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      ['--import', 'tsx', '--test', '--test-reporter=tap', 'publisher-tests.ts'],
+      { cwd: folder, env: { ...process.env, TSX_TSCONFIG_PATH: `${folder}/paths.json` } },
+    );
+    expect(stdout).toMatch(/ok \d+ - a publisher sends committed values in order/);
+    expect(stdout).toContain('# fail 0');
   });
 });
