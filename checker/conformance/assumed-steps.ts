@@ -11,7 +11,7 @@ export function assumedSteps(
   { events, timeline, parts, lastLives }: BoundLogs,
   runner: StepRunner,
 ): readonly BoundEvent[] {
-  const isSilent = timeline.some(({ causes }) => causes.length > 0);
+  const onlyReads = timeline.some(({ causes }) => causes.length > 0);
   return events.flatMap((own, process): readonly BoundEvent[] => {
     const last = own.at(-1);
     if (last === undefined || last.next === 'Done' || lastLives.get(process)?.stop !== undefined) return [];
@@ -19,7 +19,7 @@ export function assumedSteps(
     for (const variable of runner.variables[process]?.values() ?? [])
       if (variable.kind === 'shared')
         for (const part of parts.partsOf(variable.slot))
-          touched.set(part, !isSilent || variable.isChangedByReads || touched.get(part) === true);
+          touched.set(part, !onlyReads || variable.isChangedByReads || touched.get(part) === true);
     return [
       {
         ...last,
@@ -34,7 +34,7 @@ export function assumedSteps(
         shared: [],
         touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
         isAssumed: true,
-        isSilent,
+        onlyReads,
       },
     ];
   });

@@ -7,7 +7,7 @@ import type { CompiledSpec } from './compiled-spec.ts';
 import { Exemptions } from './exemptions.ts';
 import type { History } from './histories.ts';
 import { historiesOf } from './histories.ts';
-import type { Log, LogPlace, LoggedAccess } from './log.ts';
+import type { Log, LogPlace, LoggedAccess, LoggedContext } from './log.ts';
 import { Digest, LogProblem, isLogged, splitName } from './log.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
@@ -24,6 +24,8 @@ export interface BoundLogs {
   /** The same events, causes first. */
   readonly timeline: readonly BoundEvent[];
   readonly unjudged: readonly Unjudged[];
+  /** The parts that missing or unjudged events may have changed by reading, as when they took a message. */
+  readonly unjudgedReads: readonly { readonly reader: string; readonly part: number }[];
   readonly parts: Parts;
   /** The last judged life of each process. */
   readonly lastLives: ReadonlyMap<number, History>;
@@ -47,6 +49,10 @@ export function bindLogs(
   assumptions: Assumptions,
 ): BoundLogs {
   return new Binder(spec, runner, assumptions).bind(logs);
+}
+
+function isConsumed(variable: ProcessVariable | undefined): variable is SharedVariable {
+  return variable?.kind === 'shared' && variable.isChangedByReads;
 }
 
 class Binder {
@@ -89,6 +95,7 @@ class Binder {
       events,
       timeline,
       unjudged,
+      unjudgedReads: this.unjudgedReads(histories, unjudged),
       parts: this.parts,
       lastLives: new Map(judged.map((history) => [this.processOf(history), history])),
       absent: this.processes
@@ -97,10 +104,46 @@ class Binder {
     };
   }
 
-  private processOf({ context: { archetype, self, name }, place }: History): number {
-    const found = this.processes.findIndex(
+  /** An incomplete process may have consumed from the parts that its log shows, and from those with no known consumer. */
+  private unjudgedReads(
+    histories: readonly History[],
+    unjudged: readonly Unjudged[],
+  ): BoundLogs['unjudgedReads'] {
+    if (unjudged.length === 0) return [];
+    const consumers = this.consumersByPart(histories);
+    const incomplete = new Set(unjudged.flatMap(({ first, missing }) => [first.context, missing]));
+    return [...incomplete].flatMap((context) =>
+      [...(this.runner.variables[this.findProcess(context)]?.values() ?? [])]
+        .filter(isConsumed)
+        .flatMap(({ slot }) => this.parts.partsOf(slot))
+        .filter((part) => consumers[part]?.has(context.name) ?? true)
+        .map((part) => ({ reader: context.name, part })),
+    );
+  }
+
+  private consumersByPart(histories: readonly History[]): readonly ReadonlySet<string>[] {
+    const consumers: Set<string>[] = [];
+    for (const { context, events } of histories) {
+      const variables = this.runner.variables[this.findProcess(context)];
+      for (const { kind, variable: name, indices } of events.flatMap(({ accesses }) => accesses)) {
+        const variable = variables?.get(name);
+        if (kind === 'read' && isConsumed(variable))
+          (consumers[this.parts.numberOf(variable.slot, indices)] ??= new Set()).add(context.name);
+      }
+    }
+    return consumers;
+  }
+
+  /** Returns -1 if the spec has no such process. */
+  private findProcess({ archetype, self }: LoggedContext): number {
+    return this.processes.findIndex(
       (process) => process.archetype === archetype && sameValue(process.self, self),
     );
+  }
+
+  private processOf({ context, place }: History): number {
+    const { archetype, name } = context;
+    const found = this.findProcess(context);
     if (found >= 0) return found;
     const archetypes = new Set(this.spec.layout.declarations.map(({ body }) => body.name));
     if (!archetypes.has(archetype))
@@ -201,7 +244,7 @@ class Binder {
       shared,
       touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
       isAssumed: false,
-      isSilent: false,
+      onlyReads: false,
     };
   }
 

@@ -37,7 +37,7 @@ export interface BoundEvent extends TimelineEvent {
   /** An optional step after the end of a log. */
   readonly isAssumed: boolean;
   /** The assumed step writes nothing through references. */
-  readonly isSilent: boolean;
+  readonly onlyReads: boolean;
 }
 
 /** The effect of an event: slots with their new values. */

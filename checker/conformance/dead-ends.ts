@@ -14,7 +14,7 @@ interface Group {
 }
 
 /** A dead end is unlikely to recur this many events later, so it is no longer looked up. */
-const reach = 200;
+const maxAge = 200;
 
 /**
  * Caches dead ends by their cause: the contents of the blamed parts, and the remaining events that touch them. If both
@@ -24,15 +24,15 @@ export class DeadEnds {
   private readonly order: Order;
   private readonly parts: Parts;
   private readonly runner: StepRunner;
-  private readonly freedom: ReadonlySet<number>;
+  private readonly undetermined: ReadonlySet<number>;
   private readonly groups = new Map<string, Group>();
 
   /** `undetermined` holds the processes whose local variables the logs do not determine. */
-  constructor(order: Order, parts: Parts, runner: StepRunner, freedom: ReadonlySet<number>) {
+  constructor(order: Order, parts: Parts, runner: StepRunner, undetermined: ReadonlySet<number>) {
     this.order = order;
     this.parts = parts;
     this.runner = runner;
-    this.freedom = freedom;
+    this.undetermined = undetermined;
   }
 
   /** `count` is the number of explained events. */
@@ -50,7 +50,7 @@ export class DeadEnds {
   find({ touched }: BoundEvent, count: number): ReadonlySet<number> | undefined {
     for (const { parts, known, latest } of this.groups.values())
       if (
-        count <= latest + reach &&
+        count <= latest + maxAge &&
         touched.some(({ part }) => parts.has(part)) &&
         known.has(this.keyOf([...parts]))
       )
@@ -63,7 +63,7 @@ export class DeadEnds {
       const value = this.parts.valueOf(part, this.runner.state);
       return value === undefined ? '' : keyOfValue(value);
     });
-    for (const process of this.freedom) {
+    for (const process of this.undetermined) {
       contents.push(String(this.order.explained[process]));
       for (const { slot } of this.runner.variables[process]?.values() ?? [])
         contents.push(keyOfValue(this.runner.state[slot] as Value));

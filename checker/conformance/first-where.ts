@@ -1,5 +1,5 @@
 /** Binary search: the first index in [low, high) at which a monotonic condition holds, or `high`. */
-export function firstWhere(low: number, high: number, holds: (place: number) => boolean): number {
+export function firstWhere(low: number, high: number, holds: (index: number) => boolean): number {
   let from = low;
   let to = high;
   while (from < to) {

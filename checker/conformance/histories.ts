@@ -44,6 +44,11 @@ function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b:
     const before = events[position - 1];
     if (before === undefined || !areOrdered(before.place, event.place)) continue;
     const [count, previous] = [ownCount(event), ownCount(before)];
+    if (count === undefined && previous !== undefined)
+      throw new LogProblem(
+        event.place,
+        `The clock has no entry for ${event.context.name}, but the previous event has one. The log is damaged; record the run again.`,
+      );
     if (count === undefined || previous === undefined || count > previous) continue;
     const twin = events.slice(0, position).find((other) => ownCount(other) === count);
     throw new LogProblem(

@@ -59,3 +59,6 @@ export function limitNote(attempts: number): string {
 }
 
 export const truncationNote = 'The missing ends of the logs might explain the stuck event.';
+
+export const assumedStepsNote =
+  'A killed process may take one more step than it logged. Not all such steps were tried.';

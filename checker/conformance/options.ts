@@ -1,4 +1,5 @@
 import type { Assumptions } from './assumptions.ts';
+import { LogProblem } from './log.ts';
 
 export interface ValidationOptions extends Assumptions {
   /** The search gives up after trying this many steps. Default: 500,000, plus 50 for each event. */
@@ -10,5 +11,14 @@ export interface ValidationOptions extends Assumptions {
 }
 
 export function attemptLimit({ maxAttempts }: ValidationOptions, events: number): number {
-  return maxAttempts ?? 500_000 + 50 * events;
+  return atLeast(1, 'maxAttempts', maxAttempts ?? 500_000 + 50 * events);
+}
+
+export function unloggedLimit({ maxUnlogged = 4 }: ValidationOptions): number {
+  return atLeast(0, 'maxUnlogged', maxUnlogged);
+}
+
+function atLeast(minimum: number, option: string, limit: number): number {
+  if (limit >= minimum) return limit;
+  throw new LogProblem(option, `The limit must be at least ${minimum}, but it is ${limit}.`);
 }

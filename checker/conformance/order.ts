@@ -117,8 +117,8 @@ export class Order {
       for (const [process, { all }] of this.touches[part] as Map<number, Touches>) {
         if (process === event.process) continue;
         const from = firstFrom(all, this.explained[process] as number);
-        const knows = (place: number): boolean => {
-          const other = this.events[process]?.[all[place] as number] as BoundEvent;
+        const knows = (index: number): boolean => {
+          const other = this.events[process]?.[all[index] as number] as BoundEvent;
           return (other.needs[event.process] as number) > event.position;
         };
         const first = firstWhere(from, all.length, knows);
@@ -131,5 +131,5 @@ export class Order {
 
 /** The index of the first position that is at least `least`. */
 function firstFrom(positions: readonly number[], least: number): number {
-  return firstWhere(0, positions.length, (place) => (positions[place] as number) >= least);
+  return firstWhere(0, positions.length, (index) => (positions[index] as number) >= least);
 }

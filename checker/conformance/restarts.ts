@@ -54,7 +54,7 @@ export class Restarts {
       const writes = timeline
         .slice(0, timeline.indexOf(restart))
         .filter(({ touched }) => touched.some(({ part, isWritten }) => isWritten && durable.includes(part)));
-      const losable = (rules?.rollback === true ? writes : unheardOf(writes, timeline)).toReversed();
+      const losable = (rules?.rollback === true ? writes : unobservedWrites(writes, timeline)).toReversed();
       for (const event of losable) this.before.set(event, []);
       restart.touched = own.map((part) => ({ part, isWritten: true }));
       this.plans.set(restart, { durable, volatile: own.filter((part) => !durable.includes(part)), losable });
@@ -123,20 +123,23 @@ export class Restarts {
 }
 
 /** The last writes of a life that no event of another life depends on. */
-function unheardOf(writes: readonly BoundEvent[], timeline: readonly BoundEvent[]): readonly BoundEvent[] {
+function unobservedWrites(
+  writes: readonly BoundEvent[],
+  timeline: readonly BoundEvent[],
+): readonly BoundEvent[] {
   const life = writes.at(-1)?.logged.context.life;
-  const heard: number[] = [];
+  const observed: number[] = [];
   for (const { logged, causes, restarted } of timeline) {
     if (logged.context.life === life || restarted !== undefined) continue;
     for (const cause of causes) {
       if (cause.logged.context.life !== life) continue;
       cause.needs.forEach((count, process) => {
-        heard[process] = Math.max(heard[process] ?? 0, process === cause.process ? count + 1 : count);
+        observed[process] = Math.max(observed[process] ?? 0, process === cause.process ? count + 1 : count);
       });
     }
   }
   const lastSafe = writes.findLastIndex(
-    ({ process, position, restarted }) => restarted !== undefined || position < (heard[process] ?? 0),
+    ({ process, position, restarted }) => restarted !== undefined || position < (observed[process] ?? 0),
   );
   return writes.slice(lastSafe + 1);
 }

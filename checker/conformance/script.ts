@@ -53,7 +53,7 @@ export class Script {
     this.run = { path: '', progress: 0, blamed: undefined };
     this.runs.push(this.run);
     this.choiceCount = 0;
-    for (let place = 0; place < this.accesses.length; place += 1) this.isDone[place] = false;
+    for (let at = 0; at < this.accesses.length; at += 1) this.isDone[at] = false;
     this.mismatch = undefined;
     this.known = [];
   }
@@ -91,7 +91,7 @@ export class Script {
 
   /** The first logged access that the run has not made. */
   get missing(): SharedAccess | undefined {
-    return this.accesses.find((_, place) => this.isDone[place] === false);
+    return this.accesses.find((_, at) => this.isDone[at] === false);
   }
 
   /** Takes the logged choice if there is one, and otherwise the odometer's. */
@@ -115,11 +115,11 @@ export class Script {
     if (this.mapped === undefined || this.isLenient) return true;
     const { value } = this.mapped;
     const size = elementCount(set);
-    const places =
+    const candidates =
       value instanceof Digest
-        ? Array.from({ length: size }, (_, place) => place)
-        : [firstWhere(0, size, (place) => compare(elementAt(set, place), value) >= 0)];
-    this.narrowed = places.filter((place) => place < size && isLogged(elementAt(set, place), value));
+        ? Array.from({ length: size }, (_, at) => at)
+        : [firstWhere(0, size, (at) => compare(elementAt(set, at), value) >= 0)];
+    this.narrowed = candidates.filter((at) => at < size && isLogged(elementAt(set, at), value));
     return this.narrowed.length > 0;
   }
 
@@ -131,12 +131,12 @@ export class Script {
     hasEffects: boolean,
   ): Value | undefined {
     if (this.event === undefined || this.event.isAssumed) return reference.read(machine, indices);
-    const place = this.find(variable, indices);
-    const access = this.accesses[place]?.kind === 'read' ? this.accesses[place] : undefined;
-    if (access?.isInput === true) return this.done(place, access.value as Value);
+    const at = this.find(variable, indices);
+    const access = this.accesses[at]?.kind === 'read' ? this.accesses[at] : undefined;
+    if (access?.isInput === true) return this.done(at, access.value as Value);
     // A known difference may leave the variable alone, like a duplicate, or change it, like a corrupted message.
     if (this.isExcused(access) && hasEffects && machine.choices.choose(2) === 1)
-      return this.done(place, this.excuse(access));
+      return this.done(at, this.excuse(access));
     this.enterMacro(access);
     const value = reference.read(machine, indices);
     this.leaveMacro();
@@ -146,9 +146,9 @@ export class Script {
       this.mismatch = { kind: 'unlogged', access: { kind: 'read', variable, indices }, value };
       return undefined;
     }
-    if (value !== undefined && isLogged(value, access.value)) return this.done(place, value);
+    if (value !== undefined && isLogged(value, access.value)) return this.done(at, value);
     if (this.isExcused(access) && (value !== undefined || !hasEffects))
-      return this.done(place, this.excuse(access));
+      return this.done(at, this.excuse(access));
     this.run.blamed = access.part;
     this.mismatch = { kind: 'value', access, found: value };
     return undefined;
@@ -163,9 +163,9 @@ export class Script {
     site: Site | undefined,
   ): boolean {
     if (this.event?.isAssumed === true)
-      return !this.event.isSilent && reference.write(machine, indices, value, site);
-    const place = this.find(variable, indices);
-    const access = this.accesses[place];
+      return !this.event.onlyReads && reference.write(machine, indices, value, site);
+    const at = this.find(variable, indices);
+    const access = this.accesses[at];
     if (access?.kind !== 'write') {
       this.mismatch = { kind: 'unlogged', access: { kind: 'write', variable, indices }, value };
       return false;
@@ -182,7 +182,7 @@ export class Script {
     this.enterMacro(access);
     const isWritten = reference.write(machine, indices, written, site);
     this.leaveMacro();
-    if (isWritten) return this.done(place, true);
+    if (isWritten) return this.done(at, true);
     this.run.blamed = access.part;
     this.mismatch = { kind: 'value', access, found: undefined };
     return false;
@@ -191,16 +191,16 @@ export class Script {
   /** The index of the next logged access to an element, or -1 if there is none. */
   private find(variable: string, indices: readonly Value[]): number {
     return this.accesses.findIndex(
-      (access, place) =>
-        this.isDone[place] === false &&
+      (access, at) =>
+        this.isDone[at] === false &&
         access.variable === variable &&
         access.indices.length === indices.length &&
         access.indices.every((index, position) => sameValue(index, indices[position] as Value)),
     );
   }
 
-  private done<T>(place: number, result: T): T {
-    this.isDone[place] = true;
+  private done<T>(at: number, result: T): T {
+    this.isDone[at] = true;
     this.run.progress += 1;
     return result;
   }

@@ -28,7 +28,7 @@ export type SearchResult =
 interface Node {
   /** If any order explains the rest of the logs, then one that starts with a candidate does. */
   readonly candidates: BoundEvent[];
-  place: number;
+  index: number;
   /** The outcomes of the current candidate. */
   outcomes: readonly Change[];
   outcome: number;
@@ -56,7 +56,7 @@ export class Search {
   private focus: ReadonlySet<number> | undefined;
   private readonly parts: Parts;
   /** Processes whose local variables the logs do not determine. */
-  private readonly freedom = new Set<number>();
+  private readonly undetermined = new Set<number>();
 
   constructor(
     runner: StepRunner,
@@ -68,7 +68,7 @@ export class Search {
     this.runner = runner;
     this.parts = parts;
     this.order = new Order(events);
-    this.deadEnds = new DeadEnds(this.order, parts, runner, this.freedom);
+    this.deadEnds = new DeadEnds(this.order, parts, runner, this.undetermined);
     this.total = events.flat().filter(({ isAssumed }) => !isAssumed).length;
     this.suspects = events.map((_, process) => process);
   }
@@ -89,7 +89,7 @@ export class Search {
         if (reasons === undefined) break;
         this.focus = reasons;
         path.pop();
-        if (!this.retreat(path, reasons)) return { kind: 'unexplained', blamed: reasons };
+        if (!this.backtrack(path, reasons)) return { kind: 'unexplained', blamed: reasons };
       }
     }
     return { kind: 'explained', last: this.last };
@@ -98,22 +98,22 @@ export class Search {
   /** Takes the next alternative of a node. Returns the blamed parts if none is left. */
   private advance(node: Node): ReadonlySet<number> | undefined {
     for (;;) {
-      const event = node.candidates[node.place];
+      const event = node.candidates[node.index];
       const change = node.outcomes[node.outcome];
       if (event !== undefined && change !== undefined) {
         this.take(node, event, change);
         const known = this.deadEnds.find(event, this.count);
         if (known === undefined) return undefined;
         this.undo(node, event);
-        if (this.isBeyondRepair(node, event, known)) return known;
+        if (this.canJumpOver(node, event, known)) return known;
         for (const part of known) node.reasons.add(part);
         node.outcome += 1;
         continue;
       }
       if (event !== undefined && node.outcomes.length > 0 && this.isInevitable(event, node.reasons))
         return node.reasons;
-      node.place += 1;
-      const next = node.candidates[node.place];
+      node.index += 1;
+      const next = node.candidates[node.index];
       if (next === undefined) {
         this.noteImpasse();
         return node.reasons;
@@ -121,13 +121,13 @@ export class Search {
       this.budget.attempts -= 1;
       node.outcomes = this.outcomesOf(next);
       node.outcome = 0;
-      if ((node.outcomes[0]?.known?.length ?? 0) > 0 && node.candidates.indexOf(next) === node.place) {
+      if ((node.outcomes[0]?.known?.length ?? 0) > 0 && node.candidates.indexOf(next) === node.index) {
         // Another order may not need the known difference, so this event goes last.
         node.candidates.push(next);
         node.outcomes = [];
         continue;
       }
-      if (node.outcomes.length > 1) this.noteFreedom(next, node.outcomes);
+      if (node.outcomes.length > 1) this.noteUndetermined(next, node.outcomes);
       if (node.outcomes.length > 0) continue;
       const blamed = next.isAssumed ? new Set(next.touched.map(({ part }) => part)) : this.runner.blamed;
       this.suspect(next.process);
@@ -147,13 +147,13 @@ export class Search {
   }
 
   /** Backtracks to the last node with an alternative that may help. Returns false if there is none. */
-  private retreat(path: Node[], reasons: ReadonlySet<number>): boolean {
+  private backtrack(path: Node[], reasons: ReadonlySet<number>): boolean {
     for (let node = path.at(-1); node !== undefined; node = path.at(-1)) {
-      const event = node.candidates[node.place] as BoundEvent;
+      const event = node.candidates[node.index] as BoundEvent;
       // The blamed parts have not changed since this event.
       if (event.touched.some(({ part }) => reasons.has(part))) this.deadEnds.add(reasons, this.count);
       this.undo(node, event);
-      if (!this.isBeyondRepair(node, event, reasons)) {
+      if (!this.canJumpOver(node, event, reasons)) {
         for (const part of reasons) node.reasons.add(part);
         node.outcome += 1;
         return true;
@@ -164,12 +164,12 @@ export class Search {
   }
 
   /** True if neither another outcome of an event nor another order can change the blamed parts. */
-  private isBeyondRepair({ outcomes }: Node, event: BoundEvent, reasons: ReadonlySet<number>): boolean {
-    const isOtherwisePossible =
+  private canJumpOver({ outcomes }: Node, event: BoundEvent, reasons: ReadonlySet<number>): boolean {
+    const mayOtherOutcomeHelp =
       outcomes.length > 1 &&
-      (this.freedom.has(event.process) ||
+      (this.undetermined.has(event.process) ||
         event.touched.some(({ part, isWritten }) => isWritten && reasons.has(part)));
-    return !isOtherwisePossible && this.isInevitable(event, reasons);
+    return !mayOtherOutcomeHelp && this.isInevitable(event, reasons);
   }
 
   /** True if the event must happen, and nothing can come before it that conflicts on these parts. */
@@ -178,10 +178,13 @@ export class Search {
   }
 
   /** Logged reads usually determine the local variables. If they do not, dead ends must include those variables. */
-  private noteFreedom({ process, restarted = [process] }: BoundEvent, outcomes: readonly Change[]): void {
-    if (this.freedom.has(process)) return;
+  private noteUndetermined(
+    { process, restarted = [process] }: BoundEvent,
+    outcomes: readonly Change[],
+  ): void {
+    if (this.undetermined.has(process)) return;
     if (outcomes.some((other) => differsPrivately(other, outcomes[0] as Change, this.parts)))
-      for (const free of restarted) this.freedom.add(free);
+      for (const free of restarted) this.undetermined.add(free);
   }
 
   private take(node: Node, event: BoundEvent, change: Change): void {
@@ -200,8 +203,8 @@ export class Search {
   }
 
   private suspect(process: number): void {
-    const place = this.suspects.indexOf(process);
-    this.suspects.copyWithin(1, 0, place);
+    const index = this.suspects.indexOf(process);
+    this.suspects.copyWithin(1, 0, index);
     this.suspects[0] = process;
   }
 
@@ -222,7 +225,7 @@ export class Search {
   private newNode(): Node {
     return {
       candidates: [...this.candidates()],
-      place: -1,
+      index: -1,
       outcomes: [],
       outcome: 0,
       undo: undefined,
@@ -237,18 +240,18 @@ export class Search {
       const event = order.frontier(process);
       if (event === undefined || event.isAssumed || order.awaited(event) !== undefined) continue;
       if (this.isInFocus(event))
-        return order.isAlone(event) ? [event] : this.byPromise(this.closure(process));
+        return order.isAlone(event) ? [event] : this.likeliestFirst(this.persistentSet(process));
       ready.push(event);
     }
     const alone = ready.find((event) => order.isAlone(event));
     if (alone !== undefined) return [alone];
     let smallest: readonly BoundEvent[] | undefined;
     for (const { process } of ready) {
-      const found = this.closure(process);
+      const found = this.persistentSet(process);
       if (smallest === undefined || found.length < smallest.length) smallest = found;
     }
     if (smallest === undefined) throw new Error('conformance: no event is ready');
-    return this.byPromise(smallest);
+    return this.likeliestFirst(smallest);
   }
 
   /** After a dead end, events on the blamed parts go first. This soon shows whether the new order helps. */
@@ -263,7 +266,7 @@ export class Search {
   }
 
   /** A persistent set: the next event of a process, those of its rivals, and so on. */
-  private closure(first: number): readonly BoundEvent[] {
+  private persistentSet(first: number): readonly BoundEvent[] {
     const { order } = this;
     const processes = [first];
     const found: BoundEvent[] = [];
@@ -279,7 +282,7 @@ export class Search {
   }
 
   /** Sorts the likely events first: readers, then the writers that others learn of soonest. */
-  private byPromise(events: readonly BoundEvent[]): readonly BoundEvent[] {
+  private likeliestFirst(events: readonly BoundEvent[]): readonly BoundEvent[] {
     const ranked = events.map((event) => ({
       event,
       isWriter: event.shared.every(({ kind }) => kind === 'write'),
@@ -301,7 +304,7 @@ export class Search {
 /** True if two outcomes differ in local variables. */
 function differsPrivately(a: Change, b: Change, parts: Parts): boolean {
   const own = ({ slots, values }: Change): ReadonlyMap<number, Value> =>
-    new Map(slots.flatMap((slot, place) => (parts.isPart(slot) ? [] : [[slot, values[place] as Value]])));
+    new Map(slots.flatMap((slot, index) => (parts.isPart(slot) ? [] : [[slot, values[index] as Value]])));
   const inA = own(a);
   const inB = own(b);
   return (

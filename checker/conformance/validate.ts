@@ -8,7 +8,14 @@ import { differencesAt } from './diagnosis.ts';
 import { Impasses } from './impasses.ts';
 import type { Log } from './log.ts';
 import { LogProblem, placeText } from './log.ts';
-import { constantNotes, fileNotes, limitNote, scopeNotes, truncationNote } from './notes.ts';
+import {
+  assumedStepsNote,
+  constantNotes,
+  fileNotes,
+  limitNote,
+  scopeNotes,
+  truncationNote,
+} from './notes.ts';
 import type { ValidationOptions } from './options.ts';
 import { attemptLimit } from './options.ts';
 import type { ConformanceReport } from './report.ts';
@@ -25,6 +32,8 @@ interface Decision {
   readonly impasses: readonly SearchImpasse[];
   /** The parts of the state that ruled out every behaviour. */
   readonly blamed: ReadonlySet<number>;
+  /** The search with assumed steps ran out of attempts. */
+  readonly gaveUpAssuming?: boolean;
 }
 
 /** Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. Throws LogProblem. */
@@ -43,17 +52,22 @@ export function validateLogs(
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
   const judged = bound.timeline.filter(isAttempt).length;
   const limit = attemptLimit(options, judged);
-  const { result, last, impasses, blamed } = decide(runner, bound, initial, limit);
+  const { result, last, impasses, blamed, gaveUpAssuming = false } = decide(runner, bound, initial, limit);
   const moves: Move[] = [];
   for (let move = last; move !== undefined; move = move.previous) moves.push(move);
   moves.reverse();
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );
-  const isOpen = result === 'differs' && isTruncated && blamed.size > 0;
+  const differences = differencesAt(spec, bound.events, impasses);
+  // Taking a message makes room in a queue without appearing in the sender's clock.
+  const mayNeedUnjudged = bound.unjudgedReads.some(
+    ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
+  );
+  const isInconclusive = result === 'differs' && (mayNeedUnjudged || (isTruncated && blamed.size > 0));
   return reportOf({
     spec: spec.name,
-    result: judged === 0 ? 'nothing-checked' : isOpen ? 'undecided' : result,
+    result: judged === 0 ? 'nothing-checked' : isInconclusive ? 'undecided' : result,
     judged,
     unjudged: bound.unjudged.reduce((sum, { count }) => sum + count, 0),
     isTruncated,
@@ -66,7 +80,7 @@ export function validateLogs(
       })),
     steps: runner.sections.steps,
     listed: options.knownDifferences ?? [],
-    differences: differencesAt(spec, bound.events, impasses),
+    differences,
     notes: [
       ...constantNotes(logs, spec),
       ...fileNotes(logs),
@@ -78,7 +92,8 @@ export function validateLogs(
             `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
         ),
       ...(result === 'undecided' ? [limitNote(limit)] : []),
-      ...(isOpen ? [truncationNote] : []),
+      ...(gaveUpAssuming ? [assumedStepsNote] : []),
+      ...(isInconclusive ? [truncationNote] : []),
     ],
     seconds: (performance.now() - begin) / 1000,
   });
@@ -118,7 +133,9 @@ function decide(
     initial,
     Math.min(limit, 10_000 + 10 * bound.timeline.length),
   );
-  return further.result === 'conforms' ? further : decision;
+  return further.result === 'conforms'
+    ? further
+    : { ...decision, gaveUpAssuming: further.result === 'undecided' };
 }
 
 function search(

@@ -39,10 +39,10 @@ function countChanges(
     before.size === after.size &&
     !isBagOfRecords(before)
   ) {
-    const keys = Array.from({ length: before.size }, (_, place) => before.keyAt(place));
-    if (keys.every((key, place) => sameValue(key, after.keyAt(place)))) {
-      keys.forEach((key, place) =>
-        countChanges(`${path}[${toTlaString(key)}]`, before.valueAt(place), after.valueAt(place), count),
+    const keys = Array.from({ length: before.size }, (_, index) => before.keyAt(index));
+    if (keys.every((key, index) => sameValue(key, after.keyAt(index)))) {
+      keys.forEach((key, index) =>
+        countChanges(`${path}[${toTlaString(key)}]`, before.valueAt(index), after.valueAt(index), count),
       );
       return;
     }
@@ -64,8 +64,8 @@ function isBagOfRecords(value: Value): boolean {
 function contentsOf(value: Value): readonly (readonly [element: Value, copies: number])[] {
   if (value instanceof TlaTuple || value instanceof TlaSet) return [...value].map((element) => [element, 1]);
   if (!isFunctionLike(value)) return [];
-  return Array.from({ length: value.size }, (_, place) => {
-    const copies = value.valueAt(place);
-    return [value.keyAt(place), typeof copies === 'number' ? copies : 0];
+  return Array.from({ length: value.size }, (_, index) => {
+    const copies = value.valueAt(index);
+    return [value.keyAt(index), typeof copies === 'number' ? copies : 0];
   });
 }

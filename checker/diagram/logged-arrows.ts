@@ -29,8 +29,8 @@ export function loggedArrows(timeline: readonly TimelineEvent[]): readonly Arrow
         writes.push({ event, name: splitName(access.variable)[1] });
         continue;
       }
-      const place = senderOf(event, access, writes);
-      if (place >= 0) senders.add((writes.splice(place, 1)[0] as Sent).event);
+      const index = senderOf(event, access, writes);
+      if (index >= 0) senders.add((writes.splice(index, 1)[0] as Sent).event);
     }
     const direct = event.causes.filter((cause) => !event.causes.some((other) => follows(other, cause)));
     return [...new Set([...senders, ...direct])].map((cause) => ({

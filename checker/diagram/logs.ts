@@ -90,9 +90,16 @@ function drawEvents(logs: readonly Log[]): Drawing {
 /** Step logs do not name their messages, so they have no arrows. */
 function drawSteps(logs: readonly Log[]): Drawing {
   const lines = logs
-    .flatMap(({ steps }) => steps)
-    .sort((a, b) => (a.sequence ?? a.place.line) - (b.sequence ?? b.place.line))
-    .map((step) => {
+    .flatMap(({ steps }) => {
+      // A line without a sequence number stays after its predecessor. Files without any interleave by line number.
+      let sequence = steps.find((step) => step.sequence !== undefined)?.sequence;
+      return steps.map((step) => {
+        sequence = step.sequence ?? sequence;
+        return { step, order: sequence ?? step.place.line };
+      });
+    })
+    .sort((a, b) => a.order - b.order)
+    .map(({ step }) => {
       const { process = step.place.file } = step;
       return { ...step, name: typeof process === 'string' ? process : JSON.stringify(process) };
     });

@@ -128,7 +128,7 @@ describe('labels', () => {
       ),
       rule('are not called Done', 'MP305', 'a: skip; «Done»: skip;', 'a: skip; Done1: skip;'),
       rule('are not called Error', 'MP305', 'a: skip; «Error»: skip;', 'a: skip; Errors: skip;'),
-      rule('are where gotos lead', 'MP304', 'a: goto «p»;', 'a: goto a;'),
+      rule('must exist for every goto', 'MP304', 'a: goto «p»;', 'a: goto a;'),
       rule('occur once in a body', 'MP303', 'a: skip; b: skip; «a»: skip;', 'a: skip; b: skip; c: skip;'),
     ),
   )('labels %s', (_, one) => {
@@ -182,8 +182,8 @@ describe('labels', () => {
 describe('macros', () => {
   it.each(
     named(
-      rule('are defined', 'MP401', 'a: «nothing»(1);', 'a: skip;'),
-      rule('do not assign to an argument that is no variable', 'MP404', 'a: set(«1 + 2»);', 'a: set(u);'),
+      rule('must be defined', 'MP401', 'a: «nothing»(1);', 'a: skip;'),
+      rule('assign only to arguments that are variables', 'MP404', 'a: set(«1 + 2»);', 'a: set(u);'),
       rule('take as many arguments as they have parameters', 'MP402', 'a: «set(u, v)»;', 'a: set(u);'),
     ),
   )('macros %s', (_, one) => {
@@ -258,7 +258,7 @@ describe('references', () => {
     named(
       rule('are read with as many indices as they have', 'MP601', 'a: u := «f»;', 'a: u := f[1];'),
       rule('are written with as many indices as they have', 'MP601', 'a: «f» := 1;', 'a: f[1] := 1;'),
-      rule('may be read with more', 'MP601', 'a: u := «f» + f[1][2];', 'a: u := f[1][2] + x[1];'),
+      rule('may be read with extra indices', 'MP601', 'a: u := «f» + f[1][2];', 'a: u := f[1][2] + x[1];'),
       rule(
         'cannot be written with extra indices',
         'MP602',
@@ -274,10 +274,15 @@ describe('references', () => {
     'procedure Q(ref r[_]) { q: r[1] := 1; return; }\nprocedure R(ref r) { r1: r := 1; return; }\nprocedure V(k) { v1: await k = 1; return; }';
   it.each(
     named(
-      rule('are handed on with their indices', 'MP603', 'a: call Q(«ref x»);', 'a: call Q(ref f[_]);'),
-      rule('without indices are handed on without', 'MP603', 'a: call R(«ref f[_]»);', 'a: call R(ref x);'),
-      rule('are given references', 'MP604', 'a: call R(«u»);', 'a: call R(ref u);'),
-      rule('are not given to values', 'MP604', 'a: call V(«ref u»);', 'a: call V(u);'),
+      rule('are passed on with their indices', 'MP603', 'a: call Q(«ref x»);', 'a: call Q(ref f[_]);'),
+      rule(
+        'without indices accept no indexed argument',
+        'MP603',
+        'a: call R(«ref f[_]»);',
+        'a: call R(ref x);',
+      ),
+      rule('must be passed with ref', 'MP604', 'a: call R(«u»);', 'a: call R(ref u);'),
+      rule('cannot be passed to value parameters', 'MP604', 'a: call V(«ref u»);', 'a: call V(u);'),
     ),
   )('references %s', (_, one) => {
     verify(one, (body) =>

@@ -5,7 +5,8 @@ import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
 
 /** Reads one line of a log that PGo recorded. Go writes an empty list as null. */
 export function pgoEvent(fields: Fields, place: LogPlace, interner: Interner): LoggedEvent {
-  const { archetypeName, self, csElements, clock, isAbort, endTime } = fields;
+  const { archetypeName, self, csElements, clock, isAbort = false, endTime } = fields;
+  if (typeof isAbort !== 'boolean') throw badField('isAbort', 'true or false', place);
   const accesses = listIn(csElements, 'csElements', place).map((element) =>
     accessOf(element, place, interner),
   );
@@ -21,8 +22,8 @@ export function pgoEvent(fields: Fields, place: LogPlace, interner: Interner): L
     context: interner.context(textIn(archetypeName, 'archetypeName', place), self, '', place),
     place,
     label,
-    next: isAbort === true ? undefined : next,
-    isAborted: isAbort === true,
+    next: isAbort ? undefined : next,
+    isAborted: isAbort,
     accesses: accesses.filter(({ variable }) => variable !== '.pc'),
     clock: listIn(clock === null ? [] : clock, 'clock', place).map((entry) =>
       clockEntry(entry, place, interner),

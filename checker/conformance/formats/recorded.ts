@@ -11,10 +11,11 @@ export class RecordedLines {
   private readonly interner: Interner;
 
   constructor({ version, context, origin, start, constants }: Fields, place: LogPlace, interner: Interner) {
+    if (typeof version !== 'number') throw badField('version', 'a number', place);
     if (version !== traceFormat.version)
       throw new LogProblem(
         place,
-        `The log has format version ${JSON.stringify(version)}, but this mpcal-ts reads version ${traceFormat.version}. Use the mpcal-ts that recorded it.`,
+        `The log has format version ${version}, but this mpcal-ts reads version ${traceFormat.version}. Use the mpcal-ts that recorded it.`,
       );
     if (typeof origin !== 'number') throw badField('origin', 'a number', place);
     if (!isFields(constants)) throw badField('constants', 'an object', place);

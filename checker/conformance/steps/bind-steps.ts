@@ -7,7 +7,7 @@ import { Exemptions } from '../exemptions.ts';
 import { valueIn } from '../formats/fields.ts';
 import { elementOf } from '../locals.ts';
 import type { Log, LoggedStep } from '../log.ts';
-import { LogProblem } from '../log.ts';
+import { LogProblem, splitName } from '../log.ts';
 import type { ValidationOptions } from '../options.ts';
 import { keyText, matchesJson } from './json-values.ts';
 
@@ -25,6 +25,8 @@ export interface BoundStep {
   /** The steps of the model that the line may stand for. */
   readonly steps: readonly number[];
   readonly observations: readonly Observation[];
+  /** The first sequence number in the file from this line on, or Infinity if there is none. */
+  readonly nextSequence: number;
 }
 
 export interface BoundSteps {
@@ -51,23 +53,18 @@ export function bindSteps(logs: readonly Log[], model: Model, options: Validatio
   const labels = model.steps.map(({ label }) => label);
   const exemptions = new Exemptions(options, model.variables, labels);
   const meanings = new Map<string, Pick<BoundStep, 'process' | 'steps'>>();
-  const lanes = logs.map(({ steps }) =>
-    steps.map((logged, position): BoundStep => {
-      const previous = steps[position - 1]?.sequence;
-      if (logged.sequence !== undefined && previous !== undefined && logged.sequence < previous)
-        throw new LogProblem(
-          logged.place,
-          `"seq" goes backwards, from ${previous} to ${logged.sequence}. Sort the lines by it.`,
-        );
+  const lanes = logs.map(({ steps }) => {
+    const sequences = nextSequences(steps);
+    return steps.map((logged, position): BoundStep => {
       const key = JSON.stringify([logged.process, logged.label]);
       const meaning = meanings.get(key) ?? meaningOf(logged, model);
       meanings.set(key, meaning);
       const observations = Object.keys(logged.variables).map((name) =>
         observationOf(name, logged, meaning.process, model, exemptions),
       );
-      return { logged, ...meaning, observations };
-    }),
-  );
+      return { logged, ...meaning, observations, nextSequence: sequences[position] as number };
+    });
+  });
   const { unlogged: optional = [] } = options;
   for (const label of optional)
     if (label !== '*' && !labels.includes(label))
@@ -87,6 +84,22 @@ export function bindSteps(logs: readonly Log[], model: Model, options: Validatio
     return isLogged && !optional.includes(label) && !optional.includes('*') ? [] : [step];
   });
   return { lanes, unlogged };
+}
+
+/** Computes `BoundStep.nextSequence` for each line of a file. Throws LogProblem if the numbers go backwards. */
+function nextSequences(steps: readonly LoggedStep[]): readonly number[] {
+  const sequences: number[] = [];
+  for (const [position, { sequence, place }] of steps.entries()) {
+    if (sequence === undefined) continue;
+    const previous = sequences.at(-1) ?? -Infinity;
+    if (sequence < previous)
+      throw new LogProblem(
+        place,
+        `"seq" goes backwards, from ${previous} to ${sequence}. Sort the lines by it.`,
+      );
+    while (sequences.length <= position) sequences.push(sequence);
+  }
+  return steps.map((_, position) => sequences[position] ?? Infinity);
 }
 
 function meaningOf(logged: LoggedStep, model: Model): Pick<BoundStep, 'process' | 'steps'> {
@@ -156,7 +169,9 @@ function observationOf(
   return {
     name,
     json,
-    known: exemptions.knownDifference([variable], label, (listed) => matchesJson(listed, json, place)),
+    known: exemptions.knownDifference([variable], splitName(label)[1], (listed) =>
+      matchesJson(listed, json, place),
+    ),
     valueIn: (state) =>
       elementOf(
         local < 0 ? model.variableValue(state, variable) : (model.valuesOf(state)[local] as Value),

@@ -25,6 +25,8 @@ export class StepSearch {
   readonly impasses = new Impasses<Point>();
   /** The bound on unlogged steps has cut off a path. */
   wasBounded = false;
+  /** The files whose lines were all explained on some path. */
+  readonly finishedLanes = new Set<number>();
   attemptsLeft: number;
   private readonly model: Model;
   private readonly bound: BoundSteps;
@@ -77,7 +79,7 @@ export class StepSearch {
       const line = lines[explained[lane] as number];
       return line === undefined ? [] : [[lane, line] as const];
     });
-    const least = Math.min(...heads.map(([, { logged }]) => logged.sequence ?? Infinity));
+    const least = Math.min(...heads.map(([, { nextSequence }]) => nextSequence));
     const share = (lane: number): number =>
       (explained[lane] as number) / (this.bound.lanes[lane] as readonly BoundStep[]).length;
     // The files cover the same time, so the one that lags is most likely next.
@@ -127,6 +129,8 @@ export class StepSearch {
   }
 
   private *continuations(point: Point): Generator<Point> {
+    for (const [lane, { length }] of this.bound.lanes.entries())
+      if (point.explained[lane] === length) this.finishedLanes.add(lane);
     const ready = this.ready(point);
     const excused: Point[] = [];
     for (const { state: before, depth } of this.reachable(point))

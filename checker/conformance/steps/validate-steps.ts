@@ -8,7 +8,7 @@ import type { Log } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import { fileNotes, limitNote, truncationNote } from '../notes.ts';
 import type { ValidationOptions } from '../options.ts';
-import { attemptLimit } from '../options.ts';
+import { attemptLimit, unloggedLimit } from '../options.ts';
 import type { ConformanceReport, ExplainedEvent } from '../report.ts';
 import { counted, mergedDifferences, reportOf } from '../report.ts';
 import { bindSteps } from './bind-steps.ts';
@@ -43,7 +43,8 @@ function validate(
   options: ValidationOptions,
 ): ConformanceReport {
   const begin = performance.now();
-  const { maxUnlogged = 4, knownDifferences: listed = [] } = options;
+  const maxUnlogged = unloggedLimit(options);
+  const { knownDifferences: listed = [] } = options;
   const bound = bindSteps(logs, model, options);
   const judged = bound.lanes.flat().length;
   const limit = attemptLimit(options, judged);
@@ -63,14 +64,7 @@ function validate(
   for (let point = last; point.previous !== undefined; point = point.previous)
     explained.push(point.event as ExplainedEvent);
   const isTruncated = logs.some(({ unread }) => unread !== undefined);
-  const limits =
-    end !== undefined
-      ? []
-      : search.attemptsLeft <= 0
-        ? [limitNote(limit)]
-        : isTruncated && logs.length > 1
-          ? [truncationNote]
-          : [];
+  const limits = end === undefined ? reasonsForNoVerdict(search, logs, limit) : [];
   const notes = [...fileNotes(logs), ...limits];
   const labels = [...new Set(bound.unlogged.map((step) => model.steps[step]?.label))];
   if (labels.length > 0 && judged > 0)
@@ -102,4 +96,13 @@ function validate(
     notes,
     seconds: (performance.now() - begin) / 1000,
   });
+}
+
+/** A failed search proves nothing if it ran out of attempts, or reached the end of a file that has lost lines. */
+function reasonsForNoVerdict(search: StepSearch, logs: readonly Log[], limit: number): readonly string[] {
+  if (search.attemptsLeft <= 0) return [limitNote(limit)];
+  const finished = logs.filter((_, lane) => search.finishedLanes.has(lane));
+  return finished.some(({ torn, unread }) => torn !== undefined || unread !== undefined)
+    ? [truncationNote]
+    : [];
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conformanceText, validateRun } from '../../../checker/index.ts';
+import { conformanceText, diagramOfLogs, validateRun } from '../../../checker/index.ts';
 import type { ConformanceReport, TraceSpec, ValidationOptions } from '../../../checker/index.ts';
 import { mailSpec, parsed, specOf } from './mail.ts';
 
@@ -39,6 +39,59 @@ describe('validation of step logs', () => {
     expect(validated([[take(1)], [send('a', 1), send('ASender("b")', 1)]]).result).toBe('conforms');
     expect(validated([[{ ...take(1), seq: 1 }], [{ ...send('a', 1), seq: 2 }, send('b', 1)]]).result).toBe(
       'differs',
+    );
+  });
+
+  it('respects a sequence number that follows a line without one', () => {
+    const taken = [take(1), { ...take(3), seq: 1 }];
+    expect(validated([taken, [send('a', 1), { ...send('a', 2), seq: 2 }, send('b', 1)]]).result).toBe(
+      'differs',
+    );
+    const sent = [send('a', 1), { ...send('a', 2), seq: 1 }, send('b', 1)];
+    expect(validated([sent, [{ ...take(1), seq: 2 }]]).result).toBe('conforms');
+    expect(validated([[take(1), { ...send('b', 1), seq: 1 }], [{ ...send('a', 1), seq: 2 }]]).result).toBe(
+      'differs',
+    );
+  });
+
+  it('reports sequence numbers that go backwards across a line without one', () => {
+    expect(() => validated([[{ ...send('a', 1), seq: 5 }, send('a', 2), { ...take(1), seq: 4 }]])).toThrow(
+      '0.log:3: "seq" goes backwards',
+    );
+  });
+
+  it('draws the lines of a file in order if only some have sequence numbers', () => {
+    const logs = parsed([
+      ['a.log', '{"label":"x","seq":10}\n{"label":"y"}\n{"label":"z","seq":30}'],
+      ['b.log', '{"label":"w","seq":5}'],
+    ]);
+    expect(diagramOfLogs('run', logs).boxes.map(({ label }) => label)).toEqual(['w', 'x', 'y', 'z']);
+  });
+
+  it('gives no verdict if a line that was cut off might explain the stuck event', () => {
+    const textOf = (...lines: object[]): string => lines.map((line) => JSON.stringify(line)).join('\n');
+    const resultAfter = (first: object): string =>
+      validateRun(
+        mailSpec(),
+        parsed([
+          ['sent.log', textOf(first, send('b', 1), send('a', 2)).slice(0, -9)],
+          ['taken.log', textOf(take(1), take(2), take(4))],
+        ]),
+      ).result;
+    expect(resultAfter(send('a', 1))).toBe('undecided');
+    expect(resultAfter(send('a', 9))).toBe('differs');
+  });
+
+  it("ignores a logger's keys that only resemble ours", () => {
+    expect(
+      validated([[{ action: 'send', level: 'info', req: { id: 1 }, state: 'up', labels: {} }]]).result,
+    ).toBe('conforms');
+  });
+
+  it('applies a known difference to a line with a qualified label', () => {
+    const knownDifferences = [{ variable: 'sum', label: 'take', reason: 'It overflows.' }];
+    expect(validated([[{ ...take(-1), label: 'AReceiver.take' }]], { knownDifferences }).result).toBe(
+      'conforms',
     );
   });
 

@@ -177,6 +177,15 @@ describe('a killed process', () => {
     expect(validated([...sent, send(b, 2)]).result).toBe('differs');
   });
 
+  it('a rejection notes that the search for unlogged last steps hit its limit', () => {
+    const sent = [send(a, 1), send(a, 2), take(1, 0, { [a]: 1 }), send(a, 3), send(b, 1), send(b, 2)];
+    const note = expect.stringContaining('Not all such steps were tried');
+    let maxAttempts = 1;
+    while (validated(sent, 'Fifo', { maxAttempts }).result === 'undecided') maxAttempts += 1;
+    expect(validated(sent, 'Fifo', { maxAttempts }).notes).toContainEqual(note);
+    expect(validated(sent).notes).not.toContainEqual(note);
+  });
+
   it('an unlogged send cannot explain a read whose clock omits it', () => {
     expect(validated([send(a, 1), take(1, 0, { [a]: 1 }), take(2, 1)]).result).toBe('differs');
   });
