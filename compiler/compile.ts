@@ -3,7 +3,7 @@ import { withoutConsequences, withoutHiddenLocals } from './consequences.ts';
 import { depthProblem } from './depth.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
-// The forms for models and single expressions, which the door has as well, are not loaded for compiling.
+// Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
 import { emitTypeScript } from './emit/emit.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
@@ -15,17 +15,17 @@ import type { ParsedModule, Unit } from './syntax/index.ts';
 import { withoutUnneededFormulas } from './unneeded-formulas.ts';
 
 export interface FrontEndOptions {
-  /** Answers the source of a user module that the spec extends or instantiates; undefined if there is none. */
+  /** Returns the source of a user module that the spec extends or instantiates, or undefined if there is none. */
   readonly findModule: FindModule;
-  /** Whether a step may assign to a variable more than once on one path; true unless said otherwise. */
+  /** Allows a step to assign a variable more than once on one path. Defaults to true. */
   readonly multipleWrites?: boolean;
 }
 
 export interface CompileOptions extends FrontEndOptions, EmitOptions {}
 
 /**
- * Parses a spec, binds its names and checks it, with further `units` at the end of its module. All problems found are reported together;
- * `value` is undefined if one is an error.
+ * Parses, resolves and analyses a spec, with `units` appended to its module. Reports all problems together. `value` is
+ * undefined if any is an error.
  */
 export function check(
   source: Source,
@@ -43,7 +43,7 @@ function checkParsed(
   const depth = depthProblem(parsed.value);
   if (depth !== undefined) return failed([...parsed.diagnostics, depth]);
   if (onlyMarkersAreWrong(parsed)) {
-    // Nothing needs the markers. If all that stands in the module is in order, none of it is a translation that has to be skipped.
+    // The markers only serve to skip a translation. If the whole module is valid, there is nothing to skip.
     const diagnostics = parsed.diagnostics.map((one): Diagnostic => ({ ...one, severity: 'warning' }));
     const result = checkParsed({ ...parsed, diagnostics, broken: [] }, options, units);
     if (result.value !== undefined) return result;
@@ -58,7 +58,7 @@ function checkParsed(
   return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
 }
 
-/** True if markers of translations beside an algorithm are all that is wrong with a text. */
+/** True if the module has an algorithm and its only errors concern translation markers. */
 function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
   const errors = diagnostics.filter(({ severity }) => severity === 'error');
   return (
@@ -69,8 +69,8 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
 }
 
 /**
- * A spec's text to TypeScript. `value` is undefined if there is an error; warnings may come with a value. Errors in formulas that
- * archetypes do not need are warnings here. Pure.
+ * Compiles a spec to TypeScript, without side effects. `value` is undefined if there is an error. Errors in formulas
+ * that no archetype needs are downgraded to warnings.
  */
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
   const checked = withoutUnneededFormulas(parseModule(source), (parsed) => checkParsed(parsed, options));

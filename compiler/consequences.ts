@@ -3,14 +3,14 @@ import type { Span } from './source/index.ts';
 import { spanText } from './source/index.ts';
 import type { Algorithm, ParsedModule } from './syntax/index.ts';
 
-/** Something is used that nothing declares. */
+/** The codes for uses of undeclared names. */
 const unknown: ReadonlySet<DiagnosticCode> = new Set([
   ...(['MP201', 'MP206', 'MP304', 'MP401', 'MP605', 'MP701', 'MP702', 'MP703'] as const),
 ]);
 
 /**
- * Of what resolution and rules found in a module that was not read completely, that which does not follow from the unread parts: no unknown
- * names that occur in them or beside a syntax error, nothing about the algorithm's bodies and sections they lie in, and no warnings.
+ * Removes follow-on diagnostics from a module that only partly parsed. Drops unknown names that occur in an unparsed
+ * part or next to a syntax error, everything about damaged bodies and sections, and all warnings.
  */
 export function withoutConsequences(
   diagnostics: readonly Diagnostic[],
@@ -24,7 +24,7 @@ export function withoutConsequences(
   return diagnostics.filter(({ code, severity, span }) => {
     if (severity === 'warning') return false;
     if (broken.some((part) => overlap(part, span))) return false;
-    // What formulas can see depends on the processes, of which one may be unread.
+    // The names visible to formulas depend on the processes, and one of those may be unparsed.
     if (code === 'MP209' && damaged.length > 0) return false;
     if (unknown.has(code) && (spanText(span).match(/\w+/g) ?? []).some((word) => words.has(word)))
       return false;
@@ -34,13 +34,16 @@ export function withoutConsequences(
   });
 }
 
-/** Formulas cannot see the locals of an archetype whose instance names another one: only the wrong name is told. */
+/** An instance that misnames its archetype hides that archetype's locals from formulas. Report only the wrong name. */
 export function withoutHiddenLocals(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const isMisnamed = diagnostics.some(({ code }) => code === 'MP701');
   return isMisnamed ? diagnostics.filter(({ code }) => code !== 'MP209') : diagnostics;
 }
 
-/** The bodies and sections of an algorithm that have unread parts; all of it, if an unread part lies in none. */
+/**
+ * The bodies and sections that contain unparsed text. If such text lies outside all of them, the whole algorithm is
+ * damaged.
+ */
 function damagedParts(algorithm: Algorithm, broken: readonly Span[]): readonly Span[] {
   const parts = [
     ...algorithm.macros,

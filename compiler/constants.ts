@@ -8,45 +8,48 @@ import type { ConstantSymbol } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { canonicalSpelling } from './syntax/index.ts';
 
-/** A name where a configuration has it. */
+/** A name and its position in a configuration. */
 export interface NameAt {
   readonly text: string;
   readonly span: Span;
 }
 
-/** `N = 3`: a constant, or a definition of the spec that is to have this value instead. */
+/** `N = 3` gives a constant a value, or overrides a definition with one. */
 export interface GivenValue<V> {
   readonly name: NameAt;
   readonly value: V;
-  /** `N = [M] 3`: holds inside module M only. */
+  /** `N = [M] 3` applies only inside module M. */
   readonly module: NameAt | undefined;
   readonly span: Span;
 }
-/** `N <- Other`: the constant or definition stands for another definition. */
+/** `N <- Other` replaces a constant or definition with another definition. */
 export interface GivenReplacement {
   readonly name: NameAt;
   readonly by: NameAt;
-  /** `N <- [M] Other`: inside module M only. */
+  /** `N <- [M] Other` applies only inside module M. */
   readonly module: NameAt | undefined;
   readonly span: Span;
 }
 
-/** Constants and definitions set from outside the spec. The last setting of a name counts. */
+/** Constants and definitions set from outside the spec. The last setting of a name wins. */
 export interface GivenConstants<V> {
   readonly values: readonly GivenValue<V>[];
   readonly replacements: readonly GivenReplacement[];
 }
 
 export interface BindingOptions<V> {
-  /** The only value that `defaultInitValue` may be given, if the spec does not declare it; undefined: any. */
+  /**
+   * The only value allowed for `defaultInitValue`, unless the spec declares that name. If omitted, any value is
+   * allowed.
+   */
   readonly defaultInitValue?: V;
-  /** How to give a value to constants that have none; without it they may stay so. */
+  /** Returns the hint for constants that have no value. If omitted, constants may stay unset. */
   readonly askFor?: (missing: readonly ConstantSymbol[]) => string;
-  /** True if a value for a name that the spec does not have is an error there, and not a warning. */
+  /** Returns true if setting an unknown name at this span is an error rather than a warning. */
   readonly isStrict?: (span: Span) => boolean;
 }
 
-/** A spec whose constants have values, and whose definitions are those the configuration puts in their places. */
+/** A spec with the configuration's values and replacements applied. */
 export interface BoundSpec<V> {
   readonly spec: LoweredSpec;
   readonly added: readonly LoweredOperator[];
@@ -54,7 +57,7 @@ export interface BoundSpec<V> {
   readonly values: ReadonlyMap<ConstantSymbol, V>;
 }
 
-/** One thing that stands for another, in one module or in all. */
+/** A replacement that applies in one module or in all. */
 interface Substitution {
   readonly module: string | undefined;
   readonly by: ConstantSymbol | LoweredOperator['symbol'];
@@ -62,7 +65,10 @@ interface Substitution {
   readonly only?: ReadonlySet<Span>;
 }
 
-/** Gives the constants of a spec their values. `added` are definitions from outside that see the same constants. */
+/**
+ * Binds a configuration to a spec, for both `check` and `eval`. `added` holds extra definitions that see the same
+ * constants.
+ */
 export function bindConstants<V>(
   spec: LoweredSpec,
   added: readonly LoweredOperator[],
@@ -158,7 +164,7 @@ class ConstantBinder<V> {
       return;
     }
     for (const target of targets) {
-      // An instance with parameters passes them to its definitions before the arguments that they have of their own.
+      // A parameterised instance passes its arguments before a definition's own.
       const isOfInstance = target.name.includes('!');
       if (isOfInstance ? arityOf(target) >= arityOf(other) : arityOf(target) === arityOf(other))
         this.substitute(target, { module: module?.text, by: other });
@@ -174,9 +180,9 @@ class ConstantBinder<V> {
     }
   }
 
-  /** Of two substitutions for the same the later one counts. */
+  /** A later substitution for the same target wins. */
   private substitute(target: OperatorSymbol, { module, by }: Substitution): void {
-    // A constant has no other value elsewhere, so the module that declares it speaks for all.
+    // A constant has only one value, so setting it in its declaring module sets it everywhere.
     const isDeclaredThere =
       target.kind === 'constant' && target.span !== undefined && this.modules.at(target.span) === module;
     const substitution = { module: isDeclaredThere ? undefined : module, by };
@@ -195,7 +201,7 @@ class ConstantBinder<V> {
 
   // --- names ---
 
-  /** What a name stands for; in a module that has several instances, the definition of each. */
+  /** The symbols that a name refers to. A module with several instances has one for each. */
   private targets({ text }: NameAt, module: NameAt | undefined): readonly OperatorSymbol[] {
     const spelling = canonicalSpelling(text);
     const { constants, operators } = this.spec;
@@ -291,7 +297,7 @@ class ConstantBinder<V> {
     );
   }
 
-  // --- what comes of it ---
+  // --- result ---
 
   private result(): BoundSpec<V> {
     const constants = [...this.spec.constants, ...this.extraConstants];
@@ -348,7 +354,7 @@ class ConstantBinder<V> {
   }
 }
 
-/** `Days` of `P!Days` */
+/** Returns `Days` for `P!Days`. */
 function ownName({ name }: { readonly name: string }): string {
   return name.slice(name.lastIndexOf('!') + 1);
 }

@@ -5,12 +5,12 @@ import type { Span } from './source/index.ts';
 import type { Module, WithStatement } from './syntax/index.ts';
 
 /**
- * How many nodes of the syntax tree may stand in each other. Reading takes no stack, but resolving, lowering and emitting walk the tree
- * by recursion; at this depth they use less than half of what there is.
+ * The maximum depth of a syntax tree. The parser does not use the call stack, but resolving, lowering and emitting
+ * recurse. At this depth they use less than half of the stack.
  */
 const treeDepthLimit = 400;
 
-/** Parentheses are gone once a tree is lowered, and take little before; only who writes the tree as such meets them like any other node. */
+/** Parentheses use little stack and vanish on lowering. They count in full only when the tree itself is printed. */
 const weightOfParentheses = { whenLowered: 0.1, whenWritten: 1 };
 
 interface Node {
@@ -22,12 +22,12 @@ function isNode(value: object): value is Node {
   return 'kind' in value && 'span' in value;
 }
 
-/** A `with` is one statement in the other for each of its names. */
+/** A `with` nests once for each name that it binds. */
 function levelsOf(node: Node): number {
   return node.kind === 'with' ? (node as WithStatement).bindings.length : 1;
 }
 
-/** A diagnostic for the first node of a module that stands too deep; the operands of a long chain `a + b + ...` count too. */
+/** Reports the first node that is nested too deeply. The operands of a long chain `a + b + ...` count as nested. */
 export function depthProblem(
   module: Module,
   use: keyof typeof weightOfParentheses = 'whenLowered',

@@ -13,34 +13,43 @@ import type { Source, Span } from './source/index.ts';
 import { parseExpression, parseModule, parseUnits } from './syntax/index.ts';
 import type { Module, Name, Unit } from './syntax/index.ts';
 
-/** Where an expression is evaluated: at the end of a module. */
+/** The scope of an expression, which is evaluated as if it were at the end of a module. */
 export interface ExpressionScope<V = unknown> {
-  /** The spec whose names may be used; without one, those of the standard and community modules. It must have no errors. */
+  /**
+   * The spec whose names are in scope. It must have no errors. Without one, the standard and community modules are in
+   * scope.
+   */
   readonly spec?: Source;
   /** Further standard modules, as if the spec extended them. */
   readonly extends?: readonly string[];
-  /** Texts with definitions, in their order: what a session has defined so far. */
+  /** The definitions entered so far in a REPL session, in order. */
   readonly definitions?: readonly Source[];
   readonly findModule: FindModule;
   /** The constants and definitions that a configuration sets. */
   readonly constants?: GivenConstants<V>;
   /** The runtime's `defaultInitValue`. If it is given, `constants` may not set that name to anything else. */
   readonly defaultInitValue?: V;
-  /** The same without places in a text: definitions that stand for others, by name, and names that are given values. */
+  /**
+   * Like `constants`, without source positions. `replacements` maps names to substitutes, and `given` lists the names
+   * that have values.
+   */
   readonly replacements?: ReadonlyMap<string, string>;
   readonly given?: readonly string[];
 }
 
 /** An expression compiled in a scope. */
 export interface ScopedExpression<V> extends StandaloneExpression {
-  /** What `ExpressionScope.constants` gives to the constants that the evaluation may ask for. */
+  /** The values from `ExpressionScope.constants`, for the constants that evaluation may need. */
   readonly values: ReadonlyMap<ConstantSymbol, V | undefined>;
 }
 
-/** The definition that an expression becomes: no spec can have such a name. */
+/** The name of the definition that wraps the expression. It cannot clash with a TLA+ name. */
 const resultName = 'result$';
 
-/** Compiles a constant expression with the emitter that compiles specs. Pure; problems are told at their place in the expression. */
+/**
+ * Compiles a constant expression with the same emitter as specs, without side effects. Diagnostics point into the
+ * expression.
+ */
 export function compileExpression<V = unknown>(
   source: Source,
   scope: ExpressionScope<V>,
@@ -69,7 +78,7 @@ export function compileExpression<V = unknown>(
   };
 }
 
-/** What a scope says of constants. What it says without a place is told at that of the expression. */
+/** Merges a scope's settings of constants. Those without a position get the expression's span. */
 function givenIn<V>(scope: ExpressionScope<V>, span: Span): GivenConstants<V | undefined> {
   const values = (scope.given ?? []).map((text) => ({
     name: { text, span },
@@ -89,7 +98,7 @@ function givenIn<V>(scope: ExpressionScope<V>, span: Span): GivenConstants<V | u
   };
 }
 
-/** Checks definitions that are to be added to a scope. The names that they define; undefined if something is wrong with them. */
+/** Checks definitions before they are added to a scope. Returns the names they define, or undefined if they have errors. */
 export function checkDefinitions(
   source: Source,
   scope: ExpressionScope,
@@ -126,7 +135,7 @@ export function definedNames(unit: Unit): readonly string[] | undefined {
   }
 }
 
-/** Resolves units as if they stood at the end of the scope's module. */
+/** Resolves units as if they were at the end of the scope's module. */
 function resolveAt(scope: ExpressionScope, last: readonly Unit[]): ReturnType<typeof resolveSpec> {
   const before = (scope.definitions ?? []).flatMap((definitions) => parseUnits(definitions).value);
   const units = [...before, ...last];

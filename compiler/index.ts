@@ -1,7 +1,8 @@
 /**
- * `mpcal-ts`: the compiler as a library. Pure: no files, no console, no clock; the caller supplies texts and takes results.
+ * `mpcal-ts`: the compiler as a library. It uses no files, console or clock: the caller supplies the source texts.
  *
- * Each phase takes what the one before it gives: parse, resolve, analyze, lower, emit. `compile` is all of them.
+ * The phases are parse, resolve, analyze, lower and emit, each in a folder of its own. `compile` runs them all. Export
+ * public API here, and anything that only the checker needs from `internals.ts`.
  */
 
 // The whole pipeline, and its front end alone.
@@ -14,7 +15,7 @@ export type { ExpressionScope, ScopedExpression } from './evaluation.ts';
 export { bindConstants } from './constants.ts';
 export type { BoundSpec, GivenConstants, GivenReplacement, GivenValue, NameAt } from './constants.ts';
 
-// Texts, and what is wrong with them.
+// Source texts and diagnostics.
 export { Source, spanText } from './source/index.ts';
 export type { Position, Span } from './source/index.ts';
 export {
@@ -39,7 +40,7 @@ export type {
 export { parseExpression, parseModule, parseUnits } from './syntax/index.ts';
 export type { Algorithm, Expression, Module, Statement, Unit } from './syntax/index.ts';
 
-// Syntax trees back to text, to data, and texts laid out in one style.
+// Printing syntax trees as text or JSON, and formatting specs.
 export { formatSpec, print, treeToJson } from './print/index.ts';
 export type { JsonTree } from './print/index.ts';
 export { depthProblem as treeDepthProblem } from './depth.ts';

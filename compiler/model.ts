@@ -7,16 +7,16 @@ import type { FindModule } from './resolve/index.ts';
 import type { Source, Span } from './source/index.ts';
 import type { Expression, OperatorDefinition } from './syntax/index.ts';
 
-/** A spec that has been found without errors, ready to be made a model of. */
+/** An error-free spec from which a model can be built. */
 export interface CheckedModel {
   readonly spec: LoweredSpec;
-  /** The definitions that were added at the end of the module, in their order; they are not among the spec's operators. */
+  /** The definitions appended to the module, in order. They are not in `spec.operators`. */
   readonly added: readonly LoweredSpec['operators'][number][];
 }
 
 /**
- * Parses, resolves, checks and lowers a spec with further definitions at the end of its root module, such as `definitionOf` makes. Unlike
- * `compile`, takes PlusCal processes and definitions about states and behaviours. Pure.
+ * Parses, resolves, analyses and lowers a spec, with definitions from `definitionOf` appended to its root module.
+ * Unlike `compile`, it accepts PlusCal processes and non-constant definitions. It has no side effects.
  */
 export function checkWithUnits(
   source: Source,
@@ -36,7 +36,7 @@ export function checkWithUnits(
   };
 }
 
-/** `name == body`; the name should be one that no text can contain. */
+/** Builds `name == body`. Use a name that is not a legal identifier, to avoid clashes. */
 export function definitionOf(name: string, body: Expression, span: Span): OperatorDefinition {
   return {
     kind: 'operatorDefinition',

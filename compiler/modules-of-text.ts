@@ -2,7 +2,7 @@ import type { Source, Span } from './source/index.ts';
 import { parseModule } from './syntax/index.ts';
 import type { Module } from './syntax/index.ts';
 
-/** Says to which module a place in a text belongs: that of the file, or one nested in it. */
+/** Finds the module that contains a span: the file's own module, or a nested one. */
 export class ModulesOfText {
   readonly #nested = new Map<Source, readonly Module[]>();
 
@@ -15,7 +15,7 @@ export class ModulesOfText {
   }
 }
 
-/** Modules inside the one of a text, the outer before the inner. Most texts have none, and are not parsed again. */
+/** The nested modules of a file, outermost first. Most files have none, and are not parsed again. */
 function nestedIn(source: Source): readonly Module[] {
   if ((source.text.match(/\bMODULE\b/g) ?? []).length < 2) return [];
   const modulesIn = ({ units }: Module): readonly Module[] =>

@@ -5,8 +5,9 @@ import type { Span } from './source/index.ts';
 import type { ParsedModule, Unit } from './syntax/index.ts';
 
 /**
- * Checks a module for its archetypes only. They do without invariants, properties and what else a checker wants to know. So definitions that are in error
- * are left out if nothing in the algorithm needs them, and their errors become warnings. With `keepsDefine`, those of the define section stay.
+ * Checks a module only as far as its archetypes need, which excludes invariants and properties. Faulty definitions that
+ * the algorithm does not use are dropped, and their errors become warnings. With `keepsDefine`, the `define` section is
+ * never dropped.
  */
 export function withoutUnneededFormulas(
   parsed: ParsedModule,
@@ -16,16 +17,16 @@ export function withoutUnneededFormulas(
   const whole = checkModule(parsed);
   const algorithm = parsed.value.units.find((unit) => unit.kind === 'algorithmUnit')?.algorithm;
   if (algorithm === undefined || whole.value !== undefined) return whole;
-  // What cannot be read may be anything, so only the text behind the algorithm is sure not to be needed then.
+  // Unparsed text could define anything, so after a syntax error only text below the algorithm can be dropped.
   const definitions = hasErrors(parsed.diagnostics)
     ? []
     : [...parsed.value.units, ...(keepsDefine ? [] : algorithm.define)].filter(isFormula);
-  // Without a definition that defines a name again, the algorithm would silently use the other one.
+  // If a duplicate definition were dropped, the algorithm would silently use the other one.
   const canBeLeftOut = ({ code, span }: Diagnostic): boolean =>
     (span.source === algorithm.span.source && span.start >= algorithm.span.end) ||
     (code === 'MP201' && definitions.some((definition) => overlap(span, definition.span)));
   let rest = parsed;
-  // Definitions that use one that is left out have to go as well.
+  // Definitions that use a dropped one must be dropped too.
   for (let result = whole; hasErrors(result.diagnostics);) {
     const errors = result.diagnostics.filter(({ severity }) => severity === 'error');
     if (!errors.every(canBeLeftOut)) return whole;

@@ -5,15 +5,15 @@ import { spanText } from '../source/index.ts';
 import type { Algorithm, Label, Parameter, StateVariable, Statement } from '../syntax/index.ts';
 
 export interface AnalyzeOptions {
-  /** Whether a step may assign to a variable more than once on one path. */
+  /** Allows a step to assign a variable more than once on one path. */
   readonly multipleWrites: boolean;
 }
 
-/** What has statements with labels: an archetype, procedure or process, or the body of a single-process algorithm. */
+/** An archetype, a procedure, a process, or the body of a single-process algorithm. */
 export interface Body {
   readonly kind: 'archetype' | 'procedure' | 'process' | 'algorithm';
   readonly name: string;
-  /** Where its name is written. */
+  /** The span of its name. */
   readonly span: Span;
   readonly params: readonly Parameter[];
   readonly variables: readonly StateVariable[];
@@ -30,11 +30,11 @@ export interface Analysis extends ModuleAnalysis {
   readonly algorithm: Algorithm;
   readonly options: AnalyzeOptions;
   readonly bodies: readonly Body[];
-  /** What a node refers to; undefined where resolution has reported that it does not know. */
+  /** The symbol that a node refers to, or undefined if the resolver reported it as unknown. */
   readonly symbolOf: (node: object) => Symbol | undefined;
 }
 
-/** One thing that must hold. Answers the places where it does not, in any order. */
+/** Checks one requirement, and returns its violations in any order. */
 export type Rule<Input = Analysis> = (analysis: Input) => readonly Diagnostic[];
 
 export function analysisOf(spec: ResolvedSpec, algorithm: Algorithm, options: AnalyzeOptions): Analysis {
@@ -88,13 +88,13 @@ function bodiesOf(algorithm: Algorithm): readonly Body[] {
   ];
 }
 
-/** A statement of a sequence with the label it stands under, once blocks (`{ ... }`, expanded macros) are opened. */
+/** A statement and its label, after flattening blocks (`{ ... }` and expanded macros). */
 export interface Step {
   readonly statement: Statement;
   readonly label: Label | undefined;
 }
 
-/** The statements of a sequence, those of blocks among them: the label of a block is that of its first statement. */
+/** Flattens the blocks in a sequence. A block's label moves to its first statement. */
 export function stepsOf(statements: readonly Statement[]): readonly Step[] {
   return statements.flatMap((statement): readonly Step[] => {
     if (statement.kind !== 'block') return [{ statement, label: statement.label }];
@@ -123,7 +123,7 @@ export function branchesOf(statement: Statement): readonly (readonly Statement[]
   }
 }
 
-/** Every statement of a sequence and inside it, in the order of the text. */
+/** Yields every statement, including nested ones, in source order. */
 export function* allSteps(statements: readonly Statement[]): Generator<Step> {
   for (const step of stepsOf(statements)) {
     yield step;
@@ -131,7 +131,7 @@ export function* allSteps(statements: readonly Statement[]): Generator<Step> {
   }
 }
 
-/** The first line of a statement, without its label: what is marked when the whole of it would be too much. */
+/** The first line of a statement, without its label. Diagnostics underline this when the whole statement is too long. */
 export function headOf(statement: Statement): Span {
   const { span, label } = statement;
   const start = label === undefined ? span.start : afterLabel(span, label.span.end);

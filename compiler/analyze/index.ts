@@ -1,3 +1,7 @@
+/**
+ * Checks a resolved spec against the rules of the language. To add a rule, write one file in rules/, named after the
+ * property that must hold, and list it in rules.ts. The other files are helpers that the rules share.
+ */
 import { inSourceOrder } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec } from '../resolve/index.ts';
@@ -7,7 +11,7 @@ import { moduleRules, rules } from './rules.ts';
 
 export type { AnalyzeOptions } from './analysis.ts';
 
-/** Everything that is wrong or suspicious in a spec whose names are resolved, in source order. */
+/** Returns the errors and warnings of a resolved spec, in source order. */
 export function analyze(spec: ResolvedSpec, options: AnalyzeOptions): readonly Diagnostic[] {
   const inModule = moduleRules.flatMap((rule) => rule({ spec }));
   if (spec.algorithm === undefined) return inSourceOrder(inModule);

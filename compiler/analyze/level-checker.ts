@@ -35,13 +35,13 @@ export interface LevelProblem {
   readonly related: readonly RelatedSpan[];
 }
 
-/** The highest level a parameter may be given, and the place in the definition that asks for it. */
+/** The highest level allowed for a parameter, and the use that imposes the limit. */
 interface Limit {
   readonly max: FormulaLevel;
   readonly span: Span;
 }
 
-/** An argument with its level, which is found once: to find it anew for every use would take exponential time. */
+/** An argument with its level. Recomputing the level at every use would take exponential time. */
 interface Given {
   readonly span: Span;
   readonly level: Level;
@@ -51,22 +51,28 @@ const logical: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 const writeBox = 'Write [][A]_v or <><<A>>_v, where v is what the action is about.';
 
 /**
- * Finds the levels of definitions and expressions, and what is of too high a level for its place. A pass over all definitions may teach it
- * what definitions that stand before need: then there has to be another one. A level is never taken to be higher than it is.
+ * Reports expressions whose level is too high for their context. A pass may discover facts that earlier definitions
+ * needed, so passes repeat until nothing changes.
+ *
+ * Unlike `lower/levels.ts`, this runs on syntax trees that may contain errors, and it computes a lower bound so that it
+ * never rejects a legal spec. For example, a primed constant is constant here.
  */
 export class LevelChecker {
-  /** Whether the pass has found out what earlier parts of it should have known. */
+  /** True if this pass made a discovery that calls for another pass. */
   hasLearnt = false;
   private found = new Map<string, LevelProblem>();
   private readonly bindings: Bindings;
   private readonly levels = new Map<DefinitionSymbol, Level>();
   private readonly limits = new Map<OperatorParameterSymbol, Limit>();
-  /** Definitions that have been asked about before they were known. */
+  /** Definitions that were used before their level was known. */
   private readonly assumed = new Set<DefinitionSymbol>();
-  /** Names that \EE and \AA bind: variables. */
+  /** The names bound by \EE and \AA, which are variables. */
   private readonly flexible = new Set<Symbol>();
 
-  /** Operators made for what an instance substitutes, and what they should be at most: where they are used, they are taken to be so. */
+  /**
+   * The operators created for instance substitutions, with their highest allowed level. Uses assume that the limit
+   * holds.
+   */
   private readonly substituted = new Map<Symbol, FormulaLevel>();
 
   constructor(bindings: Bindings) {
@@ -90,7 +96,10 @@ export class LevelChecker {
     for (const symbol of symbols) this.definition(symbol);
   }
 
-  /** Constants of a module with variables stand for constants, variables for something about a state. */
+  /**
+   * Checks instances of modules with variables. Constants need constant substitutes, and variables need state-level
+   * ones.
+   */
   substitutions(): void {
     const { substitutions } = this.bindings;
     const withVariables = new Set(
@@ -110,7 +119,7 @@ export class LevelChecker {
     }
   }
 
-  /** The level of an operator that stands for one of an instance, whatever it is applied to; the instance's own parameters count. */
+  /** The level of a substituted operator, ignoring its own parameters but not the instance's. */
   private ofOperator(symbol: OperatorDefinitionSymbol, at: Span, instanceParams: number): Level {
     const level = this.known(symbol);
     const isMade = symbol.definition.span === at;
@@ -118,7 +127,7 @@ export class LevelChecker {
     return { ...level, params: new Map([...level.params].filter(([param]) => !own.has(param))) };
   }
 
-  /** Says so if an expression is of a higher level than `max`; answers its level. */
+  /** Returns the expression's level, and reports an error if it exceeds `max`. */
   require(expression: Argument, max: FormulaLevel, what: string, hint: string): Level {
     const level = this.argument(expression);
     this.limit(level, max, expression.span, what, hint, []);
@@ -345,7 +354,7 @@ export class LevelChecker {
     return this.ofSymbol(symbol, levels, name.span);
   }
 
-  /** Long chains such as `1 + 2 + ...` nest to the left: they are followed without recursion. */
+  /** Long chains such as `1 + 2 + ...` nest to the left, so this iterates instead of recursing. */
   private ofInfix(chain: Infix): Level {
     const links = [chain];
     for (let { left } = chain; left.kind === 'infix'; { left } = left) links.push(left);
@@ -354,7 +363,7 @@ export class LevelChecker {
     return level ?? constantLevel;
   }
 
-  /** `leftLevel` is that of the left operand if it is known already. */
+  /** `leftLevel` is the level of the left operand, if already known. */
   private ofLink(infix: Infix, leftLevel: Level | undefined): Level {
     const { operator, left, right, span } = infix;
     const symbol = this.bindings.references.get(infix);
@@ -427,7 +436,7 @@ export class LevelChecker {
     this.report(operand.span, message, hint, causeOf(level, operand.span));
   }
 
-  /** Whether an action is `[A]_v`, or `<<A>>_v`, or the name of one. */
+  /** True if the action is `[A]_v` (or `<<A>>_v` if `box` is false), possibly through a definition. */
   private hasForm(expression: Expression, box: boolean): boolean {
     const inner = bare(expression);
     if (inner.kind === 'action') return inner.box === box;
@@ -460,7 +469,7 @@ export class LevelChecker {
     if (symbol !== undefined) this.flexible.add(symbol);
   }
 
-  /** Actions and temporal formulas have no common meaning. */
+  /** Reports an action that is combined with a temporal formula. */
   private unmixed(operands: readonly Expression[], levels: readonly Level[]): void {
     if (!levels.some(({ base }) => base === levelOf.temporal)) return;
     const index = levels.findIndex(isStep);
@@ -483,7 +492,7 @@ function primeHint(operand: Expression): string {
     : 'Prime the variables where they stand, each once.';
 }
 
-/** What makes an expression what it is, if that is not the whole of it. */
+/** Points to the subexpression that causes the level, unless that is the whole expression. */
 function causeOf({ cause }: Level, of: Span): readonly RelatedSpan[] {
   if (cause === undefined) return [];
   if (cause.source === of.source && cause.start === of.start && cause.end === of.end) return [];
@@ -492,7 +501,7 @@ function causeOf({ cause }: Level, of: Span): readonly RelatedSpan[] {
 
 const shownLength = 40;
 
-/** An expression as it is written, if it is short. */
+/** The source text of a short expression, or "this" for a long one. */
 function inWords(span: Span): string {
   const text = spanText(span);
   return text.length <= shownLength && !/[\r\n]/.test(text) ? text : 'this';

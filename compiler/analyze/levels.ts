@@ -1,24 +1,24 @@
 import type { FormulaLevel, OperatorParameterSymbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 
-/** `f[n]` is the level that comes of an operand, or of what a parameter is given, of level n. */
+/** Maps the level of an operand or argument to the level of the result. */
 export type Effect = readonly [FormulaLevel, FormulaLevel, FormulaLevel, FormulaLevel];
 
-/** The level of an expression, at least: `base`, and for each parameter in it what the parameter's level makes of it. */
+/** A lower bound on an expression's level: `base`, raised by the effect of each parameter that it mentions. */
 export interface Level {
   readonly base: FormulaLevel;
-  /** What brings `base` about; undefined for constants. */
+  /** The subexpression that causes `base`. Undefined for constants. */
   readonly cause: Span | undefined;
   readonly params: ReadonlyMap<OperatorParameterSymbol, Effect>;
 }
 
 export const levelWords = ['constant', 'about one state', 'about a step', 'a temporal formula'] as const;
 
-/** Of an expression that has the level of its operands. */
+/** The effect of an ordinary operator, which keeps the level of its operands. */
 const same: Effect = [0, 1, 2, 3];
-/** Of `'` and UNCHANGED: constants stay what they are. */
+/** The effect of `'` and UNCHANGED. Constants stay constant. */
 export const primed: Effect = [0, 2, 2, 2];
-/** Of ENABLED. */
+/** The effect of ENABLED. */
 export const enabled: Effect = [0, 1, 1, 1];
 
 const noParams: Level['params'] = new Map();
@@ -33,7 +33,7 @@ export function levelOfParameter(param: OperatorParameterSymbol): Level {
   return { base: 0, cause: undefined, params: new Map([[param, same]]) };
 }
 
-/** The level of what has parts of these levels. */
+/** The level of an expression whose parts have these levels. */
 export function joined(levels: readonly Level[]): Level {
   let result = constantLevel;
   for (const level of levels) {
@@ -53,7 +53,7 @@ function greater(a: FormulaLevel, b: FormulaLevel | undefined): FormulaLevel {
   return b !== undefined && b > a ? b : a;
 }
 
-/** The level that an operator makes of its operand's; `span` is what raises it, if it is raised. */
+/** Applies an effect to an operand's level. `span` becomes the cause if the level rises. */
 export function through(effect: Effect, level: Level, span: Span): Level {
   const base = effect[level.base];
   const params = new Map<OperatorParameterSymbol, Effect>();
@@ -61,7 +61,7 @@ export function through(effect: Effect, level: Level, span: Span): Level {
   return { base, cause: base > level.base ? span : base === 0 ? undefined : level.cause, params };
 }
 
-/** The level of a definition's body once its parameters have been given values of these levels. */
+/** The level of a definition's body for arguments of the given levels. */
 export function applied(body: Level, given: ReadonlyMap<OperatorParameterSymbol, Level>): Level {
   const rest = new Map([...body.params].filter(([param]) => !given.has(param)));
   const parts: Level[] = [{ ...body, params: rest }];
@@ -81,18 +81,18 @@ function composed(outer: Effect, inner: Effect): Effect {
   return [outer[inner[0]], outer[inner[1]], outer[inner[2]], outer[inner[3]]];
 }
 
-/** The highest level that may be given to a parameter if `max` is not to be exceeded. */
+/** The highest argument level that keeps the result at or below `max`. */
 export function limitOf(effect: Effect, max: FormulaLevel): FormulaLevel {
   const allowed = ([3, 2, 1] as const).find((level) => effect[level] <= max);
   return allowed ?? 0;
 }
 
-/** Whether an expression is about a step whatever its parameters are given. */
+/** True if the expression is an action for all arguments. */
 export function isStep({ base, params }: Level): boolean {
   return base === 2 && [...params.values()].every((effect) => effect[3] <= 2);
 }
 
-/** Whether two levels say the same, wherever that comes from. */
+/** Compares two levels, ignoring their causes. */
 export function sameLevel(a: Level | undefined, b: Level): boolean {
   if (a?.base !== b.base || a.params.size !== b.params.size) return false;
   return [...a.params].every(([param, effect]) => {

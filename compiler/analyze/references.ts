@@ -4,7 +4,10 @@ import { allSteps } from './analysis.ts';
 import type { Analysis, Body } from './analysis.ts';
 import { bare, walk } from './walk.ts';
 
-/** An occurrence of a `ref` parameter in an expression, with the indices that follow it directly: `p[i][j, k].f` has three (a field has no expressions). */
+/**
+ * An occurrence of a `ref` parameter with the indices that follow it. `p[i][j, k].f` has three indices, the last
+ * without expressions.
+ */
 export interface Access {
   readonly param: ArchetypeParameterSymbol;
   readonly name: Application;
@@ -13,7 +16,7 @@ export interface Access {
   readonly indices: readonly (readonly Expression[])[];
 }
 
-/** The accesses to `ref` parameters in a tree, those within indices of others included. */
+/** The accesses to `ref` parameters in a tree, including those nested in indices. */
 export function accessesIn(tree: unknown, symbolOf: Analysis['symbolOf']): readonly Access[] {
   const accesses: Access[] = [];
   const visit = (node: unknown): void => {
@@ -47,7 +50,7 @@ function accessOf(expression: Expression, symbolOf: Analysis['symbolOf']): Acces
   return { param: symbol, name: current, expression, indices };
 }
 
-/** The assignments of a body to `ref` parameters. */
+/** A body's assignments to `ref` parameters. */
 export function refTargetsOf(
   body: Body,
   symbolOf: Analysis['symbolOf'],

@@ -32,8 +32,8 @@ import { statementsInTheirPlace } from './rules/statements-in-their-place.ts';
 export const moduleRules: readonly Rule<ModuleAnalysis>[] = [formulasKeepTheirLevel];
 
 /**
- * All rules. No rule relies on another, so the order shows only where two say something about the same place: there the reader finds the
- * structure first (labels, places), then what statements do, then how bodies are put together, and warnings last.
+ * The rules for algorithms. They are independent, so the order matters only for diagnostics at the same position. It
+ * puts structure first, then statements, then the way bodies are connected, and warnings last.
  */
 export const rules: readonly Rule[] = [
   labelsStartBodies,

@@ -3,15 +3,15 @@ import type { Name } from '../syntax/index.ts';
 import { walk } from './walk.ts';
 import type { TreeNode } from './walk.ts';
 
-/** A use of a module's or a `define` section's operator that reads variables of the algorithm. */
+/** A use of a top-level or `define` operator that reads the algorithm's variables. */
 export interface OperatorUse {
   readonly operator: DefinitionSymbol;
   readonly node: TreeNode & { readonly name?: Name };
-  /** All the variables it may read, itself or through other operators. */
+  /** The variables that it may read, directly or through other operators. */
   readonly variables: ReadonlySet<VariableSymbol>;
 }
 
-/** Says which variables the operators that trees mention read. What an operator reads is found once. */
+/** Finds and caches the variables that operators read. */
 export class StateReads {
   private readonly bindings: Bindings;
   private readonly known = new Map<DefinitionSymbol, ReadonlySet<VariableSymbol>>();
@@ -20,7 +20,7 @@ export class StateReads {
     this.bindings = bindings;
   }
 
-  /** The uses of operators in a tree that read variables, in the order of the text. */
+  /** The uses of variable-reading operators in a tree, in source order. */
   usesIn(tree: unknown): readonly OperatorUse[] {
     const found: OperatorUse[] = [];
     walk(tree, (node) => {
@@ -38,7 +38,7 @@ export class StateReads {
     if (known !== undefined) return known;
     const variables = new Set<VariableSymbol>();
     const visited = new Set([operator]);
-    // A set that grows is visited to its end, so that recursion among operators is followed once.
+    // Iteration includes elements added meanwhile, so each operator is visited once, even with recursion.
     for (const one of visited) {
       walk(one.definition.body, (node) => {
         const symbol = this.bindings.references.get(node);
@@ -53,7 +53,7 @@ export class StateReads {
   }
 }
 
-/** What stands in a LET is part of the expression around it. */
+/** Ignores LET definitions, which are visited as part of their expression. */
 function definitionOf(symbol: Symbol | undefined): DefinitionSymbol | undefined {
   return (symbol?.kind === 'operator' || symbol?.kind === 'function') && symbol.level === 'top'
     ? symbol

@@ -4,7 +4,7 @@ export interface TreeNode {
   readonly kind: string;
 }
 
-/** Visits every node of a tree, parents first; a visit that answers `skip` keeps the walk out of the node. */
+/** Visits every node of a tree, parents first. Return `skip` to skip a node's children. */
 export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefined): void {
   if (typeof tree !== 'object' || tree === null) return;
   if (Array.isArray(tree)) {
@@ -21,7 +21,7 @@ export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefine
   for (const key in tree) if (!isLeafKey(key)) walk((tree as Readonly<Record<string, unknown>>)[key], visit);
 }
 
-/** Long chains such as `1 + 2 + ...` nest to the left: they are walked without recursion, operands from left to right. */
+/** Long chains such as `1 + 2 + ...` nest to the left, so this iterates over the operands from left to right. */
 function walkChain(chain: Infix, visit: (node: TreeNode) => 'skip' | undefined): void {
   const links = [chain];
   let first = chain.left;
@@ -34,12 +34,12 @@ function walkChain(chain: Infix, visit: (node: TreeNode) => 'skip' | undefined):
   for (const link of links.reverse()) walk(link.right, visit);
 }
 
-/** Fields that hold no part of the tree: places in the text, and the identity of a macro call. */
+/** True for fields that hold no child nodes: spans, and the identity of a macro call. */
 function isLeafKey(key: string): boolean {
   return key === 'call' || key === 'bullets' || key === 'span' || key.endsWith('Span');
 }
 
-/** What an expression is without parentheses and without the mark of a macro's argument. */
+/** Strips parentheses and macro-argument wrappers. */
 export function bare(expression: Expression): Expression {
   return expression.kind === 'parenthesized' || expression.kind === 'macroArgument'
     ? bare(expression.inner)

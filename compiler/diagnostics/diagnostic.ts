@@ -9,19 +9,19 @@ export interface RelatedSpan {
   readonly message: string;
 }
 
-/** What is wrong with the user's input, as data. Rendered in `render.ts` only. */
+/** A problem in the user's input, as data. Only `render.ts` formats it. */
 export interface Diagnostic {
   readonly code: DiagnosticCode;
   readonly severity: Severity;
-  /** One sentence, in the user's words: what is wrong. */
+  /** One sentence that states the problem in the user's terms. */
   readonly message: string;
   readonly span: Span;
   readonly related: readonly RelatedSpan[];
-  /** What to do about it. */
+  /** A suggested fix. */
   readonly hint: string | undefined;
 }
 
-/** What every phase returns: a value as complete as the input allows, and the problems found. */
+/** The result of a phase: a value as complete as the input allows, and the problems found. */
 export interface PhaseResult<T> {
   readonly value: T;
   readonly diagnostics: readonly Diagnostic[];
@@ -54,12 +54,12 @@ export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {
   return diagnostics.some((diagnostic) => diagnostic.severity === 'error');
 }
 
-/** What a phase answers that has no value to give. */
+/** The result of a phase that produced no value. */
 export function failed(diagnostics: readonly Diagnostic[]): PhaseResult<undefined> {
   return { value: undefined, diagnostics: inSourceOrder(diagnostics) };
 }
 
-/** Source order (by source name, then start), without exact repetitions, and with remedies for habits of other languages. */
+/** Sorts by file name and position, removes duplicates, and adds hints for syntax borrowed from other languages. */
 export function inSourceOrder(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const seen = new Set<string>();
   const unique = withRemedies(diagnostics).filter((diagnostic) => {

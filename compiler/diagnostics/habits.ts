@@ -3,7 +3,7 @@ import { spanText } from '../source/index.ts';
 import type { DiagnosticCode } from './codes.ts';
 import type { Diagnostic } from './diagnostic.ts';
 
-/** Problems that a habit from another language may be the cause of. */
+/** The codes that syntax from another language may trigger. */
 const causedByHabits: ReadonlySet<DiagnosticCode> = new Set([
   'MP101',
   'MP103',
@@ -17,34 +17,34 @@ const causedByHabits: ReadonlySet<DiagnosticCode> = new Set([
 /** The text around a problem. */
 interface Surroundings {
   readonly code: DiagnosticCode;
-  /** The span's own text and all that follows in its line. */
+  /** The text from the start of the span to the end of its line. */
   readonly from: string;
   readonly after: string;
-  /** What stands before it, of the line only, or of the whole text. */
+  /** The text before the span. `line` has only the current line, and `before` has earlier lines too. */
   readonly line: string;
   readonly before: string;
-  /** The message of the problem. */
+  /** The diagnostic's message. */
   readonly message: string;
 }
 
-/** A foreign word or symbol: where it begins and ends, relative to the start of the problem, and what to write instead. */
+/** A foreign word or symbol: its range relative to the diagnostic's start, and the suggested replacement. */
 interface Habit {
   readonly start: number;
   readonly text: string;
   readonly hint: string;
-  /** For what the message cannot say of its own: `!=` is read as two symbols. */
+  /** Replaces a misleading message. For example, `!=` is lexed as two symbols. */
   readonly message?: string;
-  /** The next line is read as part of this one. */
+  /** True if the mistake makes the next line parse as part of this one. */
   readonly hidesLineEnd?: boolean;
 }
 
-/** A word or symbol that means something elsewhere, and what TLA+ has for it. */
+/** A word or symbol from another language, and its TLA+ equivalent. */
 interface ForeignSymbol {
   readonly pattern: string;
   /** The part of the message after the symbol. */
   readonly message: string;
   readonly hint: string;
-  /** It is read as names or as several symbols, so the problem may be told of what stands beside it. */
+  /** True if it lexes as names or several symbols, so that the error may point to a neighbouring token. */
   readonly isReadApart?: boolean;
 }
 
@@ -81,11 +81,11 @@ const foreignNames: ReadonlyMap<string, string> = new Map(
 );
 
 /**
- * Puts the remedy into problems that come from a habit of other languages, such as `!=` and `true`. Problems that follow from one already told are left
- * out: the rest of the line has been read as something else than it was meant to be.
+ * Adds a fix to diagnostics caused by syntax from other languages, such as `!=` and `true`. Drops follow-on
+ * diagnostics, since the rest of the line was misparsed.
  */
 export function withRemedies(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  /** Where what follows from each ends. */
+  /** The ranges in which follow-on diagnostics are dropped. */
   const foreign: Span[] = [];
   const remedied = new Set<Diagnostic>();
   const told = diagnostics.map((diagnostic): Diagnostic => {
@@ -146,7 +146,7 @@ function habitIn({ code, severity, message, span }: Diagnostic): Habit | undefin
   );
 }
 
-/** `//`, `/*` and `#` begin comments elsewhere. */
+/** Recognises `//`, `/*` and `#` used as comments. */
 function commentIn({ line, from, after }: Surroundings): Habit | undefined {
   const hint = 'A comment begins with `\\*`, or stands between `(*` and `*)`.';
   const message = 'This is no comment in TLA+.';
@@ -163,7 +163,7 @@ function commentIn({ line, from, after }: Surroundings): Habit | undefined {
   return alone === undefined ? undefined : { start: 0, text: alone, hint, message };
 }
 
-/** Names that are not defined here but everywhere else, and operators that are applied as functions are, or the other way round. */
+/** Recognises names common in other languages, and operators applied like functions or vice versa. */
 function nameIn({ code, after, message }: Surroundings, name: string): Habit | undefined {
   const hint = foreignNames.get(name.toLowerCase());
   if (code === 'MP201' && hint !== undefined && name !== 'NULL') return { start: 0, text: name, hint };
@@ -183,11 +183,11 @@ function nameIn({ code, after, message }: Surroundings, name: string): Habit | u
   return undefined;
 }
 
-/** `x++`, `x += 1`, and `:=` for a comparison or a definition. */
+/** Recognises `x++`, `x += 1`, and `:=` used for a comparison or a definition. */
 function assignmentIn({ code, line, from, message: said }: Surroundings): Habit | undefined {
   const target = /([\w.]+(?:\[[^\]]*\])*)\s*$/.exec(line)?.[1];
   const change = /^(\+\+|--|([-+*/%])=)\s*([^;}\s]*)/.exec(from);
-  // Operators in conflict may be `/=`, which compares.
+  // In a precedence conflict, `/=` may be the real inequality operator.
   if (target !== undefined && change !== null && code !== 'MP104') {
     const [, text = '', operator = text.charAt(0), operand = ''] = change;
     const by = operator === text.charAt(0) && text.endsWith('=') ? operand || '1' : '1';
@@ -208,11 +208,11 @@ function assignmentIn({ code, line, from, message: said }: Surroundings): Habit 
   };
 }
 
-/** Something that is written in another way here, or does not exist. */
+/** A construct that TLA+ and PlusCal spell differently or lack. */
 interface ForeignConstruct {
-  /** Of what stands before the problem: in its line, or (with `isLong`) in the lines before too. */
+  /** Matches the line before the error. With `isLong`, it sees earlier lines too. */
   readonly before: RegExp;
-  /** Of what stands from there on; a group is what is wrong, otherwise the first word or character is. */
+  /** Matches from the error on. A capture group marks the culprit, which defaults to the first word or character. */
   readonly from: RegExp;
   readonly message: string;
   readonly hint: string;
@@ -304,7 +304,7 @@ const foreignConstructs: readonly ForeignConstruct[] = [
   },
 ];
 
-/** Statements and expressions that are written in another way, or are not there. */
+/** Recognises statements and expressions from other languages. */
 function constructIn({ code, line, from, before, message }: Surroundings): Habit | undefined {
   if (code !== 'MP103') return undefined;
   const style = styleHint(message);
@@ -323,7 +323,7 @@ function firstWord(text: string): string {
   return /^(\w+|.)/.exec(text)?.[0] ?? '';
 }
 
-/** Algorithms are written with braces or with begin and end: what belongs to the other way. */
+/** A hint for mixing the brace syntax with the begin/end syntax. */
 function styleHint(message: string): string | undefined {
   if (/^expected `(then|do)`, found `[{:]`/.test(message))
     return 'This algorithm is written with begin and end: if ... then ... end if, while ... do ... end while.';
@@ -350,7 +350,7 @@ function symbolIn({ code, line, from, after, message: told }: Surroundings, span
     if (here !== undefined && (code === 'MP201' || code === 'MP101')) return { start: 0, text: here, hint };
     const message = (text: string): string => `\`${text}\` ${said}.`;
     if (here !== undefined) return { start: 0, text: here, hint, message: message(here) };
-    // `x ==` looks like the beginning of a definition where an expression is wanted.
+    // `x ==` looks like the start of a definition where an expression is expected.
     const isHead = pattern === '===?' && /^\w/.test(from) && told.startsWith('expected an expression');
     if (isReadApart !== true && !isHead) continue;
     const [, space = '', next] = new RegExp(`^(\\s*)(${pattern})`).exec(after) ?? [];
@@ -365,7 +365,7 @@ function symbolIn({ code, line, from, after, message: told }: Surroundings, span
   return undefined;
 }
 
-/** In `Inv ==` with `x == 1` below it, further to the right, a definition of x seems to begin. */
+/** Recognises `x == 1` indented below `Inv ==`, which parses as a definition of x. */
 function comparisonBelow({ source, start, end }: Span): Habit | undefined {
   if (source.text.slice(start, end) !== '==') return undefined;
   const margin = /[^\n]*$/.exec(source.text.slice(0, start))?.[0].search(/\S/) ?? 0;

@@ -1,3 +1,8 @@
+/**
+ * Diagnostics as data, and their rendering. To add one, give it a code in codes.ts and an entry in explanations/, then
+ * report it with `errorAt` or `warningAt` from the first phase that can detect it. Hints for syntax borrowed from other
+ * languages go in habits.ts.
+ */
 export { diagnosticTitles } from './codes.ts';
 export type { DiagnosticCode } from './codes.ts';
 export { errorAt, failed, hasErrors, inSourceOrder, warningAt } from './diagnostic.ts';

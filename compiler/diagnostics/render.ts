@@ -9,13 +9,13 @@ export interface RenderOptions {
 
 type Colors = ReturnType<typeof createColors>;
 
-/** Diagnostics as a person reads them: position and message, the line with what is meant underlined, related places, and a hint. */
+/** Renders each diagnostic with its position, message, underlined source line, related positions and hint. */
 export function renderDiagnostics(diagnostics: readonly Diagnostic[], options: RenderOptions): string {
   const colors = createColors(options.color);
   return diagnostics.map((diagnostic) => renderOne(diagnostic, colors)).join('\n');
 }
 
-/** A line for each diagnostic: its place, what is wrong and what to do. */
+/** Renders each diagnostic on one line: position, message and hint. */
 export function renderBriefly(diagnostics: readonly Diagnostic[], options: RenderOptions): string {
   const colors = createColors(options.color);
   return diagnostics
@@ -45,7 +45,10 @@ function renderOne(diagnostic: Diagnostic, colors: Colors): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** The place of a span and its line with the span underlined, for problems that are no diagnostics: a failed evaluation. */
+/**
+ * Renders a position and its underlined source line. Used for errors that are not diagnostics, such as a failed
+ * evaluation.
+ */
 export function renderExcerpt(
   span: Span,
   options: RenderOptions,
@@ -60,11 +63,11 @@ function placeOf(span: Span): string {
   return `${span.source.name}:${line}:${column}`;
 }
 
-/** Longer lines are shown around the span only. */
+/** Longer lines are cropped around the span. */
 const widestLine = 200;
 const columnsBefore = 60;
 
-/** The first line of the span, with what belongs to the span underlined. */
+/** The span's first line, with the span underlined. */
 function frame(span: Span, paint: (text: string) => string, colors: Colors): readonly string[] {
   const start = span.source.positionAt(span.start);
   const end = span.source.positionAt(Math.max(span.start, span.end - 1));
@@ -73,7 +76,7 @@ function frame(span: Span, paint: (text: string) => string, colors: Colors): rea
   const { shown, first } = excerptOf(text, start.column);
   const width = Math.min(lastColumn - start.column + 1, shown.length - (start.column - first));
   const underline = '^'.repeat(Math.max(1, width));
-  // Tabs stay tabs, so that the underline stands below what it means whatever their width.
+  // Keep tabs, so that the underline is aligned at any tab width.
   const indent = shown.slice(0, start.column - first).replace(/[^\t]/g, ' ');
   const number = String(start.line);
   const gutter = ' '.repeat(number.length);
@@ -83,7 +86,7 @@ function frame(span: Span, paint: (text: string) => string, colors: Colors): rea
   ];
 }
 
-/** What to show of a line, and the column its first character has. */
+/** The part of a line to show, and the column of its first character. */
 function excerptOf(text: string, column: number): { readonly shown: string; readonly first: number } {
   if (text.length <= widestLine) return { shown: text, first: 1 };
   const from = Math.max(0, column - 1 - columnsBefore);

@@ -1,7 +1,7 @@
 /**
- * The candidate that a misspelt word most likely means: the one with the fewest edits (insertions, deletions, replacements and swaps of
- * neighbours), if at most a third of the word's letters, and at most two, have to change; undefined otherwise. Words that differ only in capital
- * letters are closer than any others: `OK` means `Ok`.
+ * Finds the candidate with the fewest edits from a misspelt word: insertions, deletions, replacements and adjacent
+ * swaps. Returns undefined if that takes more than two edits or more than a third of the letters. A difference in case
+ * alone always wins: `OK` means `Ok`.
  */
 export function closest(word: string, candidates: Iterable<string>): string | undefined {
   const limit = Math.min(2, Math.floor(word.length / 3));
@@ -22,7 +22,7 @@ export function closest(word: string, candidates: Iterable<string>): string | un
 
 const searchLimit = 100;
 
-/** `closest` for many words: not looked for any more after a hundred of them, since it takes long and nobody reads on. */
+/** A version of `closest` that gives up after a hundred words. The search is slow, and nobody reads that many errors. */
 export function fewSearches(): (word: string, candidates: () => Iterable<string>) => string | undefined {
   let searches = 0;
   return (word, candidates) => {
@@ -31,12 +31,12 @@ export function fewSearches(): (word: string, candidates: () => Iterable<string>
   };
 }
 
-/** What to do about a name that is not known: it is misspelt, or else what `otherwise` says. */
+/** The hint for an unknown name: the spelling suggestion if there is one, or else `otherwise`. */
 export function nameHint(near: string | undefined, otherwise: string): { readonly hint: string } {
   return { hint: near === undefined ? otherwise : `Did you mean ${near}?` };
 }
 
-/** What to do about a wrong number of arguments. */
+/** The hint for a wrong number of arguments. */
 export function countHint(wanted: number): string {
   if (wanted === 0) return 'Leave the arguments and their parentheses out.';
   return wanted === 1 ? 'Give 1 argument.' : `Give ${wanted} arguments, one for each parameter.`;

@@ -19,10 +19,10 @@ import { bodyExpressions } from './definitions.ts';
 import { shortText } from './site-table.ts';
 import { standardOperator } from './standard-operators.ts';
 
-/** Definitions that no function can be written for, with what stands in the way. */
+/** The definitions that cannot be compiled, each with the reason. */
 export type Unavailable = ReadonlyMap<DefinitionSymbol, string>;
 
-/** Operators about states and behaviours, and those that use something the runtime lacks; with them all that depend on them. */
+/** Finds the operators that depend, directly or indirectly, on states, behaviours or features that the runtime lacks. */
 export function unavailableOperators(operators: readonly LoweredOperator[]): Unavailable {
   const found = new Map<DefinitionSymbol, string>();
   for (const { symbol, dependsOn } of operators) if (dependsOn !== undefined) found.set(symbol, dependsOn);
@@ -47,7 +47,7 @@ interface Obstacle {
   readonly hint: string;
 }
 
-/** Something in an expression that cannot be compiled at all, whoever evaluates it. */
+/** The first part of an expression that cannot be compiled in any context. */
 function firstObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
   const own = ownObstacle(core, unavailable);
   if (own !== undefined) return own;
@@ -89,7 +89,7 @@ export function missingFromRuntime(core: CoreArgument): Obstacle | undefined {
   }
 }
 
-/** What archetypes and procedures contain that cannot run: each with its place and what to do. */
+/** Reports the constructs in an archetype or procedure that cannot run. */
 export function unsupportedInBody(body: LoweredArchetype, unavailable: Unavailable): readonly Diagnostic[] {
   const diagnostics = bodyExpressions(body.variables, body.sections).flatMap((core) =>
     unsupported(core, unavailable),
@@ -109,7 +109,7 @@ export function unsupportedInBody(body: LoweredArchetype, unavailable: Unavailab
   ];
 }
 
-/** What makes a constant expression impossible to compile. Unbounded quantifiers fail when evaluated, as in TLC. */
+/** Reports why a constant expression cannot be compiled. Unbounded quantifiers fail only when evaluated, as in TLC. */
 export function unsupportedInExpression(
   core: Core,
   unavailable: Unavailable = new Map(),
@@ -153,7 +153,7 @@ function bodyObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | 
     : { what, core, hint: 'primes, temporal operators and translation variables belong into properties' };
 }
 
-/** What an archetype or procedure has of its own. */
+/** True for the locals, parameters and `self` of an archetype or procedure. */
 function isOwn(symbol: NameSymbol): boolean {
   if (symbol.kind === 'variable') return symbol.scope === 'archetype' || symbol.scope === 'procedure';
   return symbol.kind === 'archetypeParameter' || symbol.kind === 'self';

@@ -13,7 +13,7 @@ export interface ImpureUse {
   readonly span: Span;
 }
 
-/** All such uses in expressions and in the definitions that they use, directly or through others. */
+/** Finds the impure uses in expressions and in all definitions that they reach. */
 export function impureUses(
   roots: readonly CoreArgument[],
   operators: readonly LoweredOperator[],
@@ -51,7 +51,7 @@ export function hasEffects(
   });
 }
 
-/** The definitions that may have another value next time: they print, draw at random or read the clock, or use one that does. */
+/** The definitions that print, draw at random or read the clock, directly or through other definitions. */
 export function impureDefinitions(definitions: Definitions, ignored?: Impurity): ReadonlySet<CoreDefinition> {
   const users = new Map<CoreDefinition, CoreDefinition[]>();
   const impure = new Set<CoreDefinition>();
@@ -73,7 +73,7 @@ export function impureDefinitions(definitions: Definitions, ignored?: Impurity):
         }
         return false;
       });
-  // A set that grows is visited to its end.
+  // Iterating over a Set includes the elements added meanwhile.
   for (const definition of impure) for (const user of users.get(definition) ?? []) impure.add(user);
   return impure;
 }

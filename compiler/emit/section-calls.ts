@@ -11,14 +11,14 @@ import type { BodyContext, ProcedureNames, SectionPlaces, StateSymbol } from './
 
 type CallStep = Extract<Step, { kind: 'call' }>;
 
-/** The section that calls. */
+/** The calling section. */
 export interface Caller {
   readonly context: BodyContext;
   readonly emitter: ExpressionEmitting;
   readonly module: ModuleContext;
-  /** Variables that are read into locals of JavaScript. */
+  /** The variables that were loaded into JavaScript locals. */
   readonly locals: ReadonlyMap<StateSymbol, string>;
-  /** Where the frame keeps a parameter or variable. */
+  /** The expression for a parameter's or variable's field in the frame. */
   field(symbol: StateSymbol): string;
   /** Stores locals in the frame. */
   store(assigned: ReadonlySet<StateSymbol>, block: Block): void;
@@ -55,7 +55,7 @@ export function emitCall(step: CallStep, caller: Caller, assigned: Set<StateSymb
   );
 }
 
-/** Without frames: the arguments are handed over as values. */
+/** Emits a call in a model, which has no frames and passes the arguments as values. */
 function callInPlace(
   step: CallStep,
   caller: Caller,
@@ -98,8 +98,8 @@ function callArgument(
 }
 
 /**
- * Initialises the callee. Initial values may read the caller's variables through references, so these are stored before; a read that
- * blocks abandons the section, and then they must be as they were.
+ * Initialises the callee. Initial values may read the caller's variables through references, so those are stored first.
+ * If a read blocks, the section is abandoned and must restore them.
  */
 function preAmble(
   caller: Caller,

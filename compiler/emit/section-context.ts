@@ -6,57 +6,60 @@ import type { Doc } from './layout.ts';
 
 export type StateSymbol = VariableSymbol | ArchetypeParameterSymbol;
 
-/** What sections need to know of the procedures of the module. */
+/** The names and facts that a section needs to call a procedure. */
 export interface ProcedureNames {
   readonly frameClass: string;
   readonly preAmble: string | undefined;
   readonly readsInPreAmble: boolean;
   readonly params: readonly ArchetypeParameterSymbol[];
-  /** The constant of its first label. */
+  /** The name of the constant for its first label. */
   readonly entry: string;
 }
 
-/** Where the variables of sections are, other than in the frame of an archetype: in a state that is explored. */
+/** Locates variables in a model's state instead of an archetype's frame. */
 export interface SectionPlaces {
-  /** The variable's value when the section begins; undefined for what is no variable of the body, or is read where it stands. */
+  /**
+   * The variable's value at the start of the section. Undefined if the body has no such variable, or reads it at each
+   * use.
+   */
   load(symbol: StateSymbol, block: Block): string | undefined;
-  /** Where a path of the section leaves its value. */
+  /** The assignment target that stores the variable at the end of a path. */
   store(symbol: StateSymbol, block: Block): string;
-  /** A reference of the body, for a procedure that is called. */
+  /** Passes one of the body's references on to a callee. */
   handOn(parameter: ArchetypeParameterSymbol, block: Block): Doc;
-  /** A reference to a variable of the body, for a procedure that is called. */
+  /** Passes one of the body's variables to a callee by reference. */
   referenceTo(symbol: StateSymbol, block: Block): Doc;
-  /** The number of a procedure. */
+  /** The index of a procedure. */
   procedure(name: string): number;
 }
 
-/** A body of a mapping macro: what of it is being emitted. */
+/** The half of a mapping macro that is being emitted. */
 export type MappingBody = 'read' | 'write';
 
-/** What the sections of one archetype or procedure share. */
+/** The context shared by the sections of one archetype or procedure. */
 export interface BodyContext {
   readonly body: LoweredArchetype;
   readonly frameClass: string;
   readonly procedure: (name: string) => ProcedureNames;
   readonly places?: SectionPlaces;
   readonly mapping?: MappingBody;
-  /** Asked for the number of each choice, if the section is to tell `iface` what was chosen. */
+  /** If present, numbers each choice, and the section reports its outcome to `iface`. */
   readonly noteChoice?: (choice: NotedChoice) => number;
-  /** Asked for the number of each place where the section may have to wait, if it is to tell `iface` that it does. */
+  /** If present, numbers each statement that can block, and the section reports to `iface` when it does. */
   readonly noteWait?: (wait: NotedWait) => number;
-  /** Asked for the number of each read or write, if the section is to tell `iface` which did not get through. */
+  /** If present, numbers each read and write, and the section reports to `iface` which one blocked. */
   readonly noteRefusal?: (access: Span) => number;
 }
 
-/** A choice that a section tells of. */
+/** A choice whose outcome a section reports. */
 export interface NotedChoice {
   readonly kind: 'either' | 'with';
-  /** What a `with` binds. */
+  /** The name that a `with` binds. */
   readonly name: string | undefined;
   readonly span: Span;
 }
 
-/** A place where a section waits, and tells so with the values of what `expression` reads from around it. */
+/** A statement that can block. The section reports it with the values of the outer names that `expression` reads. */
 export interface NotedWait {
   readonly kind: 'await' | 'with';
   /** The condition that is FALSE, or the set that is empty. */

@@ -81,7 +81,7 @@ export function unless(condition: Doc, statement: Doc): Doc {
   return group(['if (!', condition, ')', indent([line, statement])]);
 }
 
-/** Whether the body of a mapping macro reads and assigns `$variable`. */
+/** Finds out whether a mapping macro's body reads `$variable`, and whether it assigns it. */
 export function mappedVariableIn(steps: readonly Step[]): {
   readonly isUsed: boolean;
   readonly isSet: boolean;

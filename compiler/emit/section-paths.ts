@@ -2,7 +2,7 @@ import type { CoreArgument, Step } from '../lower/index.ts';
 import { forEachStep, stepExpressions } from './definitions.ts';
 import type { Strictness } from './strictness.ts';
 
-/** Whether the steps certainly evaluate `symbol` before the attempt can block or an assertion can fail. */
+/** True if the steps always evaluate `symbol` before the attempt can block or an assertion can fail. */
 export function evaluates(steps: readonly Step[], symbol: object, strictness: Strictness): boolean {
   for (const step of steps) {
     if (step.kind === 'bind')
@@ -27,7 +27,7 @@ export function evaluates(steps: readonly Step[], symbol: object, strictness: St
   return false;
 }
 
-/** Whether the value may be a function or set that computes its elements when asked for them. */
+/** True if the value may be a lazy function or set. */
 export function isOnDemand(node: CoreArgument): boolean {
   switch (node.kind) {
     case 'function':
@@ -50,7 +50,7 @@ export function assignedIn(steps: readonly Step[]): ReadonlySet<object> {
   return found;
 }
 
-/** Whether the steps do nothing but go on to another section. */
+/** True if the steps only continue to another section. */
 export function isGoingOn(steps: readonly Step[]): boolean {
   const [only] = steps;
   return steps.length === 1 && only?.kind === 'jump' && !only.isGoto;

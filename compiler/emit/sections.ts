@@ -59,8 +59,8 @@ export function emitSection(
 }
 
 /**
- * Emits the read or write body of a mapping macro as a function of `iface`, the `target` it maps and, for a write, the value. It answers what is
- * read, undefined if it is blocked; or whether the value was written.
+ * Emits a mapping macro's read or write body as a function of `iface`, the mapped `target` and, for a write, the value.
+ * A read returns its value, or undefined if blocked. A write returns false if blocked.
  */
 export function emitMappingBody(
   steps: readonly Step[],
@@ -82,7 +82,7 @@ class SectionEmitter implements Caller {
   /** The JavaScript locals that hold variables of the frame. */
   readonly locals = new Map<StateSymbol, string>();
   private readonly assignedAnywhere = new Set<object>();
-  /** In a mapping macro: the locals that hold `$variable` and what is yielded. */
+  /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
   private mapped = { variable: '', result: '' };
   private mappedChanges = false;
 
@@ -147,21 +147,21 @@ class SectionEmitter implements Caller {
     return [`(${iface}, ${target}, ${value}) => `, blockOf(root.statements)];
   }
 
-  /** What the section returns when its attempt is blocked. */
+  /** The return statement of a blocked attempt. */
   private blocked(): string {
     const { mapping } = this.context;
     if (mapping !== undefined) return mapping === 'read' ? 'return undefined;' : 'return false;';
     return `return ${this.module.use('BLOCKED')};`;
   }
 
-  /** The same after a read or write that did not get through; the section tells which if it is asked to. */
+  /** Like `blocked`, after a refused read or write. Reports the access if the context asks for that. */
   private refused(span: Span): string {
     const { noteRefusal } = this.context;
     if (noteRefusal === undefined) return this.blocked();
     return `{ ${this.root.use('iface')}.noteRefusal(${noteRefusal(span)}); ${this.blocked()} }`;
   }
 
-  /** The same where the spec says what the attempt waits for; the section tells that if it is asked to. */
+  /** Like `blocked`, for a false `await` or an empty `with`. Reports the cause if the context asks for that. */
   private waiting(kind: NotedWait['kind'], expression: Core, block: Block): Doc {
     const { noteWait } = this.context;
     if (noteWait === undefined) return this.blocked();
@@ -205,7 +205,7 @@ class SectionEmitter implements Caller {
     }
   }
 
-  /** Those of the symbols mentioned that are variables with a place of their own. */
+  /** The mentioned symbols that have their own field or slot. */
   private variables(mentioned: ReadonlySet<object>): readonly StateSymbol[] {
     const { places, body } = this.context;
     if (places !== undefined)
@@ -228,7 +228,7 @@ class SectionEmitter implements Caller {
     return this.context.places?.store(symbol, this.root) ?? this.field(symbol);
   }
 
-  /** Puts assigned variables back. */
+  /** Writes the assigned locals back to their variables. */
   store(assigned: ReadonlySet<StateSymbol>, block: Block): void {
     for (const [symbol, local] of this.locals)
       if (assigned.has(symbol)) block.add(`${this.target(symbol)} = ${local};`);
@@ -237,8 +237,8 @@ class SectionEmitter implements Caller {
   // --- steps ---
 
   /**
-   * Emits steps; `assigned` are the variables that may have been assigned before, and grows. `around` is the statement around them whose
-   * place has been noted already.
+   * Emits steps, adding the variables they may assign to `assigned`. `around` is the enclosing statement, whose
+   * position comment was already emitted.
    */
   private steps(steps: readonly Step[], block: Block, assigned: Set<StateSymbol>, around?: Span): void {
     let commented = around;
@@ -251,7 +251,7 @@ class SectionEmitter implements Caller {
           this.step(step, block, assigned);
           return;
         }
-        // What such a step binds is visible in its body only; at the end of a block that needs no braces.
+        // The bound name is visible only in the step's body. The last step of a block needs no braces for that.
         const inner = position === steps.length - 1 ? block : new Block(block);
         if (step.kind === 'bind') this.bind(step, inner, assigned);
         else this.choose(step, inner, assigned);
@@ -349,7 +349,7 @@ class SectionEmitter implements Caller {
     }
   }
 
-  /** A read or write through `iface`, by the number of indices. */
+  /** Emits a read or write through `iface`. The method depends on the number of indices. */
   private access(
     verb: 'read' | 'write',
     parameter: ArchetypeParameterSymbol,
@@ -364,7 +364,7 @@ class SectionEmitter implements Caller {
     const at: readonly Doc[] =
       keys.length === 0 ? [] : keys.length === 1 ? [only ?? ''] : [list('[', keys, ']')];
     const written = value === undefined ? [] : [this.emitter.value(value, block)];
-    // A model warns where an index is not there; a resource says itself what it makes of one.
+    // A model needs the site to warn about a missing index. A resource handles bad indices itself.
     const passesSite = span !== undefined && keys.length > 0 && this.context.places !== undefined;
     const site = passesSite ? [this.module.site(span)] : [];
     return callOf(`${block.use('iface')}.${verb}${suffix}`, [
@@ -392,7 +392,7 @@ class SectionEmitter implements Caller {
     if (!endsPath(step.else)) merge(assigned, inElse);
   }
 
-  /** ` else ...`; a lone `if` in it whose condition needs no statements goes on the same line. */
+  /** Emits the else branch. A lone `if` whose condition needs no statements becomes `else if`. */
   private otherwise(steps: readonly Step[], block: Block, assigned: Set<StateSymbol>): Doc {
     if (steps.length === 0) return '';
     const [only] = steps;
@@ -459,7 +459,7 @@ class SectionEmitter implements Caller {
     inner.statements.push(...body);
   }
 
-  /** `with (x = e)`: like a LET, evaluated at once if the body certainly does so before anything else can happen. */
+  /** Emits `with (x = e)`. Like a LET it is lazy, unless it cannot fail or the body always evaluates it first. */
   private bind(step: Extract<Step, { kind: 'bind' }>, inner: Block, assigned: Set<StateSymbol>): void {
     const { emitter, module } = this;
     const { symbol, value, body } = step;
@@ -491,9 +491,11 @@ class SectionEmitter implements Caller {
   }
 
   /**
-   * Emits an expression of which parts may be evaluated later: all of it while variables in `changing` are assigned, or functions and
-   * sets in it whose elements are computed on demand. Variables that have changed by then are copied first, so that it keeps the values of
-   * this moment.
+   * Emits an expression that may be evaluated late, first copying the locals that could change by then. This applies to
+   * lazy functions and sets in it, and to all of it if it reads a variable in `changing`.
+   *
+   * In `with (y = Head(q)) { q := <<>>; if (c) { print y; } }`, y is a closure. Without a copy of `q`, it would see the
+   * empty sequence.
    */
   private settled<T>(core: Core, block: Block, emit: () => T, changing: ReadonlySet<object> = new Set()): T {
     const needed = this.neededLater(core, changing);
@@ -515,7 +517,7 @@ class SectionEmitter implements Caller {
     return result;
   }
 
-  /** The variables that parts of an expression may read when they have changed since. */
+  /** The variables that may change before a lazy part of the expression reads them. */
   private neededLater(core: Core, changing: ReadonlySet<object>): ReadonlySet<object> {
     const needed = new Set<object>();
     const visit = (node: CoreArgument, isLater: boolean): void => {

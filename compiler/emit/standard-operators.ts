@@ -15,7 +15,7 @@ export function standardOperator(symbol: StandardOperatorSymbol): StandardOperat
   return byQualifiedName.get(`${symbol.module}!${symbol.name}`);
 }
 
-/** The names of the runtime that the standard operators in the expressions are called by. */
+/** The runtime functions that implement the standard operators in these expressions. */
 export function standardFunctionsIn(cores: readonly CoreArgument[]): ReadonlySet<string> {
   const found = new Set<string>();
   const visit = (core: CoreArgument): void => {

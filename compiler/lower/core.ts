@@ -13,15 +13,15 @@ import type {
 import type { Span } from '../source/index.ts';
 
 /**
- * Expressions after resolution: every name is a symbol, brackets and the several ways to write an operator are gone, and reads of
- * references have become temporaries (read by a step before the statement) or nested reads.
+ * A lowered expression. Every name is a symbol, and parentheses and alternative spellings are gone. A read of a
+ * reference is either a temporary, filled by an earlier step, or a nested read.
  */
 interface Node<K extends string> {
   readonly kind: K;
   readonly span: Span;
 }
 
-/** The value of a step that stands before the expression. Compared by identity; `hint` is a readable name. */
+/** A value computed by an earlier step. Temporaries are compared by identity, and `hint` is only a readable name. */
 export interface Temporary {
   readonly kind: 'temporary';
   readonly hint: string;
@@ -43,7 +43,7 @@ export interface CoreBuiltinSet extends Node<'builtinSet'> {
   readonly name: 'BOOLEAN' | 'STRING';
 }
 
-/** What has a value of its own and takes no arguments. */
+/** A symbol that denotes a value and takes no arguments. */
 export type NameSymbol =
   | ConstantSymbol
   | OperatorParameterSymbol
@@ -62,21 +62,21 @@ export interface CoreTemporary extends Node<'temporary'> {
 export interface CoreSpecial extends Node<'special'> {
   readonly name: 'variable' | 'value';
 }
-/** A read of a reference whose indices depend on a bound name: it happens where it stands. */
+/** A read of a reference that cannot be hoisted, because its indices depend on a bound name. */
 export interface CoreNestedRead extends Node<'nestedRead'> {
   readonly parameter: ArchetypeParameterSymbol;
   readonly indices: readonly Core[];
 }
 
 export type DefinitionSymbol = OperatorDefinitionSymbol | FunctionDefinitionSymbol;
-/** What can be applied to arguments; definitions and standard operators without parameters too. */
+/** A symbol that can be applied. This includes parameterless definitions and standard operators. */
 export type OperatorSymbol =
   DefinitionSymbol | StandardOperatorSymbol | ConstantSymbol | OperatorParameterSymbol | TranslationSymbol;
 export interface CoreApply extends Node<'apply'> {
   readonly operator: OperatorSymbol;
   readonly args: readonly CoreArgument[];
 }
-/** Operators of the language proper; prefix, infix and postfix ones alike, by canonical spelling. */
+/** A built-in prefix, infix or postfix operator, by canonical spelling. */
 export interface CorePrimitive extends Node<'primitive'> {
   readonly operator: string;
   readonly args: readonly Core[];
@@ -86,7 +86,7 @@ export interface CoreLambda extends Node<'lambda'> {
   readonly params: readonly OperatorParameterSymbol[];
   readonly body: Core;
 }
-/** An operator given as an argument: a symbol's, or one of the language proper by its spelling. */
+/** An operator passed as an argument: a symbol, or the spelling of a built-in operator. */
 export interface CoreOperatorReference extends Node<'operatorReference'> {
   readonly operator: OperatorSymbol | string;
 }
@@ -136,7 +136,7 @@ export interface CoreRecord extends Node<'record'> {
 export interface CoreRecordSet extends Node<'recordSet'> {
   readonly fields: readonly { readonly name: string; readonly value: Core }[];
 }
-/** One `!.a[i] = e`. Each step of the path is its key: several indices between one pair of brackets are a tuple, a field is a string. */
+/** One `!.a[i] = e`. The path is a list of keys: `[i, j]` becomes a tuple, and a field becomes a string. */
 export interface CoreUpdate {
   readonly path: readonly Core[];
   readonly value: Core;
@@ -145,7 +145,7 @@ export interface CoreExcept extends Node<'except'> {
   readonly base: Core;
   readonly updates: readonly CoreUpdate[];
 }
-/** `@`: the old value in the innermost update around it. */
+/** `@`: the old value in the innermost enclosing update. */
 export type CoreAtSign = Node<'atSign'>;
 export interface CoreField extends Node<'field'> {
   readonly record: Core;

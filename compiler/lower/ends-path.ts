@@ -1,6 +1,6 @@
 import type { Step } from './lowered-spec.ts';
 
-/** Whether the last step leaves the section on every path. */
+/** True if the last step leaves the section on every path. */
 export function endsPath(steps: readonly Step[]): boolean {
   const last = steps.at(-1);
   switch (last?.kind) {

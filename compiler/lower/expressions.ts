@@ -32,29 +32,29 @@ import type {
 import { boundSymbols, patternSymbols } from './core.ts';
 import { mentionsAny, neededDefinitions, symbolsIn, withNeededDefinitions } from './free-symbols.ts';
 
-/** Takes a read of a reference that happens before the statement; answers the temporary that holds its value. */
+/** Moves a read of a reference before the statement. Returns the temporary that holds its value. */
 export type HoistRead = (
   parameter: ArchetypeParameterSymbol,
   indices: readonly Core[],
   access: Span,
 ) => Temporary;
 
-/** The syntax tree does not fit what resolution promises: a bug, never the user's. */
+/** An internal error: the syntax tree breaks a guarantee of the resolver. */
 export function brokenTree(what: string): Error {
   return new Error(`lowering: ${what}`);
 }
 
 /**
- * Lowers expressions of one statement or definition. Reads of references are handed to `hoistRead`, in the order of evaluation; without
- * it (initial values, where there is no statement to stand before) they are nested reads.
+ * Lowers the expressions of one statement or definition. Reads of references go to `hoistRead` in evaluation order.
+ * Initial values have no statement and so no `hoistRead`, and their reads stay nested.
  */
 export class ExpressionLowering {
   private readonly bindings: Bindings;
   private readonly hoistRead: HoistRead | undefined;
   private readonly isFormula: boolean;
-  /** Names bound by the expressions around the present one: a read that depends on one of them cannot move out. */
+  /** The names bound by enclosing expressions. A read that depends on one cannot be hoisted. */
   private readonly bound = new Set<object>();
-  /** The definitions of the LETs around the present expression; those of the innermost may still be growing. */
+  /** The definitions of the enclosing LETs. The innermost list may still be growing. */
   private readonly lets: CoreDefinition[][] = [];
 
   constructor(bindings: Bindings, hoistRead?: HoistRead, isFormula = false) {
@@ -63,7 +63,10 @@ export class ExpressionLowering {
     this.isFormula = isFormula;
   }
 
-  /** For definitions of the module. A parameter by reference that they know is one that was given an expression, and so is a variable. */
+  /**
+   * A lowering for module-level definitions. Any `ref` parameter visible there was passed an expression, so it is a
+   * variable.
+   */
   static ofFormulas(bindings: Bindings): ExpressionLowering {
     return new ExpressionLowering(bindings, undefined, true);
   }
@@ -205,7 +208,7 @@ export class ExpressionLowering {
     return expressions.map((expression) => this.lower(expression));
   }
 
-  /** An access path as keys: several indices in one pair of brackets are a tuple. */
+  /** Lowers an access path to keys. `[i, j]` becomes one tuple. */
   path(steps: readonly PathStep[]): readonly Core[] {
     return steps.map((step) => {
       if (step.kind === 'fieldStep') return { kind: 'string', value: step.name.text, span: step.span };
@@ -248,7 +251,7 @@ export class ExpressionLowering {
     }
   }
 
-  /** An infix, prefix or postfix operation: one that a symbol stands for, or one of the language proper. */
+  /** Lowers an infix, prefix or postfix operation, whether defined or built in. */
   private operation(node: Expression, operator: string, operands: readonly Expression[]): Core {
     const symbol = this.bindings.references.get(node);
     const args = this.all(operands);
@@ -274,7 +277,7 @@ export class ExpressionLowering {
     return this.operatorNamed(argument) ?? this.lower(argument);
   }
 
-  /** A bare name of an operator with parameters stands for the operator itself. */
+  /** The bare name of an operator with parameters denotes the operator itself. */
   private operatorNamed(argument: Expression): CoreArgument | undefined {
     if (argument.kind === 'macroArgument' || argument.kind === 'parenthesized')
       return this.operatorNamed(argument.inner);
@@ -286,7 +289,7 @@ export class ExpressionLowering {
     return { kind: 'operatorReference', operator: symbol as OperatorSymbol, span: argument.span };
   }
 
-  /** The operator `I(a)!Op`: its instance's arguments are given, its own are not. */
+  /** Lowers `I(a)!Op`, which has the instance's arguments but not its own. */
   private partlyApplied(
     symbol: SpecSymbol,
     given: readonly Argument[],
@@ -407,7 +410,7 @@ export class ExpressionLowering {
 
   private letExpression(node: LetExpression): Core {
     const symbols = this.letSymbols(node);
-    // A read that depends on a definition not lowered yet stays where it is.
+    // A read that depends on a definition which is not lowered yet cannot be hoisted.
     for (const symbol of symbols) this.bound.add(symbol);
     const group: CoreDefinition[] = [];
     this.lets.push(group);
@@ -421,7 +424,7 @@ export class ExpressionLowering {
     return group.length === 0 ? body : { kind: 'let', definitions: group, body, span: node.span };
   }
 
-  /** An instance defines whatever its module does; most of it is not wanted, and some of it may be about behaviours. */
+  /** An instance brings in every definition of its module. Most are unused, and some may be temporal. */
   private removeUnusedMembers(group: CoreDefinition[], node: LetExpression, body: Core): void {
     const members = new Set<object>(
       node.definitions.flatMap((definition) =>

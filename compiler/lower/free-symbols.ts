@@ -2,7 +2,7 @@ import type { Core, CoreArgument, CoreDefinition, DefinitionSymbol, NameSymbol }
 import { definitionChildren } from './core.ts';
 import { coreChildren } from './map-core.ts';
 
-/** Every symbol that occurs in the expression, those bound in it included. */
+/** Every symbol in the expression, including bound ones. */
 export function symbolsIn(core: CoreArgument, found = new Set<object>()): ReadonlySet<object> {
   if (core.kind === 'name') found.add(core.symbol);
   else if (core.kind === 'apply') found.add(core.operator);
@@ -18,12 +18,12 @@ function symbolsInDefinition(definition: CoreDefinition): ReadonlySet<object> {
   return found;
 }
 
-/** The definitions of one LET, as far as they are lowered. */
+/** The definitions of one LET that have been lowered so far. */
 export type LetGroup = readonly CoreDefinition[];
 
 /**
- * `core` with those definitions of the LETs around it that it needs, so that it can be evaluated outside of them. `groups` are the
- * LETs around it, the outermost first.
+ * Wraps `core` in the LET definitions that it needs, so that it can be hoisted. `groups` lists the enclosing LETs,
+ * outermost first.
  */
 export function withNeededDefinitions(core: Core, groups: readonly LetGroup[]): Core {
   let result = core;
@@ -35,7 +35,7 @@ export function withNeededDefinitions(core: Core, groups: readonly LetGroup[]): 
   return result;
 }
 
-/** Those definitions of a LET that the used ones need, by themselves or through others. */
+/** The definitions of a LET that are reachable from the used ones. */
 export function neededDefinitions(used: ReadonlySet<object>, group: LetGroup): readonly CoreDefinition[] {
   const needed = new Set<DefinitionSymbol>();
   const pending = group.filter((definition) => used.has(definition.symbol));
@@ -48,7 +48,7 @@ export function neededDefinitions(used: ReadonlySet<object>, group: LetGroup): r
   return group.filter((definition) => needed.has(definition.symbol));
 }
 
-/** Whether any of `names` occurs in the expression. */
+/** True if any of `names` occurs in the expression. */
 export function mentionsAny(core: Core, names: ReadonlySet<NameSymbol | object>): boolean {
   if (names.size === 0) return false;
   for (const symbol of symbolsIn(core)) if (names.has(symbol)) return true;

@@ -1,4 +1,8 @@
-/** Lowering: a resolved spec as definitions and critical sections, plain data that the emitters and the checker read. */
+/**
+ * Lowering turns a resolved spec into definitions and critical sections: plain data for the emitters and the checker. A
+ * new kind of expression goes in core.ts, expressions.ts and map-core.ts. A new kind of step goes in lowered-spec.ts,
+ * statements.ts and map-spec.ts.
+ */
 export { lower, lowerExpression } from './lower.ts';
 export type * from './core.ts';
 export {

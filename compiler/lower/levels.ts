@@ -41,11 +41,11 @@ function levelOfSymbol({ kind, name }: NameSymbol | OperatorSymbol): FormulaLeve
 
 /** Infers levels, looking through definitions. */
 export class Levels {
-  /** Those of the modules, and those of every LET that was looked at. */
+  /** The top-level definitions, and those of every LET seen so far. */
   private readonly definitions: Map<DefinitionSymbol, CoreDefinition>;
   private readonly known = new Map<DefinitionSymbol, FormulaLevel>();
   private readonly underWay = new Set<DefinitionSymbol>();
-  /** Definitions under way that a recursive call took for constant. */
+  /** Definitions in progress that a recursive call assumed to be constant. */
   private readonly assumed = new Set<DefinitionSymbol>();
   private readonly provisional: DefinitionSymbol[] = [];
 
@@ -54,7 +54,7 @@ export class Levels {
   }
 
   of(core: CoreArgument): FormulaLevel {
-    // ENABLED A says of a state what could come after it.
+    // ENABLED A is a state predicate, even though A is an action.
     if (core.kind === 'primitive' && core.operator === 'ENABLED') return levelOf.state;
     if (core.kind === 'let') for (const inner of core.definitions) this.definitions.set(inner.symbol, inner);
     const used = definitionUsedBy(core);
@@ -93,8 +93,8 @@ export class Levels {
 }
 
 /**
- * What makes an expression depend on a state or a behaviour rather than on constants alone, in words; undefined for constant-level
- * expressions. `known` are the definitions that depend on one.
+ * Describes why an expression depends on a state or a behaviour, or returns undefined if it does not. `known` has the
+ * reasons for definitions.
  */
 export function stateDependency(
   core: CoreArgument,
@@ -109,7 +109,7 @@ export function stateDependency(
   return undefined;
 }
 
-/** The same for the node alone, whatever its operands are. */
+/** Like `stateDependency`, ignoring the node's operands. */
 export function ownDependency(
   core: CoreArgument,
   known: ReadonlyMap<DefinitionSymbol, string>,
@@ -148,7 +148,7 @@ function describe(core: CoreArgument): string {
   }
 }
 
-/** For every definition that is not at constant level, what it depends on. Recursion among definitions is followed to the end. */
+/** Maps every non-constant definition to the reason. Iterates to a fixed point, to cover recursion. */
 export function stateDependencies(
   definitions: readonly CoreDefinition[],
 ): ReadonlyMap<DefinitionSymbol, string> {

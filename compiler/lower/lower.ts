@@ -30,10 +30,7 @@ import type {
 } from './lowered-spec.ts';
 import { lowerBody, lowerUnlabelled } from './statements.ts';
 
-/**
- * Turns a spec without errors into critical sections and definitions (LANGUAGE: "Meaning of a critical section"). Throws only on trees that
- * resolution and analysis do not let through.
- */
+/** Turns an error-free spec into critical sections and definitions. Throws only on trees that the earlier phases reject. */
 export function lower(spec: ResolvedSpec): LoweredSpec {
   return {
     moduleName: spec.moduleName,
@@ -46,7 +43,7 @@ export function lower(spec: ResolvedSpec): LoweredSpec {
   };
 }
 
-/** Lowers an expression that stands in no statement. */
+/** Lowers an expression outside any statement. */
 export function lowerExpression(
   expression: Parameters<ExpressionLowering['lower']>[0],
   bindings: Bindings,

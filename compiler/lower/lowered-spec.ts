@@ -27,7 +27,7 @@ export interface EvaluateStep extends StepNode<'evaluate'> {
   readonly temporary: Temporary;
   readonly value: Core;
 }
-/** Assigns a variable as a whole; a path in the text has become an EXCEPT. */
+/** Assigns a whole variable. An assignment to an element has become an EXCEPT. */
 export interface SetStep extends StepNode<'set'> {
   readonly target: VariableSymbol | ArchetypeParameterSymbol;
   readonly value: Core;
@@ -47,7 +47,7 @@ export interface IfStep extends StepNode<'if'> {
   readonly then: readonly Step[];
   readonly else: readonly Step[];
 }
-/** `choice` is the number of the choice in its section, from 0 in the order of the text. */
+/** `choice` is the index of the choice within its section, in source order. */
 export interface EitherStep extends StepNode<'either'> {
   readonly choice: number;
   readonly branches: readonly (readonly Step[])[];
@@ -79,26 +79,26 @@ export interface YieldStep extends StepNode<'yield'> {
   readonly value: Core;
 }
 
-/** Where a path of a section ends. `fellOff`: the end of a procedure without `return`. */
+/** The destination of a path. `fellOff` is the end of a procedure without `return`. */
 export type JumpTarget =
   | { readonly kind: 'section'; readonly label: string }
   | { readonly kind: 'done' }
   | { readonly kind: 'fellOff' };
 export interface JumpStep extends StepNode<'jump'> {
   readonly target: JumpTarget;
-  /** Written as a goto; otherwise control just goes on there. */
+  /** True for an explicit goto, and false when control falls through. */
   readonly isGoto: boolean;
 }
 export type LoweredArgument =
   | { readonly kind: 'value'; readonly value: Core }
-  /** The caller's own reference parameter, handed on. */
+  /** The caller's own `ref` parameter, passed on. */
   | { readonly kind: 'reference'; readonly parameter: ArchetypeParameterSymbol }
   /** A variable of the caller, by reference. */
   | { readonly kind: 'variable'; readonly variable: VariableSymbol | ArchetypeParameterSymbol };
 export interface CallStep extends StepNode<'call'> {
   readonly procedure: string;
   readonly args: readonly LoweredArgument[];
-  /** undefined: directly followed by `return`, a tail call. */
+  /** Undefined for a tail call, which is directly followed by `return`. */
   readonly returnTo: JumpTarget | undefined;
 }
 export type ReturnStep = StepNode<'return'>;
@@ -139,10 +139,10 @@ export interface LoweredArchetype {
   readonly name: string;
   readonly span: Span;
   readonly params: readonly ArchetypeParameterSymbol[];
-  /** By position: what a procedure's parameter is before the first call, where the text says so. */
+  /** The declared value of each procedure parameter before the first call, if any. */
   readonly paramInitials: readonly (LoweredVariable['initial'] | undefined)[];
   readonly variables: readonly LoweredVariable[];
-  /** In the order of the text; the first is where it begins. */
+  /** In source order. Execution starts at the first. */
   readonly sections: readonly Section[];
 }
 /** A PlusCal process, or the whole of an algorithm without processes (then `id` is undefined). */
@@ -178,26 +178,26 @@ export interface LoweredInstance {
   readonly id: Core;
   readonly archetype: string;
   readonly args: readonly LoweredInstanceArgument[];
-  /** By the archetype's parameter position, from 0: the mapping macro that applies, if any. */
+  /** The mapping macro, if any, for each parameter of the archetype. */
   readonly mappings: readonly (string | undefined)[];
 }
 
-/** A definition of the module, by level. */
+/** A top-level definition. */
 export interface LoweredOperator {
   readonly definition: CoreDefinition;
   readonly symbol: DefinitionSymbol;
   readonly params: readonly OperatorParameterSymbol[];
   readonly comment: string | undefined;
-  /** What makes the operator depend on a state or behaviour, itself or through others; undefined at constant level. */
+  /** The reason why the operator depends on a state or behaviour, directly or indirectly. Undefined if it is constant. */
   readonly dependsOn: string | undefined;
 }
 
 /** The algorithm as critical sections. */
 export interface LoweredAlgorithm {
   readonly name: string;
-  /** True if there is weak fairness of the next-state action. */
+  /** True if the next-state action is weakly fair. */
   readonly fair: boolean;
-  /** True if the algorithm may go on without change when all processes have ended; if not, that is a deadlock. */
+  /** True if the algorithm may stutter once all processes have ended. Otherwise termination is a deadlock. */
   readonly stuttersWhenDone: boolean;
   readonly globals: readonly LoweredVariable[];
   readonly archetypes: readonly LoweredArchetype[];
@@ -210,7 +210,7 @@ export interface LoweredAlgorithm {
 export interface LoweredSpec {
   readonly moduleName: string;
   readonly constants: readonly ConstantSymbol[];
-  /** What VARIABLES declare, beside the algorithm. */
+  /** The variables declared by VARIABLES, outside the algorithm. */
   readonly variables: readonly VariableSymbol[];
   /** In definition order. */
   readonly operators: readonly LoweredOperator[];

@@ -1,9 +1,9 @@
 import type { Core, CoreArgument, CoreBound, CoreDefinition } from './core.ts';
 
-/** Answers what stands for an expression instead, undefined to keep it and go on inside. */
+/** Returns a replacement for an expression, or undefined to keep it and visit its children. */
 export type Replace = (core: CoreArgument) => CoreArgument | undefined;
 
-/** A copy of the expression in which `replace` has replaced what it wants, outermost first; parts without changes are shared. */
+/** Copies an expression, applying `replace` from the outside in. Unchanged leaves are shared. */
 export function mapCore(core: Core, replace: Replace): Core {
   const result = mapArgument(core, replace);
   if (result.kind === 'lambda' || result.kind === 'operatorReference')
@@ -11,7 +11,7 @@ export function mapCore(core: Core, replace: Replace): Core {
   return result;
 }
 
-/** The same for what may stand as an argument of an operator. */
+/** Like `mapCore`, but also accepts operator arguments. */
 export function mapArgument(core: CoreArgument, replace: Replace): CoreArgument {
   return replace(core) ?? mapChildren(core, replace);
 }
@@ -26,7 +26,7 @@ function mapBounds(bounds: readonly CoreBound[], replace: Replace): readonly Cor
   return bounds.map((bound) => ({ ...bound, set: mapCore(bound.set, replace) }));
 }
 
-/** Replaces inside the operands, in the order of the text. */
+/** Applies `replace` within each operand, in source order. */
 export function mapChildren(core: CoreArgument, replace: Replace): CoreArgument {
   const one = (child: Core): Core => mapCore(child, replace);
   const all = (children: readonly Core[]): readonly Core[] => children.map(one);
@@ -98,7 +98,7 @@ export function mapChildren(core: CoreArgument, replace: Replace): CoreArgument 
   }
 }
 
-/** The operands of an expression, operator arguments included, in the order of the text. */
+/** The operands of an expression, including operator arguments, in source order. */
 export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
   const children: CoreArgument[] = [];
   mapChildren(core, (child) => {
@@ -108,7 +108,7 @@ export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
   return children;
 }
 
-/** Whether `test` holds for the expression or anything in it. */
+/** True if `test` holds for the expression or any subexpression. */
 export function anyCore(core: CoreArgument, test: (node: CoreArgument) => boolean): boolean {
   return test(core) || coreChildren(core).some((child) => anyCore(child, test));
 }

@@ -14,7 +14,7 @@ import type {
 import { mapCore, mapDefinition } from './map-core.ts';
 import type { Replace } from './map-core.ts';
 
-/** A copy of the spec in which `replace` has replaced what it wants in every expression, those of definitions included. */
+/** Copies a spec, applying `replace` to every expression, including those in definitions. */
 export function mapSpec(spec: LoweredSpec, replace: Replace): LoweredSpec {
   const mapper = new SpecMapper(replace);
   return {

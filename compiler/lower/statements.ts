@@ -21,30 +21,33 @@ import { endsPath } from './ends-path.ts';
 import { brokenTree, ExpressionLowering } from './expressions.ts';
 import type { JumpTarget, LoweredArgument, Section, Step } from './lowered-spec.ts';
 
-/** What a body falls off to, and what the calls in it need to know. */
+/** The context needed to lower a body. */
 export interface BodySettings {
   readonly bindings: Bindings;
-  /** Where the end of the body leads. */
+  /** The jump target at the end of the body. */
   readonly end: JumpTarget;
-  /** Whether parameter `position` of a procedure is a reference. */
+  /** True if the procedure's parameter at `position` is a reference. */
   readonly isReference: (procedure: string, position: number) => boolean;
 }
 
-/** The critical sections of a body, the first statement's first. */
+/** Splits a body into critical sections, with the entry section first. */
 export function lowerBody(body: readonly Statement[], settings: BodySettings): readonly Section[] {
   return new BodyLowering(settings).sectionsOf(body);
 }
 
-/** The steps of a body without labels: a mapping macro's. */
+/** Lowers a body that has no labels, such as a mapping macro's. */
 export function lowerUnlabelled(body: readonly Statement[], settings: BodySettings): readonly Step[] {
   return new BodyLowering(settings).stepsOf(body);
 }
 
 const unlabelledStart = 'Lbl_1';
-/** Reserved, so no label of the spec. */
+/** The name is reserved, so it cannot clash with a user's label. */
 const errorLabel = 'Error';
 
-/** Statements from `start` to the end of the list or the next label; `next` is where the end of the list leads. */
+/**
+ * The statements from `start` to the next label or the end of the list. `next` is the jump target at the end of the
+ * list.
+ */
 interface SectionStart {
   readonly statements: readonly Statement[];
   readonly start: number;
@@ -54,9 +57,9 @@ interface SectionStart {
 
 class BodyLowering {
   private readonly settings: BodySettings;
-  /** In the order in which they begin in the text. */
+  /** The sections, each with its source offset for ordering. */
   private readonly sections: { readonly start: number; readonly section: Section }[] = [];
-  /** Labels that have been come to. Their sections wait here, since a body of thousands would take too much stack. */
+  /** A work list of sections to lower. Recursion would overflow the stack on a body with thousands of labels. */
   private readonly pending: SectionStart[] = [];
   private choices = 0;
 
@@ -97,8 +100,9 @@ class BodyLowering {
   }
 
   /**
-   * Lowers statements from `start` to the end of the list or the next label, which begins a section of its own. `next` is where the end of
-   * the list leads; undefined if whatever follows belongs to the same section. `opening` is the statement whose label this section has.
+   * Lowers statements from `start` to the next label or the end of the list. `next` is the jump target at the end of
+   * the list, or undefined if the section continues after it. `opening` is the statement that carries this section's
+   * label.
    */
   private sequence(
     statements: readonly Statement[],
@@ -115,14 +119,14 @@ class BodyLowering {
         this.pending.push({ statements, start: position, next, label: statement.label });
         return;
       }
-      // Without a label of its own, what follows a jump is never reached.
+      // An unlabelled statement after a jump is unreachable.
       if (!endsPath(steps)) position += this.statement(statement, statements, position, next, steps);
     }
     if (next !== undefined && !endsPath(steps))
       steps.push(jump(next, (statements.at(-1) ?? opening)?.span ?? brokenSpan()));
   }
 
-  /** Lowers one statement; answers how many of the following statements it has taken along (a `return` or `goto` after a call). */
+  /** Lowers one statement. Returns the number of following statements it consumed: a `return` or `goto` after a call. */
   private statement(
     statement: Statement,
     statements: readonly Statement[],
@@ -131,7 +135,7 @@ class BodyLowering {
     steps: Step[],
   ): number {
     const span = spanWithoutLabel(statement);
-    // Where a path through labels or jumps inside the statement goes on; such a statement is the last of its section.
+    // A statement that contains labels or jumps ends its section, so its paths need an explicit continuation.
     const following = statements[position + 1];
     const after = following?.label === undefined ? next : sectionTarget(following.label);
     const inside = hasJumps(statement) ? after : undefined;
@@ -273,7 +277,7 @@ class BodyLowering {
     for (const { assignment, path, value } of writes) this.write(assignment, path, value, span, steps);
   }
 
-  /** The expression's value in the present state, whatever later steps write. */
+  /** Captures the expression's current value, so that later writes cannot change it. */
   private evaluated(value: Core, hint: string, span: Span, steps: Step[]): Core {
     if (isFixed(value)) return value;
     const temporary: Temporary = { kind: 'temporary', hint };
@@ -332,7 +336,7 @@ class BodyLowering {
     return 0;
   }
 
-  /** A callee returns to a label: where that would be the end of a procedure, a section of its own stands for it. */
+  /** A callee must return to a label. If the call ends a procedure, an extra section provides one. */
   private returnable(target: JumpTarget, span: Span): JumpTarget {
     if (target.kind !== 'fellOff') return target;
     if (!this.sections.some(({ section }) => section.label === errorLabel)) {
@@ -366,7 +370,7 @@ function updated(old: Core, path: readonly Core[], value: Core, span: Span): Cor
   return path.length === 0 ? value : { kind: 'except', base: old, updates: [{ path, value }], span };
 }
 
-/** Values that no assignment changes. */
+/** True for values that no assignment can change. */
 function isFixed(value: Core): boolean {
   return (
     value.kind === 'temporary' ||
@@ -377,7 +381,6 @@ function isFixed(value: Core): boolean {
   );
 }
 
-/** Where the statement itself stands, its label aside. */
 function spanWithoutLabel(statement: Statement): Span {
   const { label, span } = statement;
   if (label === undefined || label.span.source !== span.source || label.span.start !== span.start)
@@ -389,7 +392,7 @@ function spanWithoutLabel(statement: Statement): Span {
   return start > label.span.end && start < span.end ? { ...span, start } : span;
 }
 
-/** A value that the last step has just read is called by the name it is bound to. */
+/** If the last step read this value, names its temporary after the bound name. */
 function nameRead(value: Core, name: string, steps: Step[]): Core {
   const last = steps.at(-1);
   if (value.kind !== 'temporary' || last?.kind !== 'read' || last.temporary !== value.temporary) return value;
@@ -416,7 +419,7 @@ function isTrue(condition: Expression): boolean {
   return condition.kind === 'boolean' && condition.value;
 }
 
-/** Whether a statement contains a label (other than its own) or a loop, or ends a path by goto, call or return. */
+/** True if a statement contains a nested label, a loop, a goto, a call or a return. */
 function hasJumps(statement: Statement): boolean {
   const jumps = (one: Statement): boolean => one.kind === 'while' || isJumpOrLabelled(one);
   return (
@@ -425,7 +428,7 @@ function hasJumps(statement: Statement): boolean {
   );
 }
 
-/** The statements with blocks opened; a block's label becomes that of its first statement. */
+/** Flattens blocks. A block's label moves to its first statement. */
 function flatten(statements: readonly Statement[]): readonly Statement[] {
   return statements.flatMap((statement): readonly Statement[] => {
     if (statement.kind !== 'block') return [statement];

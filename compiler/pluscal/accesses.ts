@@ -9,13 +9,13 @@ import { Source } from '../source/index.ts';
 import { nameOf } from './trees.ts';
 import type { Location } from './trees.ts';
 
-/** What a parameter by reference stands for in one instance. */
+/** The target of a `ref` parameter in one instance. */
 export interface Reference extends Location {
   readonly arity: number;
   readonly mapping: MappingMacroDefinition | undefined;
 }
 
-/** An occurrence of a parameter by reference in an expression, with as many indices as it has places for. */
+/** An occurrence of a `ref` parameter in an expression, with as many indices as its arity. */
 export interface Access {
   readonly reference: Reference;
   /** The part of the tree whose value is read. */
@@ -25,8 +25,8 @@ export interface Access {
 }
 
 /**
- * The accesses in an expression in the order in which they are read: from left to right, those in indices before what they are indices of
- * (LANGUAGE: "Meaning of a critical section").
+ * The accesses in an expression, in evaluation order: left to right, with an index before the access that it belongs
+ * to.
  */
 export function accessesIn(
   tree: unknown,

@@ -16,25 +16,26 @@ import {
 } from './trees.ts';
 
 /**
- * What calls and returns do where a global variable has the parameters and locals of procedures, in a record for each activation: PlusCal
- * cannot save what the step of the call has changed, nor let a reference to a local outlive the next activation of the same procedure.
+ * A procedure entry, when parameters and locals live in explicit activation records. Records are needed because PlusCal
+ * cannot save a variable that the calling step has changed. Nor can it keep a reference to a local valid across another
+ * activation of the same procedure.
  */
 export interface Entry {
-  /** The variable with the records. */
+  /** The global variable that holds the records. */
   readonly name: string;
-  /** Who calls. */
+  /** The calling process. */
   readonly self: Expression;
   readonly fresh: FreshNames;
   readonly definition: ProcedureDefinition;
-  /** The record's fields for parameters by reference to variables of procedures. */
+  /** The record fields for `ref` parameters that point to a procedure's variables. */
   readonly levels: readonly (readonly [field: string, level: Expression])[];
-  /** Tells what a parameter or local is until the record is there. */
+  /** Binds a parameter or local to a temporary name until the record exists. */
   readonly bind: (declared: Name, name: string) => void;
-  /** Translates initial values, after what has been bound. */
+  /** Translates initial values, using the bindings made so far. */
   readonly translator: BodyTranslator;
 }
 
-/** Adds the record of an activation; `inner` makes the call itself. */
+/** Pushes an activation record. `inner` makes the call itself. */
 export function entering(
   { name, self, fresh, definition, levels, bind, translator }: Entry,
   args: readonly Expression[],
@@ -42,7 +43,7 @@ export function entering(
   inner: readonly Statement[],
 ): readonly Statement[] {
   const { params, variables } = definition;
-  // Initial values are computed by names, since the record is not there yet.
+  // Initial values use temporary names, since the record does not exist yet.
   const hasInitials = variables.some(({ initial }) => initial !== undefined && !isLiteral(initial.value));
   const fields: (readonly [string, Expression])[] = [];
   const held: ReturnType<typeof binding>[] = [];
@@ -89,7 +90,7 @@ export function entering(
   return held.length === 0 ? statements : [withStatement(held, statements)];
 }
 
-/** Takes the record of the running activation away. */
+/** Pops the current activation record. */
 export function leaving(name: string, self: Expression): readonly Statement[] {
   const location = activationsOf(name, self);
   return [assign(assignment(name, location.path, applied('Tail', valueAt(location))))];

@@ -13,13 +13,13 @@ import { Rewriting } from './rewriting.ts';
 import { variable, walk } from './trees.ts';
 
 export interface AssemblyNames {
-  /** Names that the module gives meanings, besides the algorithm's own. */
+  /** The names that the module defines outside the algorithm. */
   readonly module: ReadonlySet<string>;
-  /** Names that units behind the algorithm bind, so that no variable can have them, unless those units speak about that very variable. */
+  /** The names bound by units after the algorithm. A variable may keep such a name only if those units refer to it. */
   readonly boundAfter: ReadonlySet<string>;
-  /** What units behind the algorithm mention, with the first place. */
+  /** The symbols that units after the algorithm mention, each with its first occurrence. */
   readonly mentionedAfter: ReadonlyMap<Symbol, Span>;
-  /** Labels, and texts that may be labels. */
+  /** The labels that those units mention, including strings that may be labels. */
   readonly labelsAfter: ReadonlyMap<string, Span>;
 }
 
@@ -30,16 +30,16 @@ export class AssemblyContext {
   readonly names: AssemblyNames;
   readonly fresh = new FreshNames();
   private readonly declared = new DeclaredNames(this.fresh);
-  /** Names the PlusCal form cannot use again. */
+  /** The names already in use in the PlusCal form. */
   private readonly taken = new Set<string>();
-  /** Names of labels and of all variables in the MPCal text: what is made up leaves them alone. */
+  /** The labels and variables of the MPCal source. Generated names avoid them. */
   private readonly written = new Set<string>();
-  /** Variables of the processes that are written out, which the procedures of PlusCal see. */
+  /** The variables of plain processes, which PlusCal procedures can see. */
   readonly ofProcesses = new Map<Symbol, Storage>();
-  /** The global variable with the parameters and locals of procedures; undefined if they are PlusCal's own. */
+  /** The global variable that holds the activation records. Undefined if PlusCal's own stack is used. */
   readonly activations: string | undefined;
   readonly diagnostics: Diagnostic[] = [];
-  /** Whether something asks for `activations` that did not have them. */
+  /** Set when a run without `activations` turns out to need them. */
   needsActivations = false;
 
   constructor(spec: ResolvedSpec, source: Algorithm, names: AssemblyNames, withActivations: boolean) {
@@ -76,7 +76,7 @@ export class AssemblyContext {
     return this.spec.bindings.declarations.get(declared);
   }
 
-  /** A variable of PlusCal for one of the algorithm. */
+  /** Declares a PlusCal variable, and returns the placeholder for its name. */
   variableName(declared: Name, kind: DeclaredKind, owner: string): string {
     const symbol = this.symbolOf(declared);
     const spokenOf = symbol && this.names.mentionedAfter.get(symbol);
@@ -95,7 +95,7 @@ export class AssemblyContext {
     return { owner, variables: new Map(), references: new Map(), labels, self };
   }
 
-  /** Rewrites what stands outside of all bodies. */
+  /** A rewriter for expressions outside any body. */
   outside(self: Expression = variable('self')): Rewriting {
     return new Rewriting(this.spec.bindings, this.fresh, { locationOf: () => undefined, self });
   }
@@ -122,7 +122,7 @@ export class AssemblyContext {
     return { ...result, ...withNames(parts, names, taken) };
   }
 
-  /** Units after the algorithm mean something else in the PlusCal form if what they speak of has another name there. */
+  /** Warns when a unit after the algorithm mentions a name that was renamed, since its meaning changes. */
   private warnOf(renamed: readonly Renamed[]): void {
     for (const { written, kind, owner, name: text, spokenOf } of renamed) {
       if (spokenOf === undefined) continue;

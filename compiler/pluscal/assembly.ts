@@ -23,7 +23,7 @@ import type { AssemblyNames } from './assembly-context.ts';
 import { ProcedureAssembly } from './procedures.ts';
 import { ProcessAssembly } from './processes.ts';
 
-/** The PlusCal form of a Modular PlusCal algorithm that is in order. */
+/** Translates a valid Modular PlusCal algorithm to PlusCal. */
 export function assemble(
   spec: ResolvedSpec,
   algorithm: Algorithm,
@@ -65,7 +65,7 @@ function assembleIn(context: AssemblyContext): Algorithm {
   return context.withFinalNames(result);
 }
 
-/** The variable with the records of activations, if there are procedures that need them. */
+/** Declares the variable that holds the activation records, if this run uses them. */
 function allActivations(
   { activations, fresh }: AssemblyContext,
   processes: readonly ProcessDefinition[],

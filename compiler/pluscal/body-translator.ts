@@ -43,12 +43,12 @@ import {
 } from './trees.ts';
 import type { Location } from './trees.ts';
 
-/** What a call becomes. */
+/** The target of a translated call. */
 export interface CalledProcedure {
   readonly name: string;
   /**
-   * Where the procedure's variables are kept in a list of activations: the statements that add one, with `inner` at their end. `isTail`:
-   * the caller's own is left.
+   * Present when activation records are used. Returns the statements that push one, followed by `inner`. With `isTail`,
+   * they pop the caller's record too.
    */
   readonly entering?: (
     args: readonly Expression[],
@@ -57,30 +57,33 @@ export interface CalledProcedure {
   ) => readonly Statement[];
 }
 
-/** The value of a variable in the initial state, as a declaration says it. */
+/** The initialiser in a variable's declaration. */
 export type Initial = NonNullable<StateVariable['initial']>;
 
-/** What the statements of a body need to know of their surroundings. */
+/** The context needed to translate a body's statements. */
 export interface Surroundings extends Meanings {
   readonly bindings: Bindings;
   readonly fresh: FreshNames;
   readonly referenceOf: (symbol: ArchetypeParameterSymbol) => Reference | undefined;
   readonly labelOf: (label: string) => string;
-  /** The PlusCal procedure for a call, which is made if there is none yet; undefined if it cannot be made, and that is reported. */
+  /**
+   * Returns the PlusCal procedure for a call, creating it on first use. Returns undefined, after reporting why, if that
+   * fails.
+   */
   readonly procedureFor: (call: CallStatement) => CalledProcedure | undefined;
-  /** What is done before a `return`, if anything. */
+  /** The statements to run before a `return`, if any. */
   readonly leaving: readonly Statement[];
 }
 
-/** What is assigned: a variable, or what a reference stands for. */
+/** The target of an assignment: a variable, or the target of a reference. */
 type Target = Location & Pick<Reference, 'mapping'>;
 
-/** Makes what stands around the statement that uses some expressions, given those as PlusCal expressions. */
+/** Builds the statements that use some expressions, given their PlusCal translations. */
 type Build = (expressions: readonly Expression[]) => readonly Statement[];
 
 /**
- * Translates the statements of an archetype, process or procedure: accesses to references become accesses to the variables they stand for,
- * with mapping macros in their place. A variable may be assigned several times in a step of the result.
+ * Translates the statements of an archetype, process or procedure. References are replaced by their targets, and
+ * mapping macros are inlined. The result may assign a variable several times in one step.
  */
 export class BodyTranslator {
   private readonly around: Surroundings;
@@ -92,7 +95,8 @@ export class BodyTranslator {
   }
 
   /**
-   * The initial value of a local variable: one of a set if reads choose or wait. Undefined if reading it does anything else, so that no expression can say it.
+   * Translates a local's initialiser. It becomes a choice from a set if its reads choose or wait. Returns undefined if
+   * they do anything else, which no expression can represent.
    */
   initial({ relation, value }: Initial): Initial | undefined {
     const accesses = accessesIn(value, this.around.bindings, this.around.referenceOf);
@@ -120,7 +124,7 @@ export class BodyTranslator {
     return result && { relation: isChosen ? '\\in' : relation, value: result };
   }
 
-  /** `with` for an initial value that is computed in a step, and the statements that use it under the given name. */
+  /** Builds a `with` that computes an initial value within a step and binds it to the given name. */
   withInitial(
     name: string,
     { relation, value }: Initial,
@@ -140,7 +144,7 @@ export class BodyTranslator {
     });
   }
 
-  /** `next`: a `return` or `goto` behind the statement, which belongs to it if it is a call. */
+  /** `next` is a following `return` or `goto`, which is translated with the statement if that is a call. */
   private statement(statement: Statement, next: Statement | undefined): readonly Statement[] {
     const translated =
       statement.kind === 'call'
@@ -251,7 +255,7 @@ export class BodyTranslator {
     });
   }
 
-  /** All values and indices are those before the statement; then the writes are made in order. */
+  /** Evaluates all values and indices first, then makes the writes in order. */
   private parallel(assignments: readonly SingleAssignment[]): readonly Statement[] {
     const expressions = assignments.flatMap(({ target, value }) => [...indicesOf(target.path), value]);
     return this.reading(expressions, false, (values) => {
@@ -293,7 +297,7 @@ export class BodyTranslator {
     });
   }
 
-  /** The variable that is assigned, or the reference. */
+  /** The variable or reference that is assigned. */
   private targetOf(target: { readonly name: Name }): Target {
     const symbol = this.around.bindings.references.get(target);
     if (symbol?.kind === 'archetypeParameter' && symbol.ref) {
@@ -304,7 +308,7 @@ export class BodyTranslator {
     return { ...(location ?? { variable: target.name.text, path: [] }), mapping: undefined };
   }
 
-  /** `path` and `value` are in PlusCal's terms. */
+  /** `path` and `value` are already translated. */
   private write(
     target: { readonly name: Name },
     path: readonly PathStep[],
@@ -325,7 +329,7 @@ export class BodyTranslator {
     });
   }
 
-  /** Gives names to indices and a value that a mapping macro's body would otherwise compute several times, or too late. */
+  /** Binds names to the indices and the value, which a mapping macro would otherwise evaluate repeatedly or too late. */
   private holding(
     accessed: string,
     path: readonly PathStep[],
@@ -352,7 +356,7 @@ export class BodyTranslator {
     return held.length === 0 ? statements : [withStatement(held, orSkip(statements))];
   }
 
-  /** `path`: from the variable a reference stands for to the part that is accessed. */
+  /** `path` leads from the reference's target to the accessed part. */
   private use(reference: Location, path: readonly PathStep[], value: Expression | undefined): Use {
     const { bindings, fresh } = this.around;
     const location = { variable: reference.variable, path: [...reference.path, ...path] };
@@ -364,8 +368,9 @@ export class BodyTranslator {
   // --- reads ---
 
   /**
-   * Reads what expressions mention, in order, and makes the statement with the values. Each read of a mapped reference comes before the
-   * statement, once. `isSimple`: the statement holds no others, so that it may stand in each branch of one mapping macro.
+   * Performs the reads in some expressions, in order, and builds the statement from the results. Each mapped read runs
+   * once, before the statement. With `isSimple`, the statement contains no others, so it may be copied into each branch
+   * of one mapping macro.
    */
   private reading(expressions: readonly Expression[], isSimple: boolean, build: Build): readonly Statement[] {
     const accesses = accessesIn(expressions, this.around.bindings, this.around.referenceOf);
@@ -382,7 +387,7 @@ export class BodyTranslator {
           changesVariable(reference.mapping?.read ?? []) ? [reference.variable] : [],
         );
       const use = (value: Expression): readonly Statement[] => {
-        // A value that a later read changes has to be kept, and long ones are written once.
+        // Bind a name to the value if a later read would change it.
         if (!mentionsAny(value, later)) {
           values.set(access.node, value);
           return go(index + 1);
@@ -424,7 +429,7 @@ export class BodyTranslator {
     );
   }
 
-  /** Whether an index mentions a name that the expressions bind: then it is read where it stands. */
+  /** True if an index uses a name that the expressions bind, so that the read cannot be hoisted. */
   private dependsOnBinder({ steps }: Access, expressions: readonly Expression[]): boolean {
     const { bindings } = this.around;
     const bound = new Set<Symbol>();
@@ -452,12 +457,12 @@ function orSkip(statements: readonly Statement[]): readonly Statement[] {
   return statements.length === 0 ? [skip()] : statements;
 }
 
-/** The expressions among the steps of a path, in order. */
+/** The index expressions of a path, in order. */
 function indicesOf(path: readonly PathStep[]): readonly Expression[] {
   return path.flatMap((step) => (step.kind === 'indexStep' ? step.args : []));
 }
 
-/** A path with other expressions for its indices. */
+/** Replaces the index expressions of a path. */
 function withIndices(path: readonly PathStep[], indices: readonly Expression[]): readonly PathStep[] {
   let used = 0;
   return path.map((step) => {
@@ -476,7 +481,7 @@ function countValues(body: readonly Statement[]): number {
   return count;
 }
 
-/** Whether two expressions made by the same rewriting are the same variable at the same indices. */
+/** True if two expressions from the same rewriting denote the same variable at the same indices. */
 function sameText(first: Expression, second: Expression): boolean {
   if (first === second) return true;
   const [a, b] = [nameOf(first), nameOf(second)];

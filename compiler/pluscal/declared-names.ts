@@ -3,35 +3,38 @@ import type { Span } from '../source/index.ts';
 import { freeName } from './names.ts';
 import type { FreshNames } from './names.ts';
 
-/** What is declared, in the order in which it gives way to what comes later: as in pcal.trans, but that labels keep their names, which are values of `pc`. */
+/**
+ * The kinds of declaration, lowest priority first. The order is that of pcal.trans, except that labels win because they
+ * are the values of `pc`.
+ */
 const kinds = ['process variable', 'procedure variable', 'parameter', 'label'] as const;
 export type DeclaredKind = (typeof kinds)[number];
 
 interface Entry {
-  /** What stands for the name until all are known. */
+  /** The placeholder that is used until all names are known. */
   readonly id: string;
   readonly written: string;
   readonly kind: DeclaredKind;
   /** The process or procedure it belongs to. */
   readonly owner: string;
-  /** Where units after the algorithm speak of it, if they do: then others have to give way. */
+  /** The first mention after the algorithm, if any. A mentioned name wins a clash. */
   readonly spokenOf: Span | undefined;
 }
 
-/** What is declared under another name than the one it has in the Modular PlusCal. */
+/** A declaration whose PlusCal name differs from its MPCal name. */
 export type Renamed = Pick<Entry, 'written' | 'kind' | 'owner' | 'spokenOf'> & { readonly name: string };
 
-/** Names that others have. */
+/** The names that are unavailable. */
 export interface TakenNames {
   readonly byAll: ReadonlySet<string>;
-  /** Names that units after the algorithm bind: variables they do not speak of cannot have them. */
+  /** The names bound by units after the algorithm. A variable may keep such a name only if those units refer to it. */
   readonly boundAfter: ReadonlySet<string>;
 }
 
 /**
- * The variables, parameters and labels of processes and procedures, which in PlusCal share one space of names. Those that clash are told apart as pcal.trans
- * does it, so that it has nothing left to rename: `x_`, then `x_` with as many letters of the process or procedure as it takes. Of several of a
- * kind the last in the text keeps its name.
+ * Names the variables, parameters and labels of processes and procedures, which share one namespace in PlusCal. Clashes
+ * are resolved as in pcal.trans, so that it has nothing left to rename: `x_`, then `x_` plus as many letters of the
+ * owner's name as needed. Within one kind, the last declaration keeps its name.
  */
 export class DeclaredNames {
   private readonly fresh: FreshNames;
@@ -41,14 +44,14 @@ export class DeclaredNames {
     this.fresh = fresh;
   }
 
-  /** What stands for a name until all are known. */
+  /** Returns a placeholder to use until all names are known. */
   add(written: string, kind: DeclaredKind, owner: string, spokenOf?: Span): string {
     const id = this.fresh.declared(written);
     this.entries.push({ id, written, kind, owner, spokenOf });
     return id;
   }
 
-  /** The names, by what stands for them, of all that `isUsed`. `owners`: processes and procedures in the order of the text. */
+  /** Maps each used placeholder to its final name. `owners` lists the processes and procedures in source order. */
   decided(
     owners: readonly string[],
     taken: TakenNames,
@@ -72,7 +75,7 @@ export class DeclaredNames {
     return new Map([...names].map(([{ id }, name]) => [id, name]));
   }
 
-  /** What does not keep its name. */
+  /** The declarations that lose their original names. */
   renamed(names: ReadonlyMap<string, string>): readonly Renamed[] {
     return this.entries.flatMap(({ id, ...entry }) => {
       const name = names.get(id);

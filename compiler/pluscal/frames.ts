@@ -5,30 +5,34 @@ import { applied, fieldStep, indexStep, infix, numeral, valueAt } from './trees.
 import type { Location } from './trees.ts';
 
 /**
- * Where a variable is kept in the PlusCal form: in a variable of its own; in one that is a function of processes, which is what pcal.trans
- * makes of a local variable; or in the records that a global variable has for the activations of procedures of each process, the latest
- * first.
+ * The storage of a variable in the PlusCal form:
+ * - `variable`: a variable of its own.
+ * - `function`: a global function of processes, like the one pcal.trans makes from a local.
+ * - `activation`: a field in the process's stack of activation records, which has the newest first.
  */
 export type Storage =
   | { readonly kind: 'variable'; readonly name: string }
   | { readonly kind: 'function'; readonly name: string }
   | {
       readonly kind: 'activation';
-      /** The variable with all records. */
+      /** The global variable that holds the records. */
       readonly name: string;
       readonly field: string;
-      /** The field of the running activation that says how many activations are older than the one meant; undefined if that is the running one. */
+      /**
+       * The field of the current record that counts the records older than the target. Undefined if the target is the
+       * current record.
+       */
       readonly level: string | undefined;
     };
 
-/** What a parameter by reference stands for. */
+/** The target of a `ref` parameter. */
 export interface StoredReference {
   readonly storage: Storage;
   readonly arity: number;
   readonly mapping: MappingMacroDefinition | undefined;
 }
 
-/** What the names in one body mean. */
+/** The meaning of the names in one body. */
 export interface Frame {
   /** The process or procedure. */
   readonly owner: string;
@@ -68,18 +72,18 @@ function locationOf(storage: Storage, self: Expression): Location {
   }
 }
 
-/** The records of a process's activations. */
+/** A process's stack of activation records. */
 export function activationsOf(name: string, self: Expression): Location {
   return { variable: name, path: [indexStep(self)] };
 }
 
-/** What the running activation keeps in a field. */
+/** Reads a field of the current activation record. */
 export function fieldOfRunning(name: string, self: Expression, field: string): Expression {
   const all = activationsOf(name, self);
   return valueAt({ ...all, path: [...all.path, indexStep(numeral(1)), fieldStep(field)] });
 }
 
-/** A variable of the PlusCal form. */
+/** Storage in an ordinary PlusCal variable. */
 export function plainly(name: string): Storage {
   return { kind: 'variable', name };
 }

@@ -3,14 +3,14 @@ import type { Statement } from '../syntax/index.ts';
 import { goto, ifStatement, skip } from './trees.ts';
 
 /**
- * A body as a list of labelled statements with a `goto` at the end of every path, so that no label stands inside another statement. `end`:
- * the label the body falls off to, if there is one.
+ * Flattens a body so that no label is nested in another statement, ending every path with a `goto`. `end` is the label
+ * that follows the body, if any.
  */
 export function withGotos(statements: readonly Statement[], end: string | undefined): readonly Statement[] {
   return new GotoWriter().body(opened(statements), end);
 }
 
-/** Statements without blocks: the label of a block is that of its first statement. */
+/** Flattens blocks. A block's label moves to its first statement. */
 function opened(statements: readonly Statement[]): readonly Statement[] {
   return statements.flatMap((statement): readonly Statement[] => {
     if (statement.kind !== 'block') return [statement];
@@ -83,7 +83,7 @@ class GotoWriter {
   }
 }
 
-/** Whether a label stands in a `with`, or a loop has none: then PlusCal has no such statement. */
+/** True if a `with` contains a label, or a loop lacks one. PlusCal allows neither. */
 export function isMisplaced(statements: readonly Statement[], inWith = false): boolean {
   return statements.some((statement) => {
     if (inWith && statement.label !== undefined) return true;

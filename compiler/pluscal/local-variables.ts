@@ -14,15 +14,18 @@ export function declaration({ name: text, initial }: Local): StateVariable {
 }
 
 /**
- * Whether the processes of a set choose initial values from sets that differ: a local variable is a function of the processes, and PlusCal
- * chooses that from `[processes -> S]`, where S can mention neither `self` nor other locals.
+ * True if the processes of a set choose initial values from different sets. PlusCal cannot declare that: it chooses a
+ * local from `[processes -> S]`, where S can mention neither `self` nor other locals.
  */
 export function choosesByProcess(locals: readonly Local[]): boolean {
   const own = ['self', ...locals.map((local) => local.name)];
   return locals.some(({ initial }) => initial?.relation === '\\in' && mentionsAny(initial.value, own));
 }
 
-/** Locals of the processes of a set that have initial values as global functions; `self` is the name their initial values have for a process. */
+/**
+ * Turns the initialised locals of a process set into global functions. `self` is the name that their initialisers use
+ * for the process.
+ */
 export function asFunctions(
   locals: readonly Local[],
   processes: Expression,

@@ -22,7 +22,7 @@ import {
 } from './trees.ts';
 import type { Location } from './trees.ts';
 
-/** The variable that `$variable` stands for in one access. */
+/** The location that `$variable` denotes in one access. */
 export interface Place extends Location {
   readonly value: Expression;
 }
@@ -34,10 +34,13 @@ export interface Use {
   readonly fresh: FreshNames;
 }
 
-/** Makes the statements that follow a `yield`, given the value. */
+/** Builds the statements that follow a `yield`, given its value. */
 export type Yielded = (value: Expression) => readonly Statement[];
 
-/** A body of a mapping macro that only computes, as an expression; undefined if it does anything else, or makes choices. */
+/**
+ * Converts a mapping macro's body to an expression. Returns undefined if it makes choices or does more than compute a
+ * value.
+ */
 export function asExpression(body: readonly Statement[], use: Use): Expression | undefined {
   const [first, ...rest] = body.filter(({ kind }) => kind !== 'skip');
   if (first === undefined || rest.length > 0) return undefined;
@@ -68,8 +71,8 @@ export function asExpression(body: readonly Statement[], use: Use): Expression |
 }
 
 /**
- * What a body may come to, as a set: `yielded` makes the set for one value, and paths that have to wait add nothing to it. Undefined if the
- * body does more than to choose and wait, so that no expression can say it.
+ * The set of values that a body may yield. `yielded` builds the set for one value, and blocked paths contribute
+ * nothing. Returns undefined if the body does more than choose and wait.
  */
 export function possibilities(
   body: readonly Statement[],
@@ -116,7 +119,7 @@ export function possibilities(
   return go(body, undefined);
 }
 
-/** Whether a tree of statements has a `yield`. */
+/** True if the statements contain a `yield`. */
 function yields(statements: readonly Statement[]): boolean {
   return statements.some((statement) => {
     switch (statement.kind) {
@@ -135,7 +138,7 @@ function yields(statements: readonly Statement[]): boolean {
   });
 }
 
-/** True if a body has one `yield`, outside of all branches, so that every path through the body comes to it. */
+/** True if a body has a single `yield`, outside all branches, so that every path reaches it. */
 export function yieldsInOnePlace(statements: readonly Statement[]): boolean {
   return statements.some((statement) => {
     if (statement.kind === 'with' || statement.kind === 'block') return yieldsInOnePlace(statement.body);
@@ -143,7 +146,7 @@ export function yieldsInOnePlace(statements: readonly Statement[]): boolean {
   });
 }
 
-/** Whether a body assigns to `$variable`. */
+/** True if a body assigns `$variable`. */
 export function changesVariable(statements: readonly Statement[]): boolean {
   return statements.some((statement) => {
     switch (statement.kind) {
@@ -162,7 +165,7 @@ export function changesVariable(statements: readonly Statement[]): boolean {
   });
 }
 
-/** The statements of a body; what follows a `yield` stands in every branch that yields. */
+/** Inlines a body, copying the continuation into every branch that yields. */
 export function branching(body: readonly Statement[], use: Use, yielded: Yielded): readonly Statement[] {
   const [statement, ...rest] = body;
   if (statement === undefined) return [];
@@ -212,7 +215,7 @@ function bindingsOf(bindings: readonly WithBinding[], rewriting: Rewriting): rea
   );
 }
 
-/** A statement without `yield`. */
+/** Translates a statement that contains no `yield`. */
 function plain(statement: Statement, use: Use): readonly Statement[] {
   const { rewriting, place } = use;
   const list = (statements: readonly Statement[]): readonly Statement[] =>
@@ -248,13 +251,14 @@ function plain(statement: Statement, use: Use): readonly Statement[] {
   }
 }
 
-/** A step of a body that has been made straight. */
+/** One operation of a body in straight-line form. */
 type Op =
   | { readonly kind: 'bind'; readonly binding: WithBinding }
   | { readonly kind: 'do'; readonly statement: Statement };
 
 /**
- * The statements of a body with what follows the `yield` written once: branches become choices of numbers and conditions that guard what stands in them.
+ * Inlines a body as straight-line code, so that the continuation appears once. Branches become numbered choices and
+ * guards.
  */
 export function straight(body: readonly Statement[], use: Use, yielded: Yielded): readonly Statement[] {
   const { ops, values } = new Straightening(use).run(body);
@@ -302,7 +306,7 @@ class Straightening {
     switch (statement.kind) {
       case 'yield': {
         const value = rewriting.rewrite(statement.value);
-        // What comes after it may change what it says.
+        // Later statements may change the expression's value.
         const held = isLast || isFixed(value) ? value : this.bind(place.variable, '=', under(guard, value));
         this.values.push({ guard, value: held });
         return;
@@ -368,7 +372,7 @@ class Straightening {
   }
 }
 
-/** A value that is not computed where its guard does not hold. */
+/** Wraps a value so that it is evaluated only if its guard holds. */
 function under(guard: Expression | undefined, value: Expression): Expression {
   return guard === undefined ? value : { ...conditional(guard, value, truth(false)) };
 }

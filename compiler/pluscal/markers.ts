@@ -4,13 +4,13 @@ import type { Algorithm, Module } from '../syntax/index.ts';
 const begin = '\\* BEGIN PLUSCAL TRANSLATION';
 const end = '\\* END PLUSCAL TRANSLATION';
 
-/** Where a block comment around an offset ends (at its `*)`); undefined if the offset is in none. */
+/** The offset of the `*)` that closes the comment around an offset, or undefined outside comments. */
 function commentEnd(text: string, offset: number): number | undefined {
   let depth = 0;
   const token = /\(\*|\*\)|\\\*[^\r\n]*|"(?:[^"\\\r\n]|\\.)*"/g;
   for (let match = token.exec(text); match !== null; match = token.exec(text)) {
     const { index } = match;
-    // Outside of comments, strings and line comments hide what is in them.
+    // Strings and line comments hide delimiters only outside block comments.
     if (depth > 0 && match[0] !== '(*' && match[0] !== '*)') {
       token.lastIndex = index + 1;
       continue;
@@ -31,7 +31,10 @@ function lineEndOf({ text }: Source): string {
   return /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
 }
 
-/** The text of a file with the PlusCal form between the markers; they are put behind the Modular PlusCal, in the same comment, if they are not there. */
+/**
+ * Writes the PlusCal form between a file's markers. Missing markers are added after the Modular PlusCal, in the same
+ * comment.
+ */
 export function withTranslation(
   source: Source,
   module: Module,
@@ -53,7 +56,7 @@ export function withTranslation(
   return `${lines.join(newLine)}${newLine}${rest}`;
 }
 
-/** The text of a file in which plain PlusCal stands where the Modular PlusCal was, and nothing between the markers. */
+/** Replaces a file's Modular PlusCal with plain PlusCal, and leaves nothing between the markers. */
 export function withoutModular(
   source: Source,
   module: Module,

@@ -3,18 +3,18 @@ import type { Expression, Name, Statement, WithStatement } from '../syntax/index
 import { copyTree, nameOf } from './trees.ts';
 import type { TreeNode } from './trees.ts';
 
-/** Stands in names of what is bound that are not decided yet; no name of a spec has it. */
+/** Marks the placeholder of a bound name. It cannot occur in a TLA+ name. */
 const mark = '§';
 
-/** Stands in names of variables and labels that are not decided yet. */
+/** Marks the placeholder of a variable or label. */
 const declaredMark = '¶';
 
-/** The part of a name that its user wrote. */
+/** The part of a placeholder that the user wrote. */
 function writtenName(text: string): string {
   return text.split(/[§¶]/)[0] ?? text;
 }
 
-/** Makes names that nothing else has, so that no expression can be captured wherever it is moved; `withNames` decides what they are called. */
+/** Creates unique placeholders, so that expressions can be moved without capture. `withNames` chooses the final names. */
 export class FreshNames {
   private count = 0;
 
@@ -23,25 +23,25 @@ export class FreshNames {
     return `${writtenName(base)}${mark}${this.count}`;
   }
 
-  /** For what a body declares: a variable, a parameter or a label. */
+  /** A placeholder for a variable, parameter or label. */
   declared(base: string): string {
     this.count += 1;
     return `${writtenName(base)}${declaredMark}${this.count}`;
   }
 }
 
-/** Whether a name is one that `FreshNames` has made: it is bound once, so it always means the same. */
+/** True for the placeholder of a bound name. It is bound once, so its value never changes. */
 function isUndecided(text: string): boolean {
   return text.includes(mark);
 }
 
-/** Whether an expression is a literal or a name that always means the same, so that it can be written anywhere. */
+/** True for a literal or a bound placeholder, either of which can be moved anywhere. */
 export function isFixed(expression: Expression): boolean {
   const text = nameOf(expression);
   return text === undefined ? ['number', 'string', 'boolean'].includes(expression.kind) : isUndecided(text);
 }
 
-/** A name like `base` that is not taken: itself, or with the first number that does. */
+/** Returns `base` if it is free, or else `base` with the first numeric suffix that is. */
 export function freeName(base: string, isTaken: (candidate: string) => boolean, firstNumber = 2): string {
   if (!isTaken(base)) return base;
   const stem = /[0-9]$/.test(base) ? `${base}_` : base;
@@ -53,13 +53,13 @@ export function freeName(base: string, isTaken: (candidate: string) => boolean, 
 
 interface Decided {
   readonly names: ReadonlyMap<string, string>;
-  /** For what a user wrote, the number to try first: what is bound around has the smaller ones. */
+  /** The first suffix to try for each base name. Enclosing binders have the smaller ones. */
   readonly next: ReadonlyMap<string, number>;
 }
 
 /**
- * A copy of a tree in which what is declared has the names `declared` says, and every other undecided name is one that is neither taken nor
- * bound around it.
+ * Copies a tree, replacing its placeholders. Declarations get their names from `declared`. Bound names get one that is
+ * neither taken nor bound further out.
  */
 export function withNames<T>(tree: T, declared: ReadonlyMap<string, string>, taken: ReadonlySet<string>): T {
   return decide(tree, { names: declared, next: new Map() }, new Set([...taken, ...declared.values()]));
@@ -77,7 +77,7 @@ function decide<T>(tree: T, decided: Decided, taken: ReadonlySet<string>): T {
     const inner = bind(binder.names, decided, taken);
     return Object.fromEntries(
       Object.entries(node).map(([key, child]: [string, unknown]) => {
-        // The names themselves stand in the part that is outside.
+        // The binding occurrences are in the fields that lie outside the binder's scope.
         if (!binder.outside.includes(key)) return [key, decide(child, inner, taken)];
         return [key, decideBounds(child, decided, inner, taken)];
       }),
@@ -85,7 +85,7 @@ function decide<T>(tree: T, decided: Decided, taken: ReadonlySet<string>): T {
   });
 }
 
-/** Bounds: their sets are outside of what they bind. */
+/** The sets of bounds are outside the scope of the names that they bind. */
 function decideBounds(child: unknown, outer: Decided, inner: Decided, taken: ReadonlySet<string>): unknown {
   if (!Array.isArray(child)) return decide(child, outer, taken);
   return child.map((bound: TreeNode) =>

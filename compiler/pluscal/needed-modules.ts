@@ -7,7 +7,7 @@ import type { Module } from '../syntax/index.ts';
 
 export type { NeededModule };
 
-/** The modules that the translation of a spec's PlusCal uses and that the spec does not extend, itself or through others. */
+/** The modules that the TLA+ translation needs and that the spec does not extend, directly or indirectly. */
 export function neededModules(text: string, findModule: FindModule): readonly NeededModule[] {
   const module = parseModule(new Source('Spec.tla', text)).value;
   const algorithm = algorithmOf(module);
@@ -16,10 +16,10 @@ export function neededModules(text: string, findModule: FindModule): readonly Ne
   return modulesNeededBy(algorithm).filter(({ name }) => !extended.has(name));
 }
 
-/** The modules that a module extends, itself or through others. */
+/** The modules that a module extends, directly or indirectly. */
 export function extendedModules(module: Module, findModule: FindModule): ReadonlySet<string> {
   const extended = new Set(module.extends.map(({ text }) => text));
-  // A set that grows is visited to its end.
+  // Iterating over a Set includes the elements added meanwhile.
   for (const name of extended) {
     const source = standardModules[name] === undefined ? findModule(name) : undefined;
     const inner =
@@ -31,7 +31,7 @@ export function extendedModules(module: Module, findModule: FindModule): Readonl
   return extended;
 }
 
-/** The text of a spec that extends further modules. */
+/** Adds modules to the EXTENDS clause in a spec's text. */
 export function extendedBy(text: string, modules: readonly NeededModule[]): string {
   if (modules.length === 0) return text;
   const names = modules.map(({ name }) => name).join(', ');

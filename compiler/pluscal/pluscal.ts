@@ -21,16 +21,16 @@ import { walk } from './trees.ts';
 export interface PlusCalForm {
   /** The algorithm, from `--algorithm` to its last bracket. */
   readonly algorithm: string;
-  /** The whole file with the algorithm between its markers, which are there now if they were not. */
+  /** The whole file with the PlusCal form between its markers, which are added if missing. */
   readonly spec: string;
-  /** The whole file with the PlusCal form in the place of the Modular PlusCal, as TLC's users would write it. */
+  /** The whole file with the PlusCal form replacing the Modular PlusCal, as a TLC user would write it. */
   readonly standalone: string;
 }
 
 /**
- * Writes a Modular PlusCal algorithm as plain PlusCal with the same labels and the same atomic steps (LANGUAGE: "Meaning of a critical
- * section"). The result has been read again and obeys the rules. `value` is undefined, and there is an error, if the spec is not in order
- * or has no PlusCal form. Pure.
+ * Translates Modular PlusCal to plain PlusCal with the same labels and atomic steps. The result is parsed and checked
+ * again. If the spec is invalid or has no PlusCal form, `value` is undefined and there is an error. It has no side
+ * effects.
  */
 export function pluscalOf(
   source: Source,
@@ -93,8 +93,8 @@ export function pluscalOf(
 }
 
 /**
- * The text of a spec with plain PlusCal that extends what the translation of its algorithm needs, as far as no name clashes: mpcal-ts does without, TLC
- * does not.
+ * Makes a plain PlusCal spec extend the modules that its translation needs, unless their names clash. TLC needs them,
+ * although mpcal-ts does not.
  */
 export function translatable(source: Source, options: { readonly findModule: FindModule }): string {
   const needed = neededModules(source.text, options.findModule);
@@ -105,7 +105,7 @@ export function translatable(source: Source, options: { readonly findModule: Fin
   );
 }
 
-/** The modules that a spec cannot extend, since it defines what they define. */
+/** The modules that a spec cannot extend, because it defines some of the same names. */
 function clashesOf(
   { name }: Source,
   text: string,
@@ -115,7 +115,7 @@ function clashesOf(
   return needed.filter((one) => problemsOf(new Source(name, extendedBy(text, [one])), options).length > 0);
 }
 
-/** The errors of a spec, but for formulas that its algorithm does not need. */
+/** The errors of a spec, except those in formulas that its algorithm does not need. */
 function problemsOf(source: Source, options: { readonly findModule: FindModule }): readonly Diagnostic[] {
   return onlyErrors(checkAlgorithm(parseModule(source), options, false).diagnostics);
 }

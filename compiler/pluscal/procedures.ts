@@ -20,13 +20,13 @@ import { tidied } from './tidy.ts';
 import { applied, infix, name, numeral, nowhere, valueAt, variable } from './trees.ts';
 import type { AssemblyContext } from './assembly-context.ts';
 
-/** Procedures that are made for ever other references are given up. */
+/** The limit on specialised procedures. Recursion that keeps passing new references would otherwise never end. */
 const mostProcedures = 200;
 
-/** A procedure made for certain references. */
+/** A procedure specialised for particular references. */
 interface MadeProcedure {
   readonly name: string;
-  /** The variables of PlusCal that a call saves. */
+  /** The PlusCal variables that a call saves. */
   readonly variables: readonly string[];
   made: ProcedureDefinition | undefined;
 }
@@ -36,7 +36,7 @@ export class ProcedureAssembly {
   private readonly context: AssemblyContext;
   private readonly sourceProcedures: ReadonlyMap<string, ProcedureDefinition>;
   private readonly procedures = new Map<string, MadeProcedure>();
-  /** Parameters by value and variables of the procedures made, by their names in the PlusCal form. */
+  /** The value parameters and locals of each specialised procedure, by its PlusCal name. */
   private readonly ofProcedures = new Map<string, readonly string[]>();
 
   constructor(context: AssemblyContext) {
@@ -96,7 +96,10 @@ export class ProcedureAssembly {
     });
   }
 
-  /** A procedure by value only is made once; one with references is made for each choice of what they stand for. */
+  /**
+   * Returns the specialisation for a call's references, creating it on first use. A procedure without references has
+   * only one.
+   */
   private procedureFor(call: CallStatement, caller: Frame): CalledProcedure | undefined {
     const definition = this.sourceProcedures.get(call.procedure.text);
     if (definition === undefined) return undefined;
@@ -141,7 +144,7 @@ export class ProcedureAssembly {
     };
   }
 
-  /** What the caller means by an argument by reference. */
+  /** The target of a `ref` argument, as the caller sees it. */
   private seenByCaller(
     call: CallStatement,
     position: number,
@@ -159,7 +162,10 @@ export class ProcedureAssembly {
     return { storage, arity: param.arity, mapping: undefined };
   }
 
-  /** What the procedure means by its parameter: of the activation of another procedure it knows by its own parameter which one it is. */
+  /**
+   * The target as the callee sees it. If it lies in another activation record, a field named after the parameter
+   * locates that record.
+   */
   private given(
     call: CallStatement,
     position: number,
@@ -171,7 +177,7 @@ export class ProcedureAssembly {
     return { ...reference, storage: { ...reference.storage, level: param.name.text } };
   }
 
-  /** How many activations are older than the one whose variable an argument refers to. */
+  /** The number of records older than the one that an argument points into. */
   private levelOf(
     call: CallStatement,
     position: number,
@@ -185,7 +191,7 @@ export class ProcedureAssembly {
     return infix('-', applied('Len', valueAt(activationsOf(activations, caller.self))), numeral(1));
   }
 
-  /** A call directly followed by `return` leaves its activation, so that no reference to its variables can go on. */
+  /** A tail call pops the caller's record, so it cannot pass references to the caller's variables. */
   private refuseOwn(call: CallStatement, caller: Frame): void {
     for (const argument of call.args) {
       const symbol = this.context.spec.bindings.references.get(argument);
@@ -249,7 +255,7 @@ export class ProcedureAssembly {
         ? this.ownDeclarations(definition, given, frame, textOf)
         : {
             params: [],
-            // They are here only to have pcal.trans declare `defaultInitValue`.
+            // These are declared only to make pcal.trans declare `defaultInitValue`.
             variables: variables
               .filter(({ initial }) => initial === undefined)
               .map((declared) => ({ ...declared, name: textOf(declared.name) })),
@@ -260,7 +266,7 @@ export class ProcedureAssembly {
     return procedure;
   }
 
-  /** Says where a parameter or local of a procedure is kept. */
+  /** Assigns storage to a procedure's parameter or local. */
   private store(declared: Name, text: string, frame: Frame): void {
     const symbol = this.context.symbolOf(declared);
     if (symbol === undefined) return;
@@ -306,7 +312,7 @@ export class ProcedureAssembly {
   }
 }
 
-/** What tells the procedures apart that are made of one. */
+/** The key that distinguishes the specialisations of one procedure. */
 function keyOf(reference: StoredReference | undefined): string {
   if (reference === undefined) return '';
   const { storage, mapping } = reference;

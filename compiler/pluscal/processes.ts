@@ -17,11 +17,11 @@ import { variable } from './trees.ts';
 import type { AssemblyContext } from './assembly-context.ts';
 import type { ProcedureAssembly } from './procedures.ts';
 
-/** A local variable of a process before it is known where it is kept. */
+/** A process's local variable whose storage is not yet decided. */
 interface LocalSource {
   readonly name: string;
   readonly store: (storage: Storage) => void;
-  /** `self`: the process it is the value for. */
+  /** The initial value for the process `self`. */
   readonly initial: (self: Expression) => Initial | undefined;
 }
 
@@ -83,7 +83,7 @@ export class ProcessAssembly {
     return [{ kind: 'process', fairness, name: instance.name, relation, id, variables, body, span }];
   }
 
-  /** Parameters by value, and references to expressions, become locals of the process. */
+  /** Value parameters, and `ref` parameters that are passed expressions, become locals of the process. */
   private parameters(
     instance: InstanceDeclaration,
     archetype: ArchetypeDefinition,
@@ -147,7 +147,7 @@ export class ProcessAssembly {
     return translated ?? initial;
   }
 
-  /** The declarations of a process's locals; what PlusCal cannot declare there becomes global. */
+  /** Declares a process's locals. Those that PlusCal cannot declare locally become global functions. */
   private localVariables(
     locals: readonly LocalSource[],
     relation: '=' | '\\in',

@@ -4,22 +4,22 @@ import type { FreshNames } from './names.ts';
 import { copyTree, nameOf, name as nameNode, valueAt } from './trees.ts';
 import type { Location } from './trees.ts';
 
-/** What the names of a body mean in the PlusCal form. */
+/** The meaning of a body's names in the PlusCal form. */
 export interface Meanings {
-  /** Where a parameter or local variable is in the PlusCal form. */
+  /** The location of a parameter or local in the PlusCal form. */
   readonly locationOf: (symbol: Symbol) => Location | undefined;
   readonly self: Expression;
 }
 
-/** What stands for the special names of a mapping macro. */
+/** The replacements for `$variable` and `$value`. */
 export interface Specials {
   readonly variable: Expression;
   readonly value: Expression | undefined;
 }
 
 /**
- * Rewrites expressions of one body, or of one use of a mapping macro: names it binds become undecided ones, parameters and locals become PlusCal variables, and
- * what macros and references stood for is put in their place.
+ * Rewrites the expressions of one body, or of one use of a mapping macro. Bound names become placeholders, parameters
+ * and locals become PlusCal variables, and macro arguments and references are substituted.
  */
 export class Rewriting {
   private readonly bindings: Bindings;
@@ -35,7 +35,7 @@ export class Rewriting {
     this.specials = specials;
   }
 
-  /** A copy of a tree; `values` stand in the place of parts of it. */
+  /** Copies a tree, replacing the nodes that have an entry in `values`. */
   rewrite<T>(tree: T, values: ReadonlyMap<object, Expression> = new Map()): T {
     return copyTree(tree, (node, copy) => {
       const value = values.get(node);
@@ -65,7 +65,7 @@ export class Rewriting {
     });
   }
 
-  /** The undecided name of something a statement binds. */
+  /** The placeholder for a name that a statement binds. */
   boundName(name: Name): string {
     const symbol = this.bindings.declarations.get(name);
     return symbol === undefined ? name.text : this.nameOfBound(symbol);
@@ -105,7 +105,7 @@ export class Rewriting {
   }
 }
 
-/** Expressions that brackets around them cannot make clearer. */
+/** True for expressions that never need parentheses. */
 function isClosed(expression: Expression): boolean {
   return (
     nameOf(expression) !== undefined ||

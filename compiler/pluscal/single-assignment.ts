@@ -37,43 +37,39 @@ import type { FreshNames } from './names.ts';
 import { summarise } from './summaries.ts';
 import { assign, assignment, binding, skip, substitute, updated, variable, withStatement } from './trees.ts';
 
-/** What variables a statement of a procedure changes besides those it assigns. */
+/** The variables that calls and returns assign implicitly, and the callbacks for steps that cannot be translated. */
 export interface Frames {
   /** The parameters and locals of a procedure, by its name. */
   readonly ofProcedure: (name: string) => readonly string[];
-  /** Those of the procedure the statements belong to; none in a process. */
+  /** The parameters and locals of the enclosing procedure. Empty in a process. */
   readonly own: readonly string[];
-  /** Told of a call whose callee's variables have been changed in the same step, so that it would save what they were before. */
+  /** Called when a step changes the callee's variables before a call, so that PlusCal would save stale values. */
   readonly cannotCall: (call: CallStatement) => void;
-  /** Told of a step, by its label, whose statements would stand in too many others, or become too many. */
+  /** Called with the label of a step that would nest too deeply or grow too long. */
   readonly tooDeep: (label: Label | undefined) => void;
 }
 
 type Compound = IfStatement | WithStatement | EitherStatement;
 
-/** What stands in more statements than these has no PlusCal form: all that is done with the form takes stack. */
+/** Deeper nesting is rejected, because every later pass over the form is recursive. */
 const nestingLimit = 300;
-/** Branches that cannot be put together double what follows them. */
+/** Each pair of branches that cannot be merged doubles the rest of the step. */
 const longestStep = 300_000;
 
-/** Values that have been computed and are not in their variables yet. */
+/** Values that have been computed but not yet stored in their variables. */
 type Pending = ReadonlyMap<string, Expression>;
 
-/** Makes the end of a list of statements, given what is pending there. */
+/** Builds the last statements of a list from the values still pending there. */
 type Ending = (pending: Pending) => readonly Statement[];
 
-/**
- * PlusCal lets a step assign to a variable once. Here a step may do so any number of times: all assignments but the last on a path become
- * names bound by `with`, and what follows reads those.
- */
 export class SingleAssignments {
   private readonly fresh: FreshNames;
   private readonly frames: Frames;
-  /** How many calls of `sequence` are under way, one within the other. */
+  /** The recursion depth of `sequence`. */
   private depth = 0;
-  /** Statements of the section under way, those behind branches as often as there are branches. */
+  /** The number of statements in the current section, counting every copy. */
   private visited = 0;
-  /** Of the section under way. */
+  /** The label of the current section. */
   private label: Label | undefined;
 
   constructor(fresh: FreshNames, frames: Frames) {
@@ -81,7 +77,7 @@ export class SingleAssignments {
     this.frames = frames;
   }
 
-  /** The statements of a body, labels included. */
+  /** Rewrites a whole body, section by section. */
   body(statements: readonly Statement[]): readonly Statement[] {
     const result: Statement[] = [];
     for (let start = 0; start < statements.length;) {
@@ -93,7 +89,7 @@ export class SingleAssignments {
     return result;
   }
 
-  /** The code from a label to the next. */
+  /** Rewrites the code from one label to the next. */
   private section(statements: readonly Statement[]): readonly Statement[] {
     const [first, ...others] = statements;
     if (first === undefined) return [];
@@ -115,7 +111,7 @@ export class SingleAssignments {
     return [{ ...head, label }, ...rest];
   }
 
-  /** A list whose later statements may have labels: those begin sections of their own. */
+  /** Rewrites a branch. Any label in it starts a new section. */
   private branch(
     statements: readonly Statement[],
     pending: Pending,
@@ -128,7 +124,7 @@ export class SingleAssignments {
     return [...before, ...this.body(statements.slice(labelled))];
   }
 
-  /** `later`: what is assigned after these statements, in the same step. */
+  /** `later` holds the variables that the same step assigns after these statements. */
   private sequence(
     statements: readonly Statement[],
     before: Pending,
@@ -156,7 +152,7 @@ export class SingleAssignments {
         if (again.size > 0) {
           if (this.joined(statement, again, pending, list, nest, later, ending)) break;
         } else {
-          // Nothing can follow a statement with jumps in the same step; so all is put into its variables inside.
+          // A statement with jumps ends the step, so its branches flush all pending values.
           const leaves = list.isEmpty && leavesStep(statement);
           nest.add(this.compound(statement, inside, pending, list.names(), leaves ? ending : undefined));
           if (leaves) break;
@@ -182,7 +178,10 @@ export class SingleAssignments {
     return nest.whole();
   }
 
-  /** A statement of which nothing it assigns is assigned again. `ending` is what its branches end with, if nothing follows it. */
+  /**
+   * Rewrites a statement whose variables are not assigned again. If it ends the step, its branches finish with
+   * `ending`.
+   */
   private compound(
     statement: Compound,
     inside: ReadonlySet<string>,
@@ -190,7 +189,7 @@ export class SingleAssignments {
     after: ReadonlySet<string>,
     ending: Ending | undefined,
   ): Statement {
-    // What is assigned in one branch has to be assigned in all.
+    // A pending variable that one branch assigns must be assigned in all branches.
     const inner: Ending =
       ending ??
       ((now) => this.flush(new Map([...now].filter(([one]) => inside.has(one) || !pending.has(one)))));
@@ -215,7 +214,10 @@ export class SingleAssignments {
     }
   }
 
-  /** A statement that assigns what is assigned again after it. Answers whether what follows is in it already; else it is in `list`. */
+  /**
+   * Rewrites a statement whose variables are assigned again later. Returns true if it absorbed the rest of the step,
+   * which otherwise stays in `list`.
+   */
   private joined(
     statement: Compound,
     again: ReadonlySet<string>,
@@ -242,7 +244,7 @@ export class SingleAssignments {
         const summary = summarise(statement, again, this.fresh);
         if (summary !== undefined) {
           const [bound] = summary;
-          // A name that is bound around all of the summary is bound around what follows, too.
+          // Extend a `with` around the whole summary to cover the rest of the step.
           if (summary.length === 1 && bound?.kind === 'with')
             list.putBack([{ ...bound, body: [...bound.body, ...list.all()] }]);
           else list.putBack(summary);
@@ -258,7 +260,7 @@ export class SingleAssignments {
     }
   }
 
-  /** Adds to `nest` what has to be bound or assigned here, and to `pending` what is put off. */
+  /** Adds the bindings and final assignments to `nest`, and the deferred values to `pending`. */
   private assign(
     statement: AssignStatement,
     pending: Map<string, Expression>,
@@ -300,7 +302,7 @@ export class SingleAssignments {
     if (direct.length > 0) nest.add({ ...statement, ...assign(...direct) });
   }
 
-  /** Puts what is pending into its variables. */
+  /** Assigns the pending values to their variables. */
   private flush(pending: Pending, but: readonly string[] = []): readonly Statement[] {
     return [...pending].flatMap(([one, value]) =>
       but.includes(one) ? [] : [assign(assignment(one, [], value))],
@@ -314,7 +316,7 @@ export class SingleAssignments {
   ): readonly Statement[] {
     const callees = this.frames.ofProcedure(call.procedure.text);
     const returns = rest.some(({ kind }) => kind === 'return');
-    // A call directly followed by `return` saves what the caller's activation has saved, not what its variables are now.
+    // A tail call saves the values that the caller had saved, not its current ones.
     const restored = returns ? this.frames.own : [];
     if (callees.some((one) => pending.has(one) && !restored.includes(one))) this.frames.cannotCall(call);
     return this.flush(pending, [...callees, ...restored]);
@@ -357,15 +359,15 @@ export class SingleAssignments {
   }
 }
 
-/** The statements of a list that are still to come, and what is assigned in them. */
+/** The statements still to be rewritten, and the variables that they assign. */
 class Remaining {
-  /** The next one is the last. */
+  /** A stack, with the next statement on top. */
   private readonly reversed: Statement[];
   private readonly assigned = new Map<string, number>();
   private readonly assignedIn: (statement: Statement) => ReadonlySet<string>;
   private readonly later: ReadonlySet<string>;
 
-  /** `later`: what is assigned after them. */
+  /** `later` holds the variables assigned after these statements. */
   constructor(
     statements: readonly Statement[],
     assignedIn: (statement: Statement) => ReadonlySet<string>,
@@ -387,7 +389,7 @@ class Remaining {
     return statement;
   }
 
-  /** All that are left, which are then taken. */
+  /** Takes all remaining statements. */
   all(): readonly Statement[] {
     const result = this.reversed.reverse().slice();
     this.reversed.length = 0;
@@ -418,12 +420,12 @@ class Remaining {
   }
 }
 
-/** A list of statements under way, the end of which may stand in `with` statements. */
+/** Builds a statement list whose tail may be nested in `with` statements. */
 class Nest {
   private readonly outer: { readonly before: Statement[]; readonly around: WithStatement }[] = [];
   private present: Statement[] = [];
 
-  /** How many names are bound around what comes next. */
+  /** The number of names bound around the next statement. */
   depth = 0;
 
   add(statement: Statement): void {
@@ -434,7 +436,7 @@ class Nest {
     for (const statement of statements) this.present.push(statement);
   }
 
-  /** What follows is the body of this statement. */
+  /** Makes all following statements the body of this `with`. */
   open(around: WithStatement): void {
     this.outer.push({ before: this.present, around });
     this.depth += around.bindings.length;

@@ -16,18 +16,19 @@ import {
   withStatement,
 } from './trees.ts';
 
-/** Values longer than this are not written into others. */
+/** Longer values are not substituted into other expressions. */
 const longest = 400;
 
-/** What a list of statements does to some variables, and what it does besides. */
+/** The values that some statements give the wanted variables, and their remaining effects. */
 interface Effect {
   readonly values: ReadonlyMap<string, Expression>;
   readonly others: readonly Statement[];
 }
 
 /**
- * An `if` as statements that assign each of the given variables once, on every path, by `x := IF condition THEN a ELSE b`; what else the branches do comes
- * before. Undefined where the values cannot be expressions: they depend on choices, or on other variables the branches assign.
+ * Rewrites an `if` to assign each given variable once, as `x := IF condition THEN a ELSE b`. The other effects of the
+ * branches come first. Returns undefined if the values depend on choices, or on other variables that the branches
+ * assign.
  */
 export function summarise(
   statement: IfStatement,
@@ -39,7 +40,7 @@ export function summarise(
   const written = new Set<string>();
   collectAssigned(effect.others, written);
   const { condition } = statement;
-  // A condition that stands in several places and is long, or would change between them, gets a name.
+  // Bind a name to a repeated condition if it is long, or could change between uses.
   const times = effect.values.size + effect.others.length;
   const changes = mentionsAny(condition, written);
   if (!isFixed(condition) && (changes || (times > 1 && sizeOf(condition) > 8))) {
@@ -54,7 +55,7 @@ export function summarise(
   return [...effect.others, assign(...assignments)];
 }
 
-/** `known`: the values the wanted variables have so far, where they are not their own. */
+/** `known` holds the values assigned to the wanted variables so far. */
 function effectOf(
   statements: readonly Statement[],
   wanted: ReadonlySet<string>,

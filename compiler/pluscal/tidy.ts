@@ -1,6 +1,6 @@
 import type { Statement } from '../syntax/index.ts';
 
-/** The same statements with fewer lines: a `with` that holds nothing but another is one, and needless `skip`s are gone. */
+/** Shortens statements by merging directly nested `with`s and removing needless `skip`s. */
 export function tidied(statements: readonly Statement[]): readonly Statement[] {
   const all = statements.map(tidy);
   const needed = all.filter((statement) => statement.kind !== 'skip' || statement.label !== undefined);

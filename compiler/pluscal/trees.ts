@@ -15,7 +15,7 @@ import type {
   WithStatement,
 } from '../syntax/index.ts';
 
-/** Where made-up parts of a tree stand: nowhere. */
+/** The span of generated nodes. */
 const nowhere: Span = { source: new Source('', ''), start: 0, end: 0 };
 
 export function name(text: string): Name {
@@ -38,13 +38,13 @@ export function truth(value: boolean): Expression {
   return { kind: 'boolean', value, span: nowhere };
 }
 
-/** Where a variable of the algorithm, or a part of one, stands in the PlusCal form. */
+/** The PlusCal variable, or the part of one, that holds an MPCal variable. */
 export interface Location {
   readonly variable: string;
   readonly path: readonly PathStep[];
 }
 
-/** What a location holds, or a part of that. */
+/** The expression that reads a location. */
 export function valueAt({ variable: whole, path }: Location): Expression {
   return path.reduce<Expression>(
     (base, step) =>
@@ -71,14 +71,14 @@ export function setOf(...elements: readonly Expression[]): Expression {
   return { kind: 'setEnumeration', elements, span: nowhere };
 }
 
-/** `IF condition THEN then ELSE otherwise`, or what that comes to where the branches are TRUE and FALSE. */
+/** `IF condition THEN then ELSE otherwise`, simplified if the branches are TRUE and FALSE. */
 export function conditional(condition: Expression, then: Expression, otherwise: Expression): Expression {
   if (then.kind === 'boolean' && otherwise.kind === 'boolean' && then.value !== otherwise.value)
     return then.value ? condition : negation(condition);
   return { kind: 'ifExpression', condition, then, else: otherwise, span: nowhere };
 }
 
-/** The union of `sets` for all `x \in domain`: `{e : x \in domain}` where they are `{e}`. */
+/** The union of `sets` over `x \in domain`. If `sets` is `{e}`, this is `{e : x \in domain}`. */
 export function mappedSet(sets: Expression, bound: string, domain: Expression): Expression {
   const only = sets.kind === 'setEnumeration' && sets.elements.length === 1 ? sets.elements[0] : undefined;
   const map: Expression = {
@@ -140,7 +140,7 @@ export function letIn(defined: string, value: Expression, body: Expression): Exp
     : { kind: 'let', definitions: [definition], body, span: nowhere };
 }
 
-/** A variable's value after assignments to parts of it; to none, or to all of it, as a path of no steps says. */
+/** A variable's value after a list of updates. An update with an empty path replaces the whole value. */
 export function updated(
   old: Expression,
   updates: readonly { readonly path: readonly PathStep[]; readonly value: Expression }[],
@@ -199,14 +199,14 @@ export function ifStatement(
   };
 }
 
-/** The bare name an expression is. */
+/** The text of an expression that is a bare name. */
 export function nameOf(expression: Expression): string | undefined {
   return expression.kind === 'application' && expression.steps.length === 0 && expression.args.length === 0
     ? expression.name.text
     : undefined;
 }
 
-/** Whether an expression is a name or a literal, so that writing it twice costs nothing. */
+/** True for a name or a literal, which costs nothing to repeat. */
 export function isAtom(expression: Expression): boolean {
   return nameOf(expression) !== undefined || ['number', 'string', 'boolean'].includes(expression.kind);
 }
@@ -223,7 +223,7 @@ export function walk(tree: unknown, visit: (node: TreeNode) => void): void {
   for (const [key, child] of Object.entries(tree)) if (key !== 'call') walk(child, visit);
 }
 
-/** How many nodes a tree has. */
+/** The number of nodes in a tree. */
 export function sizeOf(tree: unknown): number {
   let size = 0;
   walk(tree, (node) => {
@@ -232,7 +232,7 @@ export function sizeOf(tree: unknown): number {
   return size;
 }
 
-/** The names that a tree mentions outside of targets of assignments. */
+/** The names that a tree mentions, excluding assignment targets. */
 export function namesIn(tree: unknown): ReadonlySet<string> {
   const names = new Set<string>();
   walk(tree, (node) => {
@@ -249,7 +249,7 @@ export function mentionsAny(tree: unknown, wanted: Iterable<string>): boolean {
   return false;
 }
 
-/** A copy of a tree with expressions in the place of names. Names that are bound have texts of their own, so nothing is captured. */
+/** Copies a tree, substituting expressions for names. Bound names are unique, so nothing is captured. */
 export function substitute<T>(tree: T, values: ReadonlyMap<string, Expression>): T {
   if (values.size === 0) return tree;
   return copyTree(tree, (node) => {

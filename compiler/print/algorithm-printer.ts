@@ -31,7 +31,10 @@ interface Section {
 export interface AlgorithmLayout {
   /** The column in which the algorithm's first and last lines begin, from 0. */
   readonly column: number;
-  /** What else stands in the text that is printed anew; without it sections come in the order that PlusCal asks for. */
+  /**
+   * The comments and blank lines of the source being reformatted. Without them, sections are printed in PlusCal's
+   * standard order.
+   */
   readonly trivia?: Trivia;
 }
 
@@ -47,7 +50,7 @@ class AlgorithmPrinter {
   private readonly writer: Writer;
   private readonly statements: StatementPrinter;
   private readonly braces: boolean;
-  /** How far sections are indented. */
+  /** The indentation of sections. */
   private readonly indent: number;
 
   constructor(algorithm: Algorithm, writer: Writer) {
@@ -74,7 +77,7 @@ class AlgorithmPrinter {
     return writer.text();
   }
 
-  /** Comments on the line on which the last section ends are about that one. */
+  /** A comment on the previous section's last line belongs to that section. */
   private commentsBelongTo(start: number): number {
     const { source } = this.algorithm.span;
     const previous = this.writer.trivia?.tokenBefore(start);
@@ -87,7 +90,7 @@ class AlgorithmPrinter {
   private headWords(): string {
     const { dialect, fair, span } = this.algorithm;
     if (dialect === 'mpcal') return '--mpcal';
-    // Options outside of the algorithm may make it fair without the word.
+    // An option outside the algorithm can make it fair without the keyword.
     const written = /^--(fair\s+)?algorithm\b/.exec(spanText(span));
     const withWord = written === null ? fair : written[1] !== undefined;
     return withWord ? '--fair algorithm' : '--algorithm';
@@ -139,7 +142,7 @@ class AlgorithmPrinter {
     return this.writer.trivia === undefined ? sections : sections.sort((a, b) => a.start - b.start);
   }
 
-  /** Items that stand under one keyword, which is so many tokens before the first of them. */
+  /** Groups the items under one keyword, which is a given number of tokens before the first item. */
   private grouped<T extends { readonly span: Span }>(
     items: readonly T[],
     words: readonly string[],
@@ -221,7 +224,7 @@ class AlgorithmPrinter {
     writer.put(indent, braces ? '}' : 'end macro;');
   }
 
-  /** `word name(params)`; as it is written if there are comments among the parameters. */
+  /** Prints `word name(params)`, verbatim if there are comments among the parameters. */
   private head(span: Span, words: string, params: readonly Parameter[], after: string): void {
     const { writer, indent } = this;
     const last = params.at(-1)?.span.end;
@@ -332,7 +335,7 @@ function mappingText({ target, arity, macro }: MappingClause): string {
   return `mapping ${what}${'[_]'.repeat(arity)} via ${macro.text}`;
 }
 
-/** Options outside of the algorithm may make a process fair without the word. */
+/** An option outside the algorithm can make a process fair without the keyword. */
 function fairnessText(fairness: FairnessKind, span: Span): string {
   if (/^process\b/.test(spanText(span))) return '';
   return fairness === 'strong' ? 'fair+ ' : fairness === 'weak' ? 'fair ' : '';

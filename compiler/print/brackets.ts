@@ -1,7 +1,7 @@
 import { infixOperators, postfixOperators, prefixOperators } from '../syntax/index.ts';
 import type { Application, Argument, Expression } from '../syntax/index.ts';
 
-/** An operator beside an expression. `suffix`: `[i]` or `.f`, which take what stands directly before them. */
+/** An operator next to an expression. A `suffix` is `[i]` or `.f`, which applies to the operand directly before it. */
 export interface Neighbour {
   readonly kind: 'infix' | 'prefix' | 'postfix' | 'suffix';
   readonly operator: string;
@@ -10,17 +10,17 @@ export interface Neighbour {
   readonly associative: boolean;
 }
 
-/** Where an expression stands: between which operators, and whether an arm of a CASE follows. */
+/** The context of an expression: its neighbouring operators, and whether a CASE arm follows. */
 export interface Place {
   readonly left: Neighbour | undefined;
   readonly right: Neighbour | undefined;
-  /** `[]` and another arm of a CASE follow, which the last arm of a CASE inside would take. */
+  /** True if `[]` and another CASE arm follow, which a nested CASE would absorb. */
   readonly beforeArm: boolean;
-  /** In a statement and in no brackets: here `:=` and `||` belong to the statement. */
+  /** True directly inside a statement, where `:=` and `||` belong to the statement. */
   readonly inStatement: boolean;
 }
 
-/** Within brackets, or between words. */
+/** The context inside brackets or between keywords. */
 export const alone: Place = { left: undefined, right: undefined, beforeArm: false, inStatement: false };
 
 /** Binds tighter than every operator. */
@@ -69,7 +69,7 @@ function neighbour(kind: 'infix' | 'prefix' | 'postfix', operator: string): Neig
   }
 }
 
-/** Expressions that go on to the right as far as they can. */
+/** True for expressions that extend as far to the right as possible. */
 function isOpenEnded({ kind }: Expression): boolean {
   return (
     kind === 'ifExpression' ||
@@ -81,7 +81,7 @@ function isOpenEnded({ kind }: Expression): boolean {
   );
 }
 
-/** Whether an expression has to be put in brackets to be read back as it is (Specifying Systems, section 15.2.1). */
+/** True if an expression needs parentheses to parse back to the same tree (Specifying Systems, section 15.2.1). */
 export function needsBrackets(expression: Expression, place: Place): boolean {
   const { left, right } = place;
   if (isOpenEnded(expression)) return right !== undefined || (place.beforeArm && expression.kind === 'case');
@@ -95,7 +95,7 @@ export function needsBrackets(expression: Expression, place: Place): boolean {
   return left.high >= own.low;
 }
 
-/** Whether an operator with its operands is complete when `next` comes. */
+/** True if `own` takes its operands before `next` does. */
 function reducesBefore(own: Neighbour, next: Neighbour): boolean {
   if (own.high < next.low) return false;
   const chains =
@@ -103,7 +103,7 @@ function reducesBefore(own: Neighbour, next: Neighbour): boolean {
   return own.low > next.high || chains;
 }
 
-/** Whether the last thing in an expression is a junction list, so that whatever follows on its line would belong to the last item. */
+/** True if an expression ends in a junction list, whose last item would absorb the rest of the line. */
 export function endsInJunction(expression: Expression): boolean {
   switch (expression.kind) {
     case 'junction':

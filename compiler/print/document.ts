@@ -1,29 +1,29 @@
 /**
- * Text with places where it may be broken (P. Wadler, "A prettier printer", with alignment and fills). A group stands on one line if it fits;
- * otherwise all of its own breaks become line ends.
+ * Text with optional line breaks (P. Wadler, "A prettier printer", plus alignment and fills). A group is printed on one
+ * line if it fits. Otherwise all its own breaks become newlines.
  */
 export type Doc =
   | string
   | { readonly kind: 'concat'; readonly parts: readonly Doc[] }
-  /** `flat` where the group around it stands on one line, a line end otherwise. */
+  /** Prints `flat` if the enclosing group fits on one line, and a newline otherwise. */
   | { readonly kind: 'line'; readonly flat: string }
-  /** Always a line end; no group with one in it is flat. */
+  /** Always a newline. It breaks every enclosing group. */
   | { readonly kind: 'hardLine' }
   | { readonly kind: 'group'; readonly doc: Doc; readonly broken: boolean }
   /** Lines after the first are indented by `by` more. */
   | { readonly kind: 'nest'; readonly by: number; readonly doc: Doc }
-  /** Lines after the first begin in the column where the document begins; further left if `loose` and lines would be too long. */
+  /** Aligns later lines with the document's first column. With `loose`, they may move left to fit. */
   | { readonly kind: 'align'; readonly loose: boolean; readonly doc: Doc }
-  /** As many items on a line as fit; each but the last is followed by `separator` and a blank or a line end. */
+  /** Packs as many items on a line as fit, separated by `separator` and a space or newline. */
   | { readonly kind: 'fill'; readonly separator: string; readonly items: readonly Doc[] };
 
 export function concat(...parts: readonly Doc[]): Doc {
   return { kind: 'concat', parts };
 }
 
-/** A blank, or a line end. */
+/** A space or a newline. */
 export const line: Doc = { kind: 'line', flat: ' ' };
-/** Nothing, or a line end. */
+/** Nothing, or a newline. */
 export const softLine: Doc = { kind: 'line', flat: '' };
 export const hardLine: Doc = { kind: 'hardLine' };
 
@@ -40,7 +40,7 @@ export function align(...parts: readonly Doc[]): Doc {
   return { kind: 'align', loose: true, doc: concat(...parts) };
 }
 
-/** Alignment that means something: the bullets of a list. */
+/** Alignment that affects the meaning, such as that of a list's bullets. */
 export function alignStrictly(...parts: readonly Doc[]): Doc {
   return { kind: 'align', loose: false, doc: concat(...parts) };
 }
@@ -53,7 +53,7 @@ export function join(separator: Doc, items: readonly Doc[]): Doc {
   return concat(...items.flatMap((item, index) => (index === 0 ? [item] : [separator, item])));
 }
 
-/** Whether a document has a line end however wide the page is. */
+/** True if a document breaks at any page width. */
 function hasHardLine(doc: Doc): boolean {
   if (typeof doc === 'string') return false;
   switch (doc.kind) {
@@ -81,21 +81,21 @@ interface Command {
 
 export interface Page {
   readonly width: number;
-  /** Where the text begins, from 0: column 4 means that four characters stand before it. */
+  /** The zero-based column where the text starts. */
   readonly column: number;
-  /** What follows on the last line, such as `;`: it must fit as well. */
+  /** Text that follows on the last line and must fit too, such as `;`. */
   readonly after?: string;
 }
 
-/** How far right of where a text begins loose alignment goes, as long as lines become too long. */
+/** The limits on loose alignment, relative to the start column. They are tried in turn while lines are too long. */
 const reaches: readonly number[] = [Infinity, 48, 32, 16, 0];
 
-/** How far lines are indented that are not aligned because they would be too long. */
+/** The indentation of lines that would be too long if aligned. */
 const looseIndent = 4;
 
 /**
- * The text of a document. Its lines after the first are indented at least to the column where it begins. Where lines get longer than the page
- * is wide, what stands far right is indented instead of aligned.
+ * Renders a document, indenting later lines at least to its start column. If lines overflow the page, text that is
+ * aligned far to the right is indented instead.
  */
 export function layout(doc: Doc, page: Page): string {
   let best = '';
@@ -109,7 +109,7 @@ export function layout(doc: Doc, page: Page): string {
   return best;
 }
 
-/** By how many characters lines are too long, all together. */
+/** The total number of characters by which the lines overflow. */
 function excessOf(text: string, { width, column, after = '' }: Page): number {
   const lines = `${text}${after}`.split('\n');
   return lines.reduce(
@@ -118,7 +118,7 @@ function excessOf(text: string, { width, column, after = '' }: Page): number {
   );
 }
 
-/** Loose alignment in columns right of `rightmost` is indentation. */
+/** Loose alignment beyond the column `rightmost` becomes indentation. */
 function layoutWithin(doc: Doc, page: Page, rightmost: number): string {
   const output: string[] = [];
   let column = page.column;
@@ -189,7 +189,7 @@ function layoutWithin(doc: Doc, page: Page, rightmost: number): string {
     .join('\n');
 }
 
-/** Whether what comes up to the next line end fits in the width. */
+/** True if the text up to the next newline fits in the width. */
 function fitsIn(width: number, rest: readonly Command[], first: Command): boolean {
   let left = width;
   const pending: Command[] = [first];

@@ -21,10 +21,10 @@ import { align, alignStrictly, concat, fill, group, hardLine, join, line, nest }
 import type { Doc } from './document.ts';
 import { numberText, operatorText, stringText } from './spelling.ts';
 
-/** Infix operators written without blanks around them. */
+/** Infix operators printed without surrounding spaces. */
 const tight = new Set(['..']);
 
-/** The document of an expression that stands between words or brackets. Brackets are put where the operators' precedence asks for them. */
+/** The document for an expression, with parentheses wherever precedence requires them. */
 export function expressionDoc(expression: Expression, place: Place = alone): Doc {
   return needsBrackets(expression, place)
     ? concat('(', align(plainDoc(expression, alone)), ')')
@@ -220,7 +220,7 @@ function plainDoc(expression: Expression, place: Place): Doc {
   }
 }
 
-/** What stands first in the text of an expression. */
+/** The leftmost subexpression. */
 function leading(expression: Expression): Expression {
   switch (expression.kind) {
     case 'application': {
@@ -242,7 +242,7 @@ function leading(expression: Expression): Expression {
   }
 }
 
-/** What an open-ended expression ends with: whatever stands around that one does not reach inside, except an arm of a CASE. */
+/** Prints the last operand of an open-ended expression. Only a following CASE arm can affect it. */
 function openDoc(expression: Expression, place: Place): Doc {
   return expressionDoc(expression, { ...alone, beforeArm: place.beforeArm, inStatement: place.inStatement });
 }
@@ -285,10 +285,10 @@ function infixDoc(expression: Extract<Expression, { kind: 'infix' | 'product' }>
     } else break;
   }
   const firstPlace = { ...place, right, beforeArm: false };
-  // A product inside a product would be read as one of more factors.
+  // Without parentheses, a nested product would parse as one longer product.
   const nested = expression.kind === 'product' && first.kind === 'product';
   const head = nested ? concat('(', align(expressionDoc(first)), ')') : expressionDoc(first, firstPlace);
-  // Bullets of a list stand right of an operator of their kind, so that this is none of them.
+  // Indent a list's bullets past an infix operator of the same kind, so that it is not taken for a bullet.
   const parts: Doc[] = [leadingJunction(first) === own?.operator ? concat('   ', align(head)) : head];
   let before = first;
   links.forEach(({ operator, operand, place: operandPlace }, index) => {
@@ -303,7 +303,7 @@ function infixDoc(expression: Extract<Expression, { kind: 'infix' | 'product' }>
   return group(align(...parts));
 }
 
-/** Expressions that lay themselves out well behind an operator. */
+/** True for expressions that read well when they start on the operator's line. */
 function hugs({ kind }: Expression): boolean {
   return (
     kind === 'junction' ||
@@ -351,7 +351,7 @@ function letDoc(expression: LetExpression, place: Place): Doc {
   const commented = definitions.some(
     (definition) => 'comment' in definition && definition.comment !== undefined,
   );
-  // A comment belongs to a definition if it stands on lines of its own.
+  // A comment attaches to a definition only if it is on lines of its own.
   if (commented) return alignStrictly('LET', nest(4, hardLine, join(hardLine, docs)), hardLine, 'IN ', body);
   if (docs.length === 1 && only !== undefined)
     return group(alignStrictly('LET ', align(only), line, 'IN ', body));
@@ -403,7 +403,7 @@ function throughInstanceDoc(application: Application, place: Place): Doc {
 function argumentsDoc(args: readonly Argument[]): Doc {
   if (args.length === 0) return '';
   const last = args.length - 1;
-  // `(+)` and `(*` would be read as something else.
+  // `(+)` and `(*` would be lexed as single tokens.
   const open = args[0]?.kind === 'operatorSymbol' ? '( ' : '(';
   const close = args[last]?.kind === 'operatorSymbol' ? ' )' : ')';
   return group(open, align(fill(',', args.map(argumentDoc))), close);
@@ -438,7 +438,7 @@ function patternText(pattern: Pattern): string {
 
 const elementOf = { kind: 'infix', operator: '\\in', low: 5, high: 5, associative: false } as const;
 
-/** `x, y \in S`. The set stands where that of the operator `\in` would, since that is how some of them are read. */
+/** `x, y \in S`. The set is printed as the right operand of `\in`, because some bounds are parsed that way. */
 function boundDoc(patterns: readonly Pattern[], set: Expression): Doc {
   return concat(
     `${patterns.map(patternText).join(', ')} \\in `,
@@ -520,12 +520,12 @@ function headText({ fixity, name, params }: OperatorDefinition): string {
   }
 }
 
-/** A definition below the comment that the tree keeps for it. */
+/** A definition, preceded by its comment. */
 export function commentedDoc(definition: Definition): Doc {
   return concat(commentAbove(definition), definitionDoc(definition));
 }
 
-/** The comment that the tree keeps for a definition, with the line's end. */
+/** A definition's comment, followed by a newline. */
 export function commentAbove(definition: Definition): Doc {
   const comment = 'comment' in definition ? definition.comment : undefined;
   if (comment === undefined) return '';

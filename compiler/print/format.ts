@@ -10,9 +10,10 @@ import { sameTree } from './same-tree.ts';
 import { Trivia } from './trivia.ts';
 
 /**
- * The text of a spec file with its algorithm laid out in one style and everything else as it was. Comments stay where they are; expressions and simple
- * statements with comments inside stay as they are written. The result has been read again and is the same tree. `value` is undefined, and there is
- * an error, if the spec cannot be read; it is the text itself if there is no algorithm.
+ * Formats the algorithm in a spec file, and leaves the rest unchanged. Comments keep their positions. Expressions and
+ * simple statements that contain comments are kept verbatim. The result is verified to parse to the same tree.
+ *
+ * `value` is undefined if the spec has syntax errors, and is the original text if it has no algorithm.
  */
 export function formatSpec(source: Source): PhaseResult<string | undefined> {
   const { value: module, diagnostics } = parseModule(source);
@@ -56,13 +57,13 @@ function formatted(source: Source, algorithm: Algorithm): string {
   return source.text.slice(0, start) + text + source.text.slice(semicolonAfter(algorithm.span));
 }
 
-/** The text printed ends `end algorithm;`, whether or not the `;` was there. */
+/** The printer always writes `end algorithm;`, so an existing `;` is replaced too. */
 function semicolonAfter({ source, end }: Span): number {
   const rest = /^[ \t]*;/.exec(source.text.slice(end));
   return source.text[end - 1] === ';' || rest === null ? end : end + rest[0].length;
 }
 
-/** Whether two algorithms have the same comments, in any order and however they are indented. */
+/** True if two algorithms have the same comments, ignoring order and indentation. */
 function sameComments(before: Span, after: Span): boolean {
   const words = ({ source, start, end }: Span): string =>
     readAlgorithmText(source, start, end)

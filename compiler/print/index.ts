@@ -1,4 +1,8 @@
-/** Syntax trees to text, and texts laid out anew. */
+/**
+ * Prints syntax trees as text that parses back to the same tree, and formats specs. New syntax needs a case in the
+ * printer for expressions, statements or algorithms. document.ts breaks lines, brackets.ts decides on parentheses, and
+ * trivia.ts preserves comments.
+ */
 export { algorithmText } from './algorithm-printer.ts';
 export { algorithmOf, formatSpec } from './format.ts';
 export { print } from './print.ts';

@@ -7,8 +7,8 @@ import { commentedDoc, expressionDoc, instanceDoc, parameterText } from './expre
 import { pageWidth } from './writer.ts';
 
 /**
- * The text of a tree, which reads back as the same tree. Operators and numerals that have a place in a text are spelled as they are there;
- * brackets are added where a tree without them would not be read as it is. Of comments there are those that the tree keeps.
+ * Prints a tree as text that parses back to the same tree. Operators and numerals keep their source spelling, and
+ * parentheses are added where needed. Only the comments stored in the tree are printed.
  */
 export function print(tree: Module | Algorithm | Expression): string {
   switch (tree.kind) {

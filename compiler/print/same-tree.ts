@@ -1,6 +1,6 @@
 import { Source } from '../source/index.ts';
 
-/** Whether two parts of syntax trees are the same but for the places where they stand. */
+/** True if two syntax trees are equal, ignoring spans. */
 export function sameTree(first: unknown, second: unknown): boolean {
   const pending: [unknown, unknown][] = [[first, second]];
   for (let pair = pending.pop(); pair !== undefined; pair = pending.pop()) {

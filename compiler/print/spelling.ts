@@ -3,7 +3,7 @@ import type { Span } from '../source/index.ts';
 import type { NumberLiteral, StringLiteral } from '../syntax/index.ts';
 import { canonicalSpelling, numberLiteral } from '../syntax/index.ts';
 
-/** An operator as its user wrote it, if the place in the text still says so; its canonical spelling otherwise. */
+/** The operator's source spelling if its span still matches, or else its canonical spelling. */
 export function operatorText(operator: string, span: Span): string {
   const written = spanText(span);
   const canonical = canonicalSpelling(written);
@@ -12,7 +12,7 @@ export function operatorText(operator: string, span: Span): string {
   return operator === '-.' ? '-' : operator;
 }
 
-/** A numeral in the base in which it is written, if it is written; decimal otherwise. */
+/** A numeral in its source base, or in decimal if it has no source. */
 export function numberText({ value, span }: NumberLiteral): string {
   const written = spanText(span);
   if (!/^(?:[0-9]+|\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+)$/.test(written)) return String(value);

@@ -15,14 +15,14 @@ import type { Doc } from './document.ts';
 import { expressionDoc, pathDoc } from './expression-printer.ts';
 import type { Writer } from './writer.ts';
 
-/** How far a block is indented. Labels stand a step left of their statements. */
+/** The indentation of a block. Labels are outdented by the same amount. */
 export const step = 4;
 
 const inStatement = { ...alone, inStatement: true };
 
 type Simple = Exclude<Statement, { kind: 'if' | 'while' | 'either' | 'with' | 'block' }>;
 
-/** Statements in C or P syntax. */
+/** Prints statements in C-syntax or P-syntax. */
 export class StatementPrinter {
   private readonly writer: Writer;
   private readonly braces: boolean;
@@ -32,7 +32,7 @@ export class StatementPrinter {
     this.braces = braces;
   }
 
-  /** The statements of a block; their labels stand a step further left. `end` is the offset where the block ends, if that is known. */
+  /** Prints a block's statements, with labels outdented. `end` is the block's end offset, if known. */
   statements(statements: readonly Statement[], indent: number, end: number | undefined): void {
     for (const statement of statements) this.statement(statement, indent);
     if (end !== undefined) this.writer.dangling(indent, end);
@@ -75,7 +75,7 @@ export class StatementPrinter {
     return statement.span.end;
   }
 
-  /** Where a block ends that is not the last of its statement: at the bracket or word behind its last statement. */
+  /** The end offset of a branch other than the last: the brace or keyword after its last statement. */
   private endOfBranch(branch: readonly Statement[], whole: Span): number | undefined {
     const last = branch.at(-1);
     if (last === undefined) return undefined;
@@ -84,9 +84,9 @@ export class StatementPrinter {
     return closes && token.start < whole.end ? token.start : undefined;
   }
 
-  // --- statements without statements inside ---
+  // --- simple statements ---
 
-  /** One statement with its `;`. If there are comments in it, as it is written. */
+  /** Prints one statement and its `;`, verbatim if it contains comments. */
   private simple(statement: Simple, indent: number, start: number): string {
     const { writer } = this;
     const { trivia } = writer;
@@ -98,7 +98,7 @@ export class StatementPrinter {
     return writer.layout(indent, simpleDoc(statement), ';');
   }
 
-  /** The only statement of a block that can stand on a line together with what is around it. */
+  /** A block's only statement, if it can share a line with the enclosing statement. */
   private oneLiner(
     branch: readonly Statement[],
     indent: number,
@@ -241,7 +241,7 @@ export class StatementPrinter {
     writer.put(indent, braces ? '};' : 'end with;');
   }
 
-  /** Something on lines of its own; as it is written if there are comments in it. */
+  /** Prints an item on its own lines, verbatim if it contains comments. */
   item(span: Span, indent: number, doc: Doc, after: string): string {
     const { trivia } = this.writer;
     if (trivia?.isCommented(span.start, span.end) !== true) return this.writer.layout(indent, doc, after);
@@ -265,7 +265,7 @@ export class StatementPrinter {
   }
 }
 
-/** Where a statement begins behind its label. */
+/** The offset where a statement starts, after its label. */
 function startOf({ label, span }: Statement): number {
   if (label === undefined || label.span.source !== span.source) return span.start;
   const between = /(?:\s|\\\*.*|\(\*[^]*?\*\))*/y;

@@ -2,16 +2,16 @@ import { spanText } from '../source/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import type { AlgorithmText, Comment } from '../syntax/index.ts';
 
-/** A comment to be printed where its turn comes. */
+/** A comment that is waiting to be printed. */
 export interface PendingComment {
   readonly comment: Comment;
-  /** Whether something else stands before it on its line. */
+  /** True if other text precedes it on its line. */
   readonly trailing: boolean;
-  /** Whether an empty line stands before it. */
+  /** True if a blank line precedes it. */
   readonly apart: boolean;
 }
 
-/** What stands between the parts of the tree in the text that is printed anew: comments, empty lines, brackets. */
+/** The source text that the tree does not keep: comments, blank lines and brackets. */
 export class Trivia {
   private readonly source: Source;
   private readonly text: AlgorithmText;
@@ -22,7 +22,7 @@ export class Trivia {
     this.text = text;
   }
 
-  /** The comments before an offset that have not been taken yet; takes them. */
+  /** Removes and returns the pending comments before an offset. */
   takeBefore(offset: number): readonly PendingComment[] {
     const taken: PendingComment[] = [];
     for (;;) {
@@ -37,7 +37,7 @@ export class Trivia {
     }
   }
 
-  /** Whether a comment that has not been taken yet stands in a range. */
+  /** True if a range contains a pending comment. */
   isCommented(start: number, end: number): boolean {
     const { comments } = this.text;
     for (let index = this.next; index < comments.length; index++) {
@@ -48,7 +48,7 @@ export class Trivia {
     return false;
   }
 
-  /** Whether an empty line stands directly before an offset. */
+  /** True if a blank line directly precedes an offset. */
   isApart(offset: number): boolean {
     const { text } = this.source;
     let lineEnds = 0;
@@ -68,7 +68,7 @@ export class Trivia {
     return this.source.text.slice(lineStart + 1, offset).trim() === '';
   }
 
-  /** The last token that ends at or before an offset, or one some places before that. */
+  /** The last token that ends at or before an offset, or the one `distance` tokens earlier. */
   tokenBefore(offset: number, distance = 0): { readonly start: number; readonly text: string } | undefined {
     const { tokens } = this.text;
     let low = 0;
@@ -81,7 +81,7 @@ export class Trivia {
     return tokens[low - 1 - distance];
   }
 
-  /** The first token at or behind an offset that is no `;`. */
+  /** The first token at or after an offset, skipping semicolons. */
   tokenFrom(offset: number): { readonly start: number; readonly text: string } | undefined {
     const { tokens } = this.text;
     let low = 0;
@@ -95,7 +95,7 @@ export class Trivia {
     return tokens[low];
   }
 
-  /** Text as it is written, its lines moved so that it begins in the given column (from 0). */
+  /** The source text of a span, with its lines shifted so that it starts in a zero-based column. */
   moved(span: Span, column: number): string {
     return movedTo(this.source, span, column);
   }

@@ -3,38 +3,38 @@ import type { Doc } from './document.ts';
 import type { PendingComment, Trivia } from './trivia.ts';
 import type { Source } from '../source/index.ts';
 
-/** How wide a line may become where the text allows. */
+/** The preferred maximum line width. */
 export const pageWidth = 100;
 
-/** A line that ends in a comment, or is one that goes on below such. */
+/** A line that ends in a comment, or continues such a comment. */
 interface CommentedLine {
-  /** How much of the line comes before the comment. */
+  /** The width of the text before the comment. */
   readonly width: number;
-  /** Where the comment stands in the text that is printed anew, from 1. */
+  /** The comment's column in the source, from 1. */
   readonly column: number;
 }
 
-/** Lines of text, with the comments that belong between them. Without `trivia` there are none. */
+/** Collects output lines, and interleaves the comments from `trivia`, if given. */
 export class Writer {
   private readonly lines: string[] = [];
   private readonly base: number;
   readonly trivia: Trivia | undefined;
   private readonly source: Source;
-  /** By the place among the lines. */
+  /** Keyed by line index. */
   private readonly commented = new Map<number, CommentedLine>();
-  /** Nothing stands in the block that has just been opened. */
+  /** True while the current block is still empty. */
   private atBlockStart = true;
   /** The last line ends in a comment that would swallow whatever is added to it. */
   private isClosed = false;
 
-  /** `base`: the column of indentation 0. */
+  /** `base` is the column of indentation 0. */
   constructor(source: Source, base: number, trivia: Trivia | undefined) {
     this.source = source;
     this.base = base;
     this.trivia = trivia;
   }
 
-  /** A line, or several that are indented already but for the base. */
+  /** Writes a line, or several that are already indented relative to the base. */
   put(indent: number, text: string): void {
     const [first = '', ...others] = text.split('\n');
     this.lines.push((' '.repeat(this.base + indent) + first).trimEnd(), ...others);
@@ -42,7 +42,7 @@ export class Writer {
     this.isClosed = false;
   }
 
-  /** An empty line, but never two, nor one at the start of a block. */
+  /** Writes a blank line, but never two in a row or one at the start of a block. */
   separate(): void {
     if (this.lines.length > 0 && this.lines.at(-1) !== '' && !this.atBlockStart) this.lines.push('');
   }
@@ -60,14 +60,14 @@ export class Writer {
     return !text.includes('\n') && this.base + indent + text.length <= pageWidth;
   }
 
-  /** Comments and an empty line that stand before an item of the tree. */
+  /** Writes the comments and the blank line that precede a node. */
   leading(indent: number, start: number): void {
     if (this.trivia === undefined) return;
     this.comments(indent, this.trivia.takeBefore(start));
     if (this.trivia.isApart(start)) this.separate();
   }
 
-  /** Comments that stand before the end of a block. */
+  /** Writes the comments before the end of a block. */
   dangling(indent: number, end: number): void {
     if (this.trivia !== undefined) this.comments(indent, this.trivia.takeBefore(end));
   }
@@ -82,7 +82,7 @@ export class Writer {
         const place = this.lines.length - 1;
         if (!this.commented.has(place) && !text.includes('\n'))
           this.commented.set(place, { width: last.length, column });
-        // What follows a line comment would be part of it.
+        // Text after a line comment would become part of it.
         this.extend(`  ${text}`);
         this.isClosed = !comment.block;
       } else {
@@ -98,7 +98,7 @@ export class Writer {
     }
   }
 
-  /** Comments at the ends of successive lines begin in one column if they did. */
+  /** Aligns the trailing comments of consecutive lines if they were aligned in the source. */
   private alignComments(): void {
     for (let first = 0; first < this.lines.length; first += 1) {
       const { column } = this.commented.get(first) ?? {};

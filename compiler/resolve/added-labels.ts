@@ -4,10 +4,11 @@ import { assignedByJump } from './assigned-by-jumps.ts';
 import { labelsIn } from './labels.ts';
 
 /**
- * Adds the labels that pcal.trans adds by itself: to an algorithm of a single process in which the user wrote none, and where the options ask
- * for it (PlusCal manual, section 3.7 and appendix B). They are called `Lbl_1`, `Lbl_2`, ... and stand only where one is needed: before the first
- * statement, a loop, what follows a jump or a branch with a label or jump in it, and before a variable would be assigned again in one step, be it by a
- * call or return.
+ * Adds labels as pcal.trans does: in a single-process algorithm that has none, or when the options ask for it (PlusCal
+ * manual, section 3.7 and appendix B). They are named `Lbl_1`, `Lbl_2`, ... and are added only:
+ * - before the first statement, and before each loop;
+ * - after a jump, or after a branch that contains a label or jump;
+ * - before a second assignment to a variable in one step, counting calls and returns.
  */
 export function withAddedLabels(algorithm: Algorithm): Algorithm {
   const bodies = [...algorithm.procedures, ...algorithm.processes].map(({ body }) => body);
@@ -30,11 +31,11 @@ export function withAddedLabels(algorithm: Algorithm): Algorithm {
   };
 }
 
-/** What is known where a statement ends. */
+/** The state of the current step after a statement. */
 interface Place {
   /** Variables that have been assigned to since the last label. */
   readonly assigned: ReadonlySet<string>;
-  /** Whether the next statement needs a label whatever it is. */
+  /** True if the next statement needs a label in any case. */
   readonly needsLabel: boolean;
 }
 
@@ -48,7 +49,7 @@ class LabelAdder {
   private readonly root: string;
   private readonly taken: ReadonlySet<string>;
   private readonly procedures: ReadonlyMap<string, ProcedureDefinition>;
-  /** The procedure whose body is under way. */
+  /** The procedure being labelled. */
   private owner: ProcedureDefinition | undefined;
   private added = 0;
 
@@ -148,7 +149,7 @@ class LabelAdder {
     return { kind: 'label', name, fairness: 'none', span: place };
   }
 
-  /** What a statement assigns to where no label can be added inside it. */
+  /** The variables assigned by a statement that cannot take labels inside. */
   private assignedBy(statement: Statement, next: Statement | undefined): ReadonlySet<string> {
     switch (statement.kind) {
       case 'assign':
@@ -172,7 +173,7 @@ class LabelAdder {
   }
 }
 
-/** Where branches meet: a label is needed if control may come from another step than the one that entered. */
+/** Merges branches. A label must follow if any branch left the step that entered it. */
 function joined(branches: readonly Labelled[], before: ReadonlySet<string>): Place {
   return {
     assigned: new Set([...before, ...branches.flatMap((branch) => [...branch.assigned])]),

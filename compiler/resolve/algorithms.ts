@@ -27,7 +27,7 @@ import type { VisibleNames } from './visible-names.ts';
 import { StatementResolver } from './statements.ts';
 import type { ArchetypeParameterSymbol, SelfSymbol, VariableSymbol } from './symbols.ts';
 
-/** Resolves an algorithm: answers it with macros expanded, and the scope of what its translation declares for the units after it. */
+/** Resolves an algorithm. Returns it with macros expanded, and the scope that its translation provides to later units. */
 export function resolveAlgorithm(
   algorithm: Algorithm,
   scope: Scope,
@@ -45,15 +45,15 @@ class AlgorithmResolver {
   private readonly findings: Findings;
   private readonly statements: StatementResolver;
   private readonly modular: boolean;
-  /** Globals, what `define` defines, `pc` and `stack`. */
+  /** The global variables, the `define` operators, `pc` and `stack`. */
   private readonly globals: Scope;
-  /** What archetypes, MPCal procedures and mapping macros see: all but the globals, which are hidden. */
+  /** The scope of archetypes, MPCal procedures and mapping macros, in which global variables are hidden. */
   private readonly withoutGlobals: Scope;
   /** Variables and parameters of processes, procedures and archetypes, by declaration. */
   private readonly locals = new Map<object, VariableSymbol | ArchetypeParameterSymbol>();
-  /** In PlusCal, what locals and labels are called in the module; the bodies of MPCal are worlds of their own. */
+  /** The module-level names of PlusCal locals and labels. Undefined in MPCal, where each body has its own namespace. */
   private readonly visible: VisibleNames | undefined;
-  /** The same for the locals of MPCal. */
+  /** The module-level names of MPCal locals. */
   private shown: ReadonlyMap<object, string> = new Map();
 
   constructor(algorithm: Algorithm, outer: Scope, expressions: ExpressionResolver, findings: Findings) {
@@ -113,7 +113,10 @@ class AlgorithmResolver {
     return { algorithm: labelled, after: this.after(labelled) };
   }
 
-  /** What is known around the algorithm. Names of locals are there to say why definitions and global variables cannot use them. */
+  /**
+   * The scope around the algorithm. It has hidden entries for locals, to explain why definitions and globals cannot use
+   * them.
+   */
   private withoutLocals(): Scope {
     const scope = new Scope(this.outer);
     const { processes, procedures, archetypes } = this.algorithm;
@@ -145,7 +148,7 @@ class AlgorithmResolver {
     return scope;
   }
 
-  /** Two macros, procedures, archetypes, mapping macros or processes of one name. */
+  /** Reports macros, procedures, archetypes, mapping macros and processes with duplicate names. */
   private reportDuplicates(): void {
     const { macros, procedures, archetypes, mappingMacros, processes, instances } = this.algorithm;
     const groups: readonly (readonly [string, readonly { readonly name: Name }[]])[] = [
@@ -178,7 +181,10 @@ class AlgorithmResolver {
     defineControlVariables(this.algorithm, this.globals);
   }
 
-  /** The operators of `define` may mention all globals, and initial values those operators; but a variable only those before it. */
+  /**
+   * `define` operators may use any global. An initialiser may use those operators, but only the globals declared before
+   * it.
+   */
   private initialiseGlobals(): void {
     const { variables } = this.algorithm;
     const scope = new Scope(this.globals);
@@ -191,7 +197,7 @@ class AlgorithmResolver {
     }
   }
 
-  /** Locals are known from their declaration on: an initial value may use earlier ones only. */
+  /** A local is visible after its declaration, so an initialiser may use only earlier ones. */
   private localVariables(variables: readonly StateVariable[], scope: Scope): void {
     this.hideUntilDeclared(variables, scope);
     variables.forEach((variable) => {
@@ -221,13 +227,13 @@ class AlgorithmResolver {
     }
   }
 
-  /** Locals of MPCal bodies are a world of their own; those of PlusCal become variables of the module, so they may hide variables only. */
+  /** MPCal locals have their own namespace. PlusCal locals become module variables, so they may shadow only variables. */
   private localOptions(name: Name): { readonly shadowable: boolean; readonly hides: boolean } {
     const isGlobal = this.globals.own(name.text)?.entry.kind === 'variable';
     return { shadowable: this.modular, hides: this.modular || isGlobal };
   }
 
-  /** A local of plain PlusCal that hides a variable of the algorithm. */
+  /** Warns if a plain PlusCal local shadows a global variable. */
   private warnOfGlobal(name: Name): void {
     const hidden = this.globals.own(name.text)?.entry;
     if (this.modular || hidden?.kind !== 'variable') return;
@@ -266,7 +272,10 @@ class AlgorithmResolver {
     return scope;
   }
 
-  /** With it the locals of all others, which a body may hide: PlusCal shows them to processes and procedures. Those of archetypes stay theirs. */
+  /**
+   * Adds the locals of other bodies, which PlusCal makes visible to processes and procedures. They may be shadowed.
+   * Archetype locals stay private.
+   */
   private withForeignLocals(base: Scope): Scope {
     const scope = new Scope(base);
     for (const symbol of this.locals.values()) {
@@ -276,7 +285,7 @@ class AlgorithmResolver {
     return scope;
   }
 
-  /** Symbols of all locals, before any body is resolved: bodies of PlusCal see those of others. */
+  /** Creates the symbols of all locals up front, because PlusCal bodies can see each other's. */
   private makeLocals(): void {
     if (this.modular) this.shown = modularNames(this.algorithm, (name) => !isFree(name, this.globals));
     const { processes, procedures, archetypes } = this.algorithm;
@@ -368,13 +377,13 @@ class AlgorithmResolver {
     return { ...process, body: this.statementsOf(process.body, inner) };
   }
 
-  /** `process (P \\in {9})` for `process (P = 9)`, in the syntax of the algorithm. */
+  /** Returns `process (P \in {9})` for `process (P = 9)`, in the algorithm's syntax. */
   private processHead({ name, id }: ProcessDefinition): string {
     const head = `${name.text} \\in {${spanText(id.span)}}`;
     return this.algorithm.syntax === 'c' ? `process (${head})` : `process ${head}`;
   }
 
-  /** A body with its macros expanded and its labels under the names that the module shows. */
+  /** Resolves a body, expanding its macros and giving its labels their module-level names. */
   private statementsOf(body: readonly Statement[], scope: Scope): readonly Statement[] {
     return renameLabels(
       this.statements.all(body, scope),
@@ -391,7 +400,7 @@ class AlgorithmResolver {
     return instance;
   }
 
-  /** What the translation declares for the rest of the module. */
+  /** The scope that the translation provides to the rest of the module. */
   private after(algorithm: Algorithm): Scope {
     const scope = new Scope(this.outer);
     for (const name of this.globals.ownNames()) {
@@ -409,7 +418,7 @@ class AlgorithmResolver {
     return scope;
   }
 
-  /** A parameter that always stands for a global variable, or a local of an archetype that no process runs. */
+  /** Hides a parameter that always refers to a global, or a local of an archetype without instances. */
   private hideFromFormulas(symbol: VariableSymbol | ArchetypeParameterSymbol, scope: Scope): void {
     const { name, span } = symbol;
     if (scope.find(name) !== undefined) return;
@@ -474,7 +483,7 @@ function selfSymbol(name: string): SelfSymbol {
   return { kind: 'self', name, span: undefined };
 }
 
-/** MP203 for every name that stands in the list already. */
+/** Reports MP203 for every repeated name in the list. */
 function reportRepeated(names: readonly Name[], what: string, findings: Findings): void {
   const seen = new Map<string, Name>();
   for (const name of names) {

@@ -1,8 +1,8 @@
 import type { Parameter, ProcedureDefinition, StateVariable, Statement } from '../syntax/index.ts';
 
 /**
- * The parameters and variables that a call or return assigns in the translation, as pcal.trans counts them: a call those of the procedure
- * called, a return those of the procedure it ends. A call that `return` follows directly does both.
+ * The parameters and locals that a jump assigns, as pcal.trans counts them. A call assigns the callee's, a return
+ * assigns the current procedure's, and a tail call assigns both.
  */
 export function assignedByJump(
   statement: Statement,

@@ -14,7 +14,7 @@ import type {
   SetMap,
 } from '../syntax/index.ts';
 
-/** What a node binds, and which of its fields lie outside of the binding. */
+/** The names that a node binds, and the fields that lie outside their scope. */
 export interface Binder {
   readonly names: readonly Name[];
   readonly outside: readonly string[];
@@ -48,7 +48,10 @@ export function definedNames(definition: Definition): readonly Name[] {
     : [definition.name];
 }
 
-/** What an expression or definition binds; undefined for nodes that bind nothing. (`with` binds one name after the other and is no case here.) */
+/**
+ * The names that an expression or definition binds, or undefined if none. This does not cover `with`, which binds its
+ * names one at a time.
+ */
 export function binderOf(node: TreeNode): Binder | undefined {
   const binder = node as BinderNode;
   switch (binder.kind) {

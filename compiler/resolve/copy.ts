@@ -1,7 +1,7 @@
 import { Source } from '../source/index.ts';
 import type { Infix } from '../syntax/index.ts';
 
-/** Answers what stands in the place of a node, or undefined to copy the node with its children. */
+/** Returns a replacement for a node, or undefined to copy the node and its children. */
 export type Replace = (node: TreeNode, copy: <T>(tree: T) => T) => object | undefined;
 
 export interface TreeNode {
@@ -9,8 +9,8 @@ export interface TreeNode {
 }
 
 /**
- * A copy of a syntax tree with nodes of its own (bindings are kept by node, so a text that is used twice needs two trees); spans are
- * shared, and so is the identity of macro calls. `replace` sees every node first.
+ * Copies a syntax tree. Bindings are keyed by node, so text that is used twice needs two trees. Spans and the
+ * identities of macro calls are shared. `replace` sees every node first.
  */
 export function copyTree<T>(tree: T, replace: Replace = () => undefined): T {
   const copy = (value: unknown): unknown => {
@@ -28,7 +28,7 @@ export function copyTree<T>(tree: T, replace: Replace = () => undefined): T {
     const result: Record<string, unknown> = {};
     for (const [key, child] of Object.entries(value) as [string, unknown][]) {
       if (Array.isArray(child)) {
-        // Here and not by a call of `copy`: depth of the stack is what limits nesting.
+        // Inlined instead of calling `copy`, because stack depth limits nesting.
         const items: unknown[] = [];
         for (const item of child) items.push(copy(item));
         result[key] = items;
@@ -38,7 +38,7 @@ export function copyTree<T>(tree: T, replace: Replace = () => undefined): T {
   };
   const replaced = (node: TreeNode): object | undefined =>
     replace(node, (child) => copy(child) as typeof child);
-  /** Long chains such as `1 + 2 + ...` nest to the left: they are copied without recursion. */
+  /** Long chains such as `1 + 2 + ...` nest to the left, so they are copied iteratively. */
   const copyChain = (chain: Infix): Infix => {
     const links = [chain];
     let first = chain.left;

@@ -18,18 +18,18 @@ import { SubexpressionNames } from './subexpressions.ts';
 import type { DefinitionPlace } from './subexpressions.ts';
 import type { DefinitionSymbol, FunctionDefinitionSymbol, OperatorDefinitionSymbol } from './symbols.ts';
 
-/** Where definitions go. */
+/** The context in which definitions are declared. */
 export interface DefinitionContext {
   readonly scope: Scope;
   readonly level: 'top' | 'let';
-  /** Stands before the name of every symbol: `I!` in instance I. */
+  /** The prefix of every symbol's name: `I!` in instance I. */
   readonly prefix: string;
   readonly instanceParams: number;
-  /** Symbols RECURSIVE has introduced and no definition has taken up yet. */
+  /** The symbols that RECURSIVE has declared and that are not yet defined. */
   readonly announced: Map<string, DefinitionSymbol>;
   /** Called for every definition, when its body is resolved. */
   readonly defined: (symbol: DefinitionSymbol) => void;
-  /** Called for every definition of a part of one that stands here. */
+  /** Called for every operator derived from a subexpression of a definition in this context. */
   readonly derived: DefinitionPlace['derived'];
   /** See OperatorDefinitionSymbol. */
   readonly isVariableOfInstance?: boolean;
@@ -38,7 +38,7 @@ export interface DefinitionContext {
 /** Binds the names of operator and function definitions, at top level and in LET. */
 export class DefinitionResolver {
   readonly expressions: ExpressionResolver;
-  /** Makes the definitions of an instance inside LET; modules are the elaborator's business. */
+  /** Instantiates a module inside a LET. The module elaborator supplies this. */
   instantiate: (unit: InstanceDefinition, context: DefinitionContext) => void = () => undefined;
   private readonly findings: Findings;
   private readonly subexpressions: SubexpressionNames;
@@ -81,7 +81,7 @@ export class DefinitionResolver {
     return symbol;
   }
 
-  /** RECURSIVE: the names are known from here on; `following` is where their definitions must be. */
+  /** Declares the names of a RECURSIVE. Their definitions must be in `following`. */
   announce(
     declaration: RecursiveDeclaration,
     following: readonly { readonly kind: string }[],
@@ -184,7 +184,7 @@ export class DefinitionResolver {
   }
 }
 
-/** Whether a unit is the definition of an operator or a function of that name. */
+/** True if a unit defines an operator or function of that name. */
 export function isDefinitionOf(
   unit: { readonly kind: string },
   name: string,

@@ -21,29 +21,29 @@ import type { Slot } from './scope.ts';
 import { languageOperators, unaryLanguageOperators } from './standard-modules.ts';
 import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';
 
-/** Resolves the definitions of a LET in a new scope and answers that scope. */
+/** Resolves the definitions of a LET in a new scope, and returns that scope. */
 export type ResolveLet = (expression: LetExpression, scope: Scope) => Scope;
 
-/** The operator that the name of a subexpression stands for. */
+/** The operator that a subexpression name denotes. */
 export interface Subexpression {
   readonly symbol: OperatorDefinitionSymbol;
-  /** How many of its parameters each step of the name gives values to, the first being the operator that the name begins with. */
+  /** The number of arguments that each step of the name takes, starting with the base operator. */
   readonly counts: readonly number[];
 }
 
-/** Finds what a path leads to from a definition named at `at`; undefined, and reported, if it leads nowhere. */
+/** Selects a subexpression of the definition named at `at`. Reports an invalid path and returns undefined. */
 export type SelectSubexpression = (
   base: DefinitionSymbol,
   at: Name,
   path: readonly Name[],
 ) => Subexpression | undefined;
 
-/** What a name with its steps stands for. */
+/** The result of looking up a name with its `!` steps. */
 interface Found {
   readonly slot: Slot;
-  /** How many arguments the instances it is in have been given. */
+  /** The number of arguments passed to the enclosing instances. */
   readonly stepParams: number;
-  /** For the name of a subexpression: the steps that are about it, and how many arguments each should have. */
+  /** For a subexpression name, its selector steps and the number of arguments that each needs. */
   readonly parts?: readonly {
     readonly name: Name;
     readonly args: readonly Argument[];
@@ -51,9 +51,9 @@ interface Found {
   }[];
 }
 
-/** Binds every name of expressions. */
+/** Binds the names in expressions. */
 export class ExpressionResolver {
-  /** The scope of each macro call under way, by the identity its arguments carry. */
+  /** The scope of each active macro call, keyed by the identity that its arguments carry. */
   readonly callScopes = new Map<object, Scope>();
   private readonly findings: Findings;
   private readonly resolveLet: ResolveLet;
@@ -182,7 +182,7 @@ export class ExpressionResolver {
     for (const step of steps) if (step.kind === 'indexStep') this.all(step.args, scope);
   }
 
-  /** An operator's argument; `arity` is what the parameter demands, 0 for a value. */
+  /** Resolves an argument. `arity` is the parameter's arity, or 0 for a value. */
   argument(argument: Argument, scope: Scope, arity: number): void {
     if (argument.kind === 'operatorSymbol') {
       this.operatorArgument(argument, argument.operator, argument.span, arity, scope);
@@ -231,7 +231,7 @@ export class ExpressionResolver {
     this.expression(argument, scope);
   }
 
-  /** Looks up a name and what its instance steps lead to; reports when there is no such thing. */
+  /** Looks up a name through its instance steps, and reports it if it is unknown. */
   find(application: Application, scope: Scope): Found | undefined {
     let members: ((name: Name) => Slot | undefined) | undefined;
     let stepParams = 0;
@@ -282,7 +282,7 @@ export class ExpressionResolver {
     return slot === undefined ? undefined : { slot, stepParams };
   }
 
-  /** The name of a part of `base`, which is named by the step at `index`. */
+  /** Resolves a subexpression of `base`, which the step at `index` names. */
   private subexpression(
     { steps, name, args }: Application,
     index: number,
@@ -334,7 +334,7 @@ export class ExpressionResolver {
     return scope;
   }
 
-  /** A new scope with the names of bounds, whose sets are resolved outside of it. */
+  /** Returns a new scope with the bound names. Their sets are resolved in the outer scope. */
   bounds(bounds: readonly Bound[], scope: Scope): Scope {
     for (const bound of bounds) this.expression(bound.set, scope);
     return this.bind(boundNames(bounds), scope);
@@ -418,7 +418,7 @@ export class ExpressionResolver {
     } else this.argumentsOf(application, scope, parameters);
   }
 
-  /** An operator wanted as an argument has none itself, else every step has its own. */
+  /** Checks each step's argument count. A subexpression passed as an operator has no arguments. */
   private partCounts({ span }: Application, parts: NonNullable<Found['parts']>, wantedArity: number): void {
     const total = parts.reduce((sum, { count }) => sum + count, 0);
     if (wantedArity > 0 && parts.every(({ args }) => args.length === 0)) {
@@ -466,7 +466,7 @@ export class ExpressionResolver {
     });
   }
 
-  /** An argument of something unknown: its names are bound, its arity cannot be judged. */
+  /** Resolves an argument of an unknown operator, without checking its arity. */
   private lenientArgument(argument: Expression, scope: Scope): void {
     if (argument.kind !== 'application' || argument.args.length > 0 || argument.steps.length > 0) {
       this.expression(argument, scope);
@@ -478,7 +478,7 @@ export class ExpressionResolver {
     }
   }
 
-  /** Long chains such as `1 + 2 + ...` nest to the left: their operands are visited without recursion. */
+  /** Long chains such as `1 + 2 + ...` nest to the left, so their operands are visited iteratively. */
   private infix(chain: Infix, scope: Scope): void {
     const links: Infix[] = [];
     let first: Expression = chain;
@@ -559,7 +559,7 @@ function giveOperator(arity: number): string {
   return `Give the name of an operator that takes ${countOf(arity)}, or LAMBDA ${params.join(', ')} : ... .`;
 }
 
-/** In an instance with parameters, the name of an operator has become a LAMBDA, wherever it stands. */
+/** In a parameterised instance, every bare operator name has become a LAMBDA. */
 function isPassedOn(expression: Expression | Lambda): expression is Lambda {
   return expression.kind === 'lambda';
 }
@@ -568,7 +568,7 @@ export function parameterSymbol(name: Name, arity: number): OperatorParameterSym
   return { kind: 'parameter', name: plainName(name.text), span: name.span, arity };
 }
 
-/** A name without the instances before it: `x` for `I!x`. */
+/** Strips instance prefixes: `x` for `I!x`. */
 function plainName(text: string): string {
   return text.replace(/^.*!(?=\w)/, '');
 }

@@ -1,7 +1,7 @@
 /**
- * Modules and operators that specs mention and nothing here evaluates: those of the proof system, of other tools, and of the less common
- * community modules. One row per operator, as in `standard-modules.ts`. A spec that mentions them resolves; whoever evaluates one of these
- * operators is told that there is no implementation. A file of the same name beside the spec takes the place of such a module.
+ * Modules and operators that resolve but have no implementation: those of the proof system, of other tools, and of
+ * rarer community modules. Evaluating one reports an error. A file of the same name beside the spec replaces such a
+ * module. When you implement an operator, move it to catalogue/index.ts.
  */
 import type { StandardModule } from './standard-modules.ts';
 
@@ -19,7 +19,7 @@ function operators(...texts: readonly string[]): Operators {
   );
 }
 
-/** Operators of modules that are implemented otherwise. */
+/** The unimplemented operators of modules that are in the catalogue. */
 export const furtherOperators: Readonly<Record<string, Operators>> = {
   Reals: operators('Infinity'),
   TLCExt: operators('AssertError/2 Trace PickSuccessor/1 TLCEvalDefinition/1 CounterExample ToTrace/1'),

@@ -1,3 +1,8 @@
+/**
+ * Binds every name to a symbol, loads modules and expands macros. symbols.ts describes the result. Add a standard
+ * operator to catalogue/index.ts, a module written in TLA+ to library.ts, and a name that pcal.trans defines to
+ * translation-table.ts.
+ */
 import { inSourceOrder } from '../diagnostics/index.ts';
 import type { PhaseResult } from '../diagnostics/index.ts';
 import type { Algorithm, Expression, Module, Name } from '../syntax/index.ts';
@@ -28,14 +33,15 @@ export type { FormulaLevel } from './levels.ts';
 export { levelOfTranslated, reservedNames, translatedName, translatedNames } from './translation-table.ts';
 
 /**
- * Binds every name of a specification, with all the modules it extends and instantiates, and expands the macros of its algorithm.
- * `findModule` answers the source of a user module by name, undefined if there is none; standard modules are never asked for.
+ * Binds every name in a spec and in the modules that it extends or instantiates, and expands its macros. `findModule`
+ * returns the source of a user module, or undefined if there is none. It is never called for a module that the runtime
+ * implements.
  */
 export function resolveSpec(
   root: Module,
   options: {
     readonly findModule: FindModule;
-    /** Standard modules whose operators are known without EXTENDS; definitions may take their names. */
+    /** Standard modules that are in scope without EXTENDS. Definitions may shadow their operators. */
     readonly implicitModules?: readonly string[];
   },
 ): PhaseResult<ResolvedSpec> {
@@ -77,7 +83,7 @@ export function resolveSpec(
   };
 }
 
-/** Binds the names of an expression that stands alone, with the operators of the named standard modules. */
+/** Binds the names of a standalone expression, with the given standard modules in scope. */
 export function resolveExpression(
   expression: Expression,
   extendsModules: readonly string[],

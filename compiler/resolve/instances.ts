@@ -17,7 +17,7 @@ import type {
 import type { Span } from '../source/index.ts';
 import { copyTree } from './copy.ts';
 
-/** The parameters of an instance `I(x, Op(_))`, under names no text can contain. */
+/** The parameters of an instance `I(x, Op(_))`, renamed so that they cannot clash with source names. */
 export function instanceParameters(
   params: readonly OperatorParameter[],
   prefix: string,
@@ -25,7 +25,7 @@ export function instanceParameters(
   return params.map((param) => ({ ...param, name: { ...param.name, text: `${prefix}${param.name.text}` } }));
 }
 
-/** A value expression, an operator or a LAMBDA, applied to arguments or standing for a value when there are none. */
+/** Applies an operator or LAMBDA to arguments. Without arguments, it is used as a value. */
 export function applyArgument(argument: Argument, args: readonly Expression[], span: Span): Expression {
   switch (argument.kind) {
     case 'operatorSymbol': {
@@ -52,9 +52,9 @@ export function applyArgument(argument: Argument, args: readonly Expression[], s
 }
 
 /**
- * Copies a unit of a module for an instance. If the instance has parameters, every definition gets them before its own, and every use
- * of such a definition inside the module passes them on; a function definition becomes an operator whose value is the function.
- * `arityOf` answers the arity, without the instance's parameters, of a name of the module that takes them, undefined for other names.
+ * Copies a module's unit for an instance. Every definition takes the instance's parameters before its own, and every
+ * use inside the module passes them on. A function definition then becomes an operator that returns the function.
+ * `arityOf` returns the original arity of a name that takes those parameters, and undefined for other names.
  */
 export function copyUnit(
   unit: Unit,
@@ -176,8 +176,8 @@ export function copyUnit(
 }
 
 /**
- * A definition whose body is copied when it is asked for: RECURSIVE declares it above instances that its body uses, and what takes the
- * parameters is known below them only.
+ * A definition whose body is copied lazily. RECURSIVE may declare it above instances that its body uses, before it is
+ * known which names take the instance's parameters.
  */
 function withBody(head: Omit<OperatorDefinition, 'body'>, make: () => Expression): OperatorDefinition {
   let made: Expression | undefined;

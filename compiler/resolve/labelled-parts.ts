@@ -2,7 +2,7 @@ import type { LabelledExpression, LetExpression, Name } from '../syntax/index.ts
 import { binderOf } from './binders.ts';
 import type { TreeNode } from './copy.ts';
 
-/** What stands around a label, from the outside to the inside. */
+/** A construct that encloses a label. Frames are listed outermost first. */
 export type Frame =
   | { readonly kind: 'names'; readonly names: readonly Name[] }
   | { readonly kind: 'let'; readonly node: LetExpression };
@@ -14,14 +14,14 @@ interface FrameChain {
 
 export interface LabelSearch {
   readonly found: { readonly labelled: LabelledExpression; readonly frames: readonly Frame[] } | undefined;
-  /** All labels there are. */
+  /** All labels that were found. */
   readonly labels: readonly string[];
   readonly isTwice: boolean;
 }
 
 /**
- * Looks for a labelled expression in a tree. What stands within another label is named through that one, and what stands in a definition of a
- * LET through that, so neither is looked into.
+ * Searches a tree for a labelled expression. It skips other labelled expressions and LET definitions, whose contents
+ * are named through them.
  */
 export function findLabel(tree: TreeNode, text: string): LabelSearch {
   const pending: { readonly value: unknown; readonly around: FrameChain | undefined }[] = [

@@ -1,6 +1,6 @@
 import type { Name, Statement } from '../syntax/index.ts';
 
-/** The labels of statements and of what is inside them, in the order of the text. */
+/** The labels of some statements, including nested ones, in source order. */
 export function labelsIn(statements: readonly Statement[]): readonly Name[] {
   return statements.flatMap((statement): readonly Name[] => {
     const own = statement.label === undefined ? [] : [statement.label.name];

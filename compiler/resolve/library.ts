@@ -1,6 +1,6 @@
 /**
- * Community modules whose operators are rare, as TLA+ of our own: they are read like modules beside the spec, and a file of that name
- * takes their place. What is common or has to be fast is implemented by the runtime (`standard-modules.ts`).
+ * Rarely used community modules, written in TLA+. They load like user modules, and a file of the same name replaces
+ * them. The runtime implements the operators that are common or must be fast (see catalogue/index.ts).
  */
 export const libraryModules: Readonly<Record<string, string>> = {
   RealTime: `---- MODULE RealTime ----
@@ -155,7 +155,7 @@ IsConnected(R, S) ==
   ]),
 };
 
-/** What directed and undirected graphs share, around an operator \`Joined(G, m, n)\`. */
+/** The definitions shared by directed and undirected graphs, in terms of an operator `Joined(G, m, n)`. */
 function graphs(name: string, own: readonly string[]): string {
   const joined = own.findIndex((line) => line.startsWith('LOCAL Joined')) + 1;
   const shared = [

@@ -19,20 +19,20 @@ import { binderOf } from './binders.ts';
 import { copyTree } from './copy.ts';
 import type { TreeNode } from './copy.ts';
 
-/** The body of a macro with the arguments of one call in it. */
+/** A macro's body with the arguments of one call substituted. */
 export interface MacroExpansion {
   readonly body: readonly Statement[];
-  /** Targets and ref arguments whose name comes from an argument, with the call in whose scope that name is to be looked up. */
+  /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
   readonly foreignNames: ReadonlyMap<object, object>;
-  /** Targets and ref arguments for which the argument does not do; that is reported. */
+  /** The targets and ref arguments whose macro argument was reported as invalid. */
   readonly broken: ReadonlySet<object>;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /**
- * Puts the arguments in the place of the parameters (pcal.trans does the same, without hygiene): an expression becomes a `macroArgument` that
- * is resolved in the scope of the call; an assignment to a parameter becomes one to the argument, whose path precedes the macro's own.
- * Labels are dropped: a rule forbids them in macros. `call` identifies this expansion.
+ * Substitutes arguments for parameters, like pcal.trans but hygienically. An expression becomes a `macroArgument`,
+ * which is resolved in the caller's scope. An assignment to a parameter assigns the argument, whose path precedes the
+ * macro's own. Labels are dropped, since a rule forbids them in macros. `call` identifies this expansion.
  */
 export function expandMacro(
   macro: MacroDefinition,
@@ -149,8 +149,8 @@ export function expandMacro(
 }
 
 /**
- * Unknown macros, wrong numbers of arguments and recursion in the macros' own bodies, whether or not anything calls them. With `inOrder`, macros
- * that are used before they are defined, too.
+ * Reports unknown macros, wrong argument counts and recursion in all macro bodies, even unused ones. With `inOrder`, it
+ * also reports use before definition.
  */
 export function checkMacroDefinitions(
   macros: readonly MacroDefinition[],
@@ -182,7 +182,7 @@ export function checkMacroDefinitions(
   );
 }
 
-/** A call of a macro that is defined below the one that calls it: pcal.trans knows those above only. */
+/** Reports a call to a macro defined further down, which pcal.trans rejects. */
 function usedEarly(
   { macro: { text, span } }: MacroCallStatement,
   { name }: MacroDefinition,
@@ -197,7 +197,7 @@ function usedEarly(
   ];
 }
 
-/** What is wrong with a call by itself: no such macro (MP401), or another number of arguments (MP402). */
+/** Reports an unknown macro (MP401) or a wrong number of arguments (MP402). */
 export function checkMacroCall(
   call: MacroCallStatement,
   macros: ReadonlyMap<string, MacroDefinition>,
@@ -223,7 +223,7 @@ export function checkMacroCall(
   return undefined;
 }
 
-/** `F(_, _)`, as RECURSIVE announces it. */
+/** `F(_, _)`, as RECURSIVE declares it. */
 export function announcementOf(name: string, arity: number): string {
   return arity === 0 ? name : `${name}(${Array.from({ length: arity }, () => '_').join(', ')})`;
 }
@@ -232,7 +232,7 @@ export function countOf(number: number): string {
   return number === 0 ? 'no argument' : number === 1 ? '1 argument' : `${number} arguments`;
 }
 
-/** The macros whose expansion would never end: those that call themselves, and those that call such ones. */
+/** The macros whose expansion would never end: recursive ones, and their callers. */
 export function endlessMacros(macros: ReadonlyMap<string, MacroDefinition>): ReadonlySet<string> {
   const endless = new Set<string>();
   const finished = new Set<string>();

@@ -23,10 +23,10 @@ export function modulesNeededBy(algorithm: Algorithm): readonly NeededModule[] {
   ];
 }
 
-/** An operator that the translation takes from each of them. */
+/** One operator that the translation uses from each module. */
 const operators: Readonly<Record<string, string>> = { TLC: 'Assert', Sequences: 'Head' };
 
-/** Warns of modules that TLC misses in the translation of plain PlusCal: we do without. */
+/** Warns about modules that TLC needs for a plain PlusCal translation, although mpcal-ts does not. */
 export function missingModules(algorithm: Algorithm, scope: Scope): readonly Diagnostic[] {
   if (algorithm.dialect === 'mpcal' || scope.isIncomplete()) return [];
   return modulesNeededBy(algorithm)

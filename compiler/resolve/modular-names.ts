@@ -17,10 +17,12 @@ interface Local extends Declared {
 }
 
 /**
- * What the locals of a Modular PlusCal algorithm are called in the module, where they are variables beside each other: in formulas, in traces and, with
- * what it has to add, in the PlusCal form. What is defined for the whole module keeps its name: `isDefined`. Of several locals the one of the first process in the text does, as
- * PGo has it; the others are called `x_`, then `x_` with as many letters of the archetype as it takes. Parameters of procedures come before their
- * variables, and those before the variables of processes, as in pcal.trans. Locals of archetypes that have no instance are no variables.
+ * Chooses distinct module-level names for MPCal locals. Formulas, traces and the PlusCal form use them.
+ *
+ * A name for which `isDefined` holds is never taken. Among clashing locals, the first process's keeps its name, as in
+ * PGo. The others become `x_`, then `x_` plus as many letters of the archetype's name as needed. As in pcal.trans,
+ * procedure parameters win over procedure variables, and those over process variables. Archetypes without instances
+ * contribute no variables.
  */
 export function modularNames(
   algorithm: Algorithm,
@@ -42,12 +44,12 @@ export function modularNames(
   return new Map([...names].map(([{ declaration }, name]) => [declaration, name]));
 }
 
-/** The name of a variable among those of the module. */
+/** A variable's module-level name. */
 export function shownName({ name, shown }: VariableSymbol | ArchetypeParameterSymbol): string {
   return shown ?? name;
 }
 
-/** The locals of processes and of archetypes with an instance, in the order in which they come to run in the text. */
+/** The locals of processes and instantiated archetypes, in the source order of the processes. */
 function processLocals({ archetypes, processes, instances }: Algorithm): readonly Local[] {
   const named = byName(archetypes);
   const given = parametersGivenValues(named, instances);
@@ -69,7 +71,7 @@ function processLocals({ archetypes, processes, instances }: Algorithm): readonl
     .filter(({ declaration }) => !seen.has(declaration) && seen.add(declaration));
 }
 
-/** The parameters of archetypes that some instance gives a value. */
+/** The archetype parameters to which some instance passes a value. */
 function parametersGivenValues(
   archetypes: ReadonlyMap<string, ArchetypeDefinition>,
   instances: Algorithm['instances'],
@@ -81,7 +83,7 @@ function parametersGivenValues(
   return given;
 }
 
-/** Besides its variables, an archetype has the parameters that some instance gives a value. */
+/** An archetype's variables, and the parameters to which some instance passes a value. */
 function archetypeLocals(
   { name, params, variables }: ArchetypeDefinition,
   given: ReadonlySet<Parameter>,
@@ -94,8 +96,8 @@ function localsOf(owner: string, declarations: readonly Declaration[]): readonly
 }
 
 /**
- * Procedures behind the instances are PlusCal's: only processes that are written out call them, so they see what those share. So are those of an algorithm
- * without archetypes.
+ * True for a procedure declared after the instances, or in an algorithm without archetypes. Only plain processes call
+ * it, so it sees the variables that they share.
  */
 export function isPlusCalProcedure({ span }: ProcedureDefinition, algorithm: Algorithm): boolean {
   const [first] = algorithm.instances;
@@ -103,7 +105,7 @@ export function isPlusCalProcedure({ span }: ProcedureDefinition, algorithm: Alg
   return span.start > first.span.start;
 }
 
-/** The names of the variables that instances give for a parameter by reference. */
+/** The names of the variables that instances pass to a `ref` parameter. */
 export function givenFor(param: Parameter, { archetypes, instances }: Algorithm): readonly string[] {
   const archetype = archetypes.find(({ params }) => params.includes(param));
   const position = archetype?.params.indexOf(param) ?? -1;

@@ -7,13 +7,13 @@ import type { Scope } from './scope.ts';
 import { libraryModules } from './library.ts';
 import { standardModuleNames, yieldsToFile } from './standard-modules.ts';
 
-/** Answers the text of a user module by name, undefined if there is none. */
+/** Returns the source of a user module, or undefined if there is none. */
 export type FindModule = (name: string) => Source | undefined;
 
-/** Modules are read while the one that needs them waits, which takes stack. */
+/** Modules load recursively, so the length of a dependency chain is limited. */
 const longestChain = 200;
 
-/** Parses user modules, each once, and knows which ones are under elaboration, so that no module comes to depend on itself. */
+/** Parses each user module once, and detects circular dependencies. */
 export class ModuleLoader {
   private readonly findings: Findings;
   private readonly findModule: FindModule;
@@ -28,14 +28,14 @@ export class ModuleLoader {
     this.findModule = findModule;
   }
 
-  /** Runs `elaborate` with the module marked as under way. */
+  /** Runs `elaborate` with the module marked as in progress. */
   during(module: Module, elaborate: () => void): void {
     this.underWay.push(module);
     elaborate();
     this.underWay.pop();
   }
 
-  /** The module of that name. If there is none, that is reported and the scope that wants it is marked incomplete. */
+  /** Loads a module. If it is missing, reports that and marks the scope as incomplete. */
   load(name: Name, scope: Scope): Module | undefined {
     if (this.isCircular(({ name: { text } }) => text === name.text, name, scope)) return undefined;
     if (this.underWay.length >= longestChain) {
@@ -58,14 +58,14 @@ export class ModuleLoader {
     }
     const module = this.parsed.get(name.text);
     if (module === undefined) this.notFound(name, scope);
-    // A file may be found by a name that its module does not have.
+    // The file's name may differ from its module's name.
     else if (this.isCircular((other) => isSame(other, module), name, scope)) return undefined;
-    // What its unread parts would have defined is not to be missed.
+    // Do not report names that its unparsed parts might have defined.
     if (this.incomplete.has(name.text)) scope.incomplete = true;
     return module;
   }
 
-  /** Whether a module that stands inside another is under way already. That is reported, and the scope marked incomplete. */
+  /** True if a nested module is already in progress. It then reports the cycle and marks the scope as incomplete. */
   isInItself(nested: Module, name: Name, scope: Scope): boolean {
     return this.isCircular((module) => module === nested, name, scope);
   }
@@ -84,8 +84,8 @@ export class ModuleLoader {
   }
 
   /**
-   * A module with an algorithm as it is instantiated: with the translation that stands in its file, since the algorithm itself has no
-   * definitions. Undefined if there is no translation.
+   * Parses a module again with the TLA+ translation in its file, since an algorithm has no definitions to instantiate.
+   * Returns undefined if there is no translation.
    */
   translated(module: Module): Module | undefined {
     if (module.translation === undefined || spanText(module.translation).trim() === '') return undefined;
@@ -105,7 +105,7 @@ export class ModuleLoader {
     );
   }
 
-  /** Whether a standard module has given way to a file of its name. */
+  /** True if a file replaces the standard module of this name. */
   isReplaced(name: string): boolean {
     return (
       yieldsToFile(name) &&
@@ -114,7 +114,7 @@ export class ModuleLoader {
     );
   }
 
-  /** A module has a file, or stands behind the main module in its file, or is one of ours. */
+  /** Looks for a module in its own file, then after the main module in that file, then in the library. */
   private parse(name: string): ParsedModule | undefined {
     const file = this.findModule(name);
     if (file !== undefined) return parseModule(file);
@@ -139,7 +139,7 @@ export class ModuleLoader {
   }
 }
 
-/** Whether two trees are of the same text; a module is read again for its translation. */
+/** Compares modules by position, because a module is parsed again for its translation. */
 function isSame({ span: one }: Module, { span: other }: Module): boolean {
   return one.source === other.source && one.start === other.start;
 }

@@ -47,34 +47,33 @@ import { Scope } from './scope.ts';
 import type { InstanceEntry, Slot } from './scope.ts';
 import type { ConstantSymbol, DefinitionSymbol, TranslationSymbol, VariableSymbol } from './symbols.ts';
 
-/** Resolves an algorithm where it stands in the module; answers the scope of the units after it. */
+/** Resolves an algorithm at its position in the module. Returns the scope for the units after it. */
 export type ResolveAlgorithm = (algorithm: Algorithm, scope: Scope, define: ResolveDefine) => Scope;
 
 /** Resolves the definitions of a `define` section into a scope. */
 export type ResolveDefine = (definitions: readonly Definition[], scope: Scope) => void;
 
-/** What a module offers to those who extend or instantiate it. */
+/** The names that a module provides when it is extended or instantiated. */
 type Exports = Map<string, Slot>;
 
-/** A module that stands inside of another. */
+/** A module declared inside another. */
 interface NestedModule {
   readonly module: Module;
   readonly home: Elaboration;
-  /** What is defined above it. */
+  /** The definitions above it. */
   readonly scope: Scope;
 }
 
-/** By name. */
 type NestedModules = Map<string, NestedModule>;
 
-/** What a module offers to those who extend it, and the names it declares that the instance it is part of gives a meaning to. */
+/** Everything that EXTENDS imports: exports, nested modules, and the names that the enclosing instance substitutes. */
 interface Extended {
   readonly exports: Exports;
   readonly substituted: Exports;
   readonly nested: NestedModules;
 }
 
-/** An instance, with what its module extends. */
+/** An instance, with its own copies of the extended modules. */
 interface ModuleInstance extends Instance {
   readonly outer: Elaboration;
   readonly extended: Map<string, Extended>;
@@ -85,7 +84,10 @@ interface Elaboration {
   readonly module: Module;
   readonly scope: Scope;
   readonly exports: Exports;
-  /** Constants and variables with the meaning the instance gives them: known to modules that extend this one, but no part of the instance. */
+  /**
+   * The constants and variables that the instance substitutes. Extending modules see them, but they are not members of
+   * the instance.
+   */
   readonly substituted: Exports;
   readonly nested: NestedModules;
   readonly parent: Elaboration | undefined;
@@ -93,12 +95,12 @@ interface Elaboration {
   readonly context: DefinitionContext;
 }
 
-/** Turns modules into scopes: EXTENDS, INSTANCE, and the units in their order. Collects what the spec as a whole consists of. */
+/** Turns modules into scopes, and collects the constants, variables, operators and assumptions of the whole spec. */
 export class ModuleElaborator {
   readonly constants: ConstantSymbol[] = [];
   readonly variables: VariableSymbol[] = [];
   private readonly operators: DefinitionSymbol[] = [];
-  /** Operators that stand for assumptions and theorems. */
+  /** The operators that represent assumptions and theorems. */
   private readonly statements = new Set<DefinitionSymbol>();
   private readonly theorems: Theorems;
   readonly assumptions: Expression[] = [];
@@ -129,7 +131,7 @@ export class ModuleElaborator {
     this.substituter = new Substituter(findings, definitions);
   }
 
-  /** `implicit` are standard modules whose operators are known without EXTENDS. */
+  /** `implicit` lists standard modules that are in scope without EXTENDS. */
   root(module: Module, implicit: readonly string[]): void {
     const base = outermostScope();
     for (const name of implicit) {
@@ -140,13 +142,13 @@ export class ModuleElaborator {
     this.theorems.reportUsed();
   }
 
-  /** All definitions at top level, in order; the names of assumptions and theorems only if something uses them. */
+  /** All top-level definitions, in order. Named assumptions and theorems are included only if they are used. */
   definedOperators(): readonly DefinitionSymbol[] {
     const used = new Set<unknown>(this.findings.references.values());
     return this.operators.filter((symbol) => !this.statements.has(symbol) || used.has(symbol));
   }
 
-  /** A scope with the operators of standard modules, as if a module extended them; `at` is where problems are reported. */
+  /** The scope of a module that extends these standard modules. */
   standardScope(names: readonly Name[]): Scope {
     const scope = outermostScope();
     for (const name of names) {
@@ -200,7 +202,10 @@ export class ModuleElaborator {
     return elaboration;
   }
 
-  /** Copies a unit when it comes to it, since an unnamed instance above says what names take the parameters of this one; once. */
+  /**
+   * Returns a function that copies each unit once, on demand. Copying must wait, because an earlier unnamed INSTANCE
+   * adds names that take this instance's parameters.
+   */
   private copier(module: Module, instance: Instance, scope: Scope): (unit: Unit) => Unit {
     const own = new Map<string, number>();
     for (const each of module.units) {
@@ -224,7 +229,7 @@ export class ModuleElaborator {
     };
   }
 
-  /** `following` answers which of the units behind are what a RECURSIVE declares. */
+  /** `following` returns the later units that define the names of a RECURSIVE. */
   private unit(
     unit: Unit,
     following: (declaration: RecursiveDeclaration) => readonly Unit[],
@@ -271,7 +276,7 @@ export class ModuleElaborator {
     }
   }
 
-  /** An assumption or a theorem: its name, if it has one, is an operator that stands for it. `own` copies it for the instance it belongs to. */
+  /** Resolves an assumption or theorem, defining its name as an operator. `own` copies it for the current instance. */
   private statement(unit: Statement, own: (unit: Unit) => Unit, to: Elaboration): void {
     const definition = definitionOf(unit);
     if (definition === undefined) {
@@ -396,7 +401,7 @@ export class ModuleElaborator {
     this.export(unit.name.text, unit.local, to);
   }
 
-  /** An instance inside LET: its definitions belong to the LET, since what they are given may be local there. */
+  /** The definitions of an instance inside a LET belong to that LET, since its substitutions may use local names. */
   private instanceInLet(unit: InstanceDefinition, context: DefinitionContext): void {
     const { current } = this;
     if (current === undefined) {
@@ -414,7 +419,10 @@ export class ModuleElaborator {
     this.merge(members, unit.module, to.scope, unit.local ? new Map<string, Slot>() : to.exports);
   }
 
-  /** The definitions of a module for one instance: standard operators as they are, others as copies. Undefined if there is no such module. */
+  /**
+   * Returns a module's definitions for one instance, copying all but standard operators. Returns undefined if the
+   * module is missing.
+   */
   private instantiate(
     name: Name,
     substitutions: readonly Substitution[],
@@ -451,7 +459,7 @@ export class ModuleElaborator {
     return result;
   }
 
-  /** An instance of a module with an algorithm is one of what the algorithm has been translated to. */
+  /** Instantiating a module with an algorithm instantiates its TLA+ translation. */
   private withoutAlgorithm(module: Module, at: Name): Module | undefined {
     if (!module.units.some(({ kind }) => kind === 'algorithmUnit')) return module;
     const translated = this.loader.translated(module);
@@ -479,7 +487,7 @@ export class ModuleElaborator {
     );
   }
 
-  /** Puts a standard module's operators, and those of the modules it extends, into a scope; answers false if there is no such module. */
+  /** Imports a standard module, and those it extends, into a scope. Returns false if there is no such module. */
   private importStandard(name: Name, scope: Scope, exports: Exports): boolean {
     const slots = this.standard.slotsOf(name.text);
     if (slots === undefined) return false;
@@ -505,7 +513,7 @@ export class ModuleElaborator {
   }
 }
 
-/** What every module knows: `defaultInitValue`, which pcal.trans declares for variables without a value. */
+/** The root scope of every module. It has `defaultInitValue`, which pcal.trans declares for uninitialised variables. */
 function outermostScope(): Scope {
   const scope = new Scope(undefined);
   scope.define('defaultInitValue', defaultInitValue, { shadowable: true });

@@ -5,12 +5,12 @@ import type { Findings } from './naming.ts';
 import type { Scope } from './scope.ts';
 import type { OperatorDefinitionSymbol } from './symbols.ts';
 
-/** A unit that states something: an assumption, or a theorem with a name. */
+/** An assumption or a named theorem. */
 export type Statement = Extract<Unit, { readonly kind: 'assume' | 'skipped' }>;
 
 /**
- * An assumption or a theorem as the definition of its name, which may stand for it in expressions. An assumption without a name gets one that
- * no text can contain. Undefined for what defines nothing.
+ * Converts an assumption or theorem to a definition, so that expressions can use its name. An unnamed assumption gets
+ * an internal name. Returns undefined for units that define nothing.
  */
 export function definitionOf(unit: Unit): OperatorDefinition | undefined {
   if (unit.kind === 'assume') {
@@ -40,7 +40,10 @@ interface UsableTheorem {
   readonly usedParts: readonly unknown[];
 }
 
-/** Theorems with names. Their problems matter, and are reported, only where a formula uses them: provers know more than we do. */
+/**
+ * Resolves named theorems. Their errors are reported only if a formula uses them, because provers accept more than this
+ * compiler does.
+ */
 export class Theorems {
   private readonly findings: Findings;
   private readonly definitions: DefinitionResolver;
@@ -51,7 +54,7 @@ export class Theorems {
     this.definitions = definitions;
   }
 
-  /** Undefined if the name has a meaning already, which it keeps. */
+  /** Returns undefined if the name is already defined. The earlier definition stays. */
   define(definition: OperatorDefinition, context: DefinitionContext): OperatorDefinitionSymbol | undefined {
     const { text } = definition.name;
     if (isTaken(text, context.scope)) return undefined;
@@ -70,7 +73,7 @@ export class Theorems {
     return symbol;
   }
 
-  /** Says so where the name of a theorem is used that is more than a formula. */
+  /** Declares a theorem that is not a plain formula, so that using its name reports why it cannot be used. */
   withoutFormula({ theorem }: Extract<Statement, { readonly kind: 'skipped' }>, scope: Scope): void {
     if (theorem === undefined || isTaken(theorem.name.text, scope)) return;
     const { text, span } = theorem.name;

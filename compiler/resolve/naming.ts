@@ -12,7 +12,7 @@ import type {
   Symbol,
 } from './symbols.ts';
 
-/** Collects what resolution finds: bindings and problems. */
+/** Collects the resolver's bindings and diagnostics. */
 export class Findings {
   readonly references = new Map<object, Symbol>();
   readonly declarations = new Map<Name, Symbol>();
@@ -40,7 +40,7 @@ export class Findings {
     return result;
   }
 
-  /** Adds a related place to the problems reported since there were `before` of them, as far as they lie in `region`. */
+  /** Adds a related span to the diagnostics from index `before` on that lie in `region`. */
   relate(before: number, region: Span, place: RelatedSpan): void {
     for (let index = before; index < this.diagnostics.length; index++) {
       const diagnostic = this.diagnostics[index];
@@ -51,14 +51,13 @@ export class Findings {
   }
 }
 
-/** Whether an entry is a symbol proper. */
 export function isSymbol(entry: Entry): entry is Symbol {
   return entry.kind !== 'instance' && entry.kind !== 'hidden' && entry.kind !== 'special';
 }
 
 /**
- * Looks a name up for use and reports why it cannot be used: unknown (MP201) or not visible here (MP209). Answers undefined then, and
- * also, silently, for a name that may come from a module that was not found.
+ * Looks up a name. Reports it and returns undefined if it is unknown (MP201) or hidden (MP209). A name that may come
+ * from a missing module is not reported.
  */
 export function findForUse(text: string, span: Span, scope: Scope, findings: Findings): Slot | undefined {
   const slot = scope.find(text);
@@ -96,8 +95,8 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
 }
 
 /**
- * Declares a name. A name that an enclosing scope already gives a meaning is reported as SANY does (MP203), unless that meaning may be
- * hidden or the new name is fresh; a name that the same scope already has is always reported.
+ * Declares a name. As in SANY, shadowing is an error (MP203), unless the outer name is shadowable or the new one is
+ * fresh. A duplicate in the same scope is always an error.
  */
 export function declare(
   name: Name,
@@ -113,7 +112,7 @@ export function declare(
   if (isSymbol(symbol)) findings.declarations.set(name, symbol);
 }
 
-/** A name that the translation of plain PlusCal defines for a process, a label or a procedure. */
+/** Warns if the translation of plain PlusCal defines this name for a process, label or procedure. */
 function warnOfTranslation(name: Name, scope: Scope, findings: Findings): void {
   const translates = scope.find(name.text)?.translates;
   if (translates === undefined) return;
@@ -136,7 +135,7 @@ function clashOf(text: string, scope: Scope, hides: boolean): Entry | undefined 
   return outer.entry;
 }
 
-/** MP203 with both places. */
+/** Builds an MP203 diagnostic that points to both definitions. */
 export function definedTwice(name: Name, earlier: Entry): Diagnostic {
   const module = earlier.kind === 'standard' ? earlier.module : undefined;
   const where =
@@ -151,7 +150,7 @@ export function definedTwice(name: Name, earlier: Entry): Diagnostic {
   });
 }
 
-/** How many arguments an occurrence of a symbol takes. */
+/** The number of arguments that a symbol takes. */
 export function arityOf(symbol: Symbol): number {
   switch (symbol.kind) {
     case 'constant':
@@ -177,7 +176,7 @@ export function parameterAritiesOf(symbol: Symbol): readonly number[] {
   return Array.from({ length: arityOf(symbol) }, () => 0);
 }
 
-/** What the user would call the symbol. */
+/** Describes a symbol in the user's terms. */
 export function describe(symbol: Symbol): string {
   switch (symbol.kind) {
     case 'constant':

@@ -3,8 +3,8 @@ import type { Algorithm, Expression, Statement } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
 
 /**
- * Whether no process can come to its end, as far as pcal.trans sees: each body ends with `while (TRUE)`, and there is no `goto Done`. Then the
- * translation defines neither `Termination` nor `Terminating`.
+ * True if pcal.trans considers the algorithm endless: every body ends with `while (TRUE)`, and there is no `goto Done`.
+ * It then defines neither `Termination` nor `Terminating`.
  */
 export function neverEnds(algorithm: Algorithm): boolean {
   const { procedures } = algorithm;
@@ -18,8 +18,8 @@ export function neverEnds(algorithm: Algorithm): boolean {
 }
 
 /**
- * Whether the translation defines an action for each label. Where every process is one loop without end and without labels inside, it has no
- * use for `pc` and labels.
+ * True if the translation defines an action for each label. It omits labels and `pc` when every process is one endless
+ * loop with a single label.
  */
 export function hasActions(algorithm: Algorithm): boolean {
   const isOneStep = bodiesOf(algorithm).every((body) => labelsIn(body).length === 1);

@@ -4,7 +4,7 @@ import type { AssignmentTarget, Except, Expression } from '../syntax/index.ts';
 import { copyTree } from './copy.ts';
 import type { TreeNode } from './copy.ts';
 
-/** The first `@` of an assigned value that stands for what the target was, not for what an EXCEPT changes. */
+/** The first `@` in an assigned value that means the target's old value, rather than belonging to an EXCEPT. */
 export function oldValueIn(value: Expression): Span | undefined {
   if (!spanText(value.span).includes('@')) return undefined;
   let found: Span | undefined;
@@ -15,7 +15,7 @@ export function oldValueIn(value: Expression): Span | undefined {
   return found;
 }
 
-/** An assigned value with something else for each such `@`. */
+/** Replaces every `@` that means the target's old value. */
 export function withOldValue(value: Expression, old: (span: Span) => Expression): Expression {
   return copyTree(value, (node: TreeNode, copy) => {
     if (node.kind === 'atSign') return old((node as Expression).span);

@@ -19,10 +19,10 @@ interface OtherArm {
   readonly value: Expression;
 }
 
-/** What a selector leads to. */
+/** The node that a selector picks. */
 export type Part = Argument | CaseArm | OtherArm;
 
-/** A part without what stands around it for reading only: parentheses, a label. */
+/** Strips parentheses and labels from a part. */
 export function whole(part: Part): Part {
   let inner = part;
   while (inner.kind === 'parenthesized' || inner.kind === 'labelled')
@@ -30,7 +30,7 @@ export function whole(part: Part): Part {
   return inner;
 }
 
-/** The body that `!(a, b)` selects, with the names it gives values to. */
+/** The body that `!(a, b)` selects, and the names that it binds. */
 export function boundPart(
   part: Part,
 ): { readonly names: readonly Name[]; readonly body: Expression } | undefined {
@@ -54,14 +54,14 @@ export function partCount(part: Part): number {
   return partsOf(part).length;
 }
 
-/** The part that `!position` selects, counting from 1; undefined for the condition OTHER does not have. */
+/** The part that `!position` selects, counting from 1. Undefined for the missing condition of OTHER. */
 export function positionedPart(part: Part, position: number): Part | undefined {
   return partsOf(part)[position - 1]?.();
 }
 
 /**
- * The parts that numbers select (TLA+2, section 6.2), each when it is asked for: operands, arguments, items, elements, the sets of bounds, the
- * value of every field, the new values of an EXCEPT.
+ * The numbered parts of a node (TLA+2, section 6.2), built lazily: operands, arguments, items, elements, the sets of
+ * bounds, field values, and the new values of an EXCEPT.
  */
 function partsOf(part: Part): readonly (() => Part | undefined)[] {
   const all = (...parts: readonly (Part | undefined)[]): readonly (() => Part | undefined)[] =>
@@ -127,7 +127,7 @@ function grouped(args: readonly Expression[], span: Span): Expression | undefine
   return args.length === 1 ? args[0] : { kind: 'tuple', elements: args, span };
 }
 
-/** The new value an EXCEPT gives, in which `@` is the value that it replaces. */
+/** The new value of an EXCEPT clause, with `@` replaced by the old value. */
 function newValue(except: Except, index: number): Expression | undefined {
   const update = except.updates[index];
   if (update === undefined) return undefined;
@@ -142,7 +142,7 @@ function newValue(except: Except, index: number): Expression | undefined {
   return copyTree(update.value, (node, copy) => {
     if (node.kind === 'atSign') return copyTree(old);
     if (node.kind !== 'except') return undefined;
-    // `@` in the new values of an inner EXCEPT is about that one.
+    // An `@` in the new values of an inner EXCEPT belongs to that EXCEPT.
     const inner = node as Except;
     return {
       ...inner,
@@ -156,7 +156,7 @@ function newValue(except: Except, index: number): Expression | undefined {
   });
 }
 
-/** A part that is an operator, given as an argument, as parameters and a body; undefined for a value. */
+/** The parameters and body of an operator argument. Undefined for a value. */
 export function operatorPart(
   part: Part,
   arityOf: (application: Application) => number,
@@ -176,7 +176,7 @@ export function operatorPart(
   return { names, body: applyArgument(operator, names.map(bareName), span) };
 }
 
-/** What a part is called in messages. */
+/** Describes a part in a message. */
 export function partsText(part: Part): string {
   return names[part.kind] ?? 'this part';
 }

@@ -27,31 +27,28 @@ export type Entry = Symbol | InstanceEntry | HiddenEntry | SpecialEntry;
 
 export interface Slot {
   readonly entry: Entry;
-  /** Whether an inner binding may use the name again; otherwise that is reported as SANY does. */
+  /** True if an inner binding may reuse the name. Otherwise that is an error, as in SANY. */
   readonly shadowable: boolean;
-  /**
-   * How many leading arguments every use needs on behalf of the parameterised instance that the definition was copied for
-   * (0 outside of such instances).
-   */
+  /** The number of leading arguments that belong to the enclosing parameterised instance, or 0 outside one. */
   readonly instanceParams: number;
-  /** The process, label or procedure that plain PlusCal has an operator of this name for: SANY refuses an inner binding of it. */
+  /** The process, label or procedure for which plain PlusCal defines this name. SANY rejects an inner binding of it. */
   readonly translates?: Span | undefined;
 }
 
-/** What names mean at a place of the text: a chain of tables, innermost first. */
+/** The names visible at a point in the source: a chain of tables, innermost first. */
 export class Scope {
   readonly parent: Scope | undefined;
-  /** Names bound here are fresh by construction (a macro's own), so that they may hide anything. */
+  /** True for a macro's own scope, whose names are fresh and may shadow anything. */
   readonly fresh: boolean;
-  /** A module could not be found: names may be missing through no fault of their own, so that unknown ones stay unreported. */
+  /** True if a module was not found. Unknown names may come from it, so they are not reported. */
   incomplete = false;
   private readonly slots: Map<string, Slot>;
-  /** When each name was defined first: how many others had been. */
+  /** The index of each name in definition order. */
   private readonly places: Map<string, number>;
-  /** Of a snapshot: names defined later are not seen. */
+  /** A snapshot sees only the names with a lower index. */
   private readonly end: number;
 
-  /** `seen`: the scope that this one is a snapshot of. */
+  /** `seen` is the scope that this one is a snapshot of. */
   constructor(parent: Scope | undefined, options: { readonly fresh?: boolean; readonly seen?: Scope } = {}) {
     const { seen } = options;
     this.parent = parent;
@@ -88,7 +85,7 @@ export class Scope {
     return undefined;
   }
 
-  /** A scope in which names mean what they do here now, whatever is defined later. Nothing is defined in it. */
+  /** A read-only view of this scope that ignores later definitions. */
   snapshot(): Scope {
     return new Scope(this.parent, { fresh: this.fresh, seen: this });
   }

@@ -19,7 +19,7 @@ export const standardModules: Readonly<Record<string, StandardModule>> = Object.
   ]),
 );
 
-/** All modules that can be extended without a file: those of the table above, and those of which only the names are known. */
+/** The implemented modules, together with the operators and modules that only resolve. */
 const knownModules: ReadonlyMap<string, StandardModule> = new Map([
   ...Object.entries(furtherModules),
   ...Object.entries(standardModules).map(([name, module]) => {
@@ -28,12 +28,12 @@ const knownModules: ReadonlyMap<string, StandardModule> = new Map([
   }),
 ]);
 
-/** The module of that name that needs no file, if there is one. */
+/** Looks up a module that needs no file. */
 export function standardModule(name: string): StandardModule | undefined {
   return knownModules.get(name);
 }
 
-/** Whether a file of that name beside the spec takes the place of a standard module. */
+/** True if a file beside the spec may replace the standard module of this name. */
 export function yieldsToFile(name: string): boolean {
   return !Object.hasOwn(standardModules, name);
 }
@@ -44,8 +44,8 @@ export function standardModuleNames(): readonly string[] {
 }
 
 /**
- * The modules that come with TLA+. What they define keeps its meaning everywhere; the names of other modules, of which there are many
- * versions, may be defined anew by whoever extends them.
+ * The modules that ship with TLA+, whose operators cannot be redefined. Community modules exist in many versions, so a
+ * spec may redefine their names.
  */
 const coreModules: ReadonlySet<string> = new Set([
   ...['Naturals', 'Integers', 'Reals', 'Sequences', 'FiniteSets', 'Bags', 'TLC'],
@@ -55,19 +55,19 @@ export function isCoreModule(name: string): boolean {
   return coreModules.has(name);
 }
 
-/** Names of the standard modules that define an operator themselves, in the order of the table. */
+/** The standard modules that directly define an operator, in catalogue order. */
 export function modulesThatDefine(operator: string): readonly string[] {
   return Object.entries(standardModules)
     .filter(([, module]) => Object.hasOwn(module.operators, operator))
     .map(([name]) => name);
 }
 
-/** Those operators of the language itself that stand before or after one operand. */
+/** The built-in prefix and postfix operators. */
 export const unaryLanguageOperators: ReadonlySet<string> = new Set([
   ...['~', 'SUBSET', 'UNION', 'DOMAIN', "'", 'UNCHANGED', 'ENABLED', '[]', '<>'],
 ]);
 
-/** Operators of the language itself: they need no module and have no symbol. */
+/** The built-in operators, which need no module and have no symbol. */
 export const languageOperators: ReadonlySet<string> = new Set([
   ...unaryLanguageOperators,
   '/\\',

@@ -6,7 +6,7 @@ import type { StandardOperatorSymbol } from './symbols.ts';
 export class StandardSymbols {
   private readonly symbols = new Map<string, StandardOperatorSymbol>();
 
-  /** What a standard module and those it extends define, by name; undefined if there is no such standard module. */
+  /** The names that a standard module defines or inherits. Undefined if there is no such module. */
   slotsOf(moduleName: string): Map<string, Slot> | undefined {
     if (standardModule(moduleName) === undefined) return undefined;
     const slots = new Map<string, Slot>();

@@ -24,9 +24,9 @@ export class StatementResolver {
   private readonly findings: Findings;
   private readonly macros: ReadonlyMap<string, MacroDefinition>;
   private readonly endless: ReadonlySet<string>;
-  /** Whether names of `with` may hide others (MPCal), or are checked as in the module pcal.trans writes (PlusCal). */
+  /** True in MPCal, where `with` may shadow names. In PlusCal, the rules of the translated module apply. */
   private readonly modular: boolean;
-  /** Targets and ref arguments whose name a macro argument has given: the call whose scope it belongs to. */
+  /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
   private readonly foreignNames = new Map<object, object>();
   /** Targets and ref arguments whose name is known to be wrong. */
   private readonly broken = new Set<object>();
@@ -129,8 +129,8 @@ export class StatementResolver {
   }
 
   /**
-   * What is assigned, in which `@` is the old value of an element or field. It stays where the assignment becomes one EXCEPT; elsewhere, as in
-   * `x[1] := @ || x[2] := @` and for references, which are read, it is written out.
+   * The assigned value, in which `@` is the old value of an element or field. `@` is kept if the assignment becomes a
+   * single EXCEPT. It is expanded otherwise, as in `x[1] := @ || x[2] := @`, and for references, which need a read.
    */
   private valueOf({ target, value }: SingleAssignment, isSingle: boolean): Expression {
     const at = oldValueIn(value);
@@ -187,7 +187,10 @@ export class StatementResolver {
     return call === undefined ? scope : this.expressions.scopeOfCall(call);
   }
 
-  /** The call becomes a block with its label. Free names of the macro are looked up here; names it binds are fresh. */
+  /**
+   * Expands a call to a block with the call's label. The macro's free names resolve here, and its bound names are
+   * fresh.
+   */
   private macroCall(call: MacroCallStatement, scope: Scope): Statement {
     const macro = this.macros.get(call.macro.text);
     const problem = checkMacroCall(call, this.macros);

@@ -27,19 +27,19 @@ import { Scope } from './scope.ts';
 import type { InstanceEntry } from './scope.ts';
 import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';
 
-/** Where a definition stands, as far as it matters for those derived from it. */
+/** The context of a definition, which its derived operators share. */
 export interface DefinitionPlace {
   readonly scope: Scope;
   readonly level: 'top' | 'let';
-  /** Called for every definition that is derived from one at this place. */
+  /** Called for every operator derived in this context. */
   readonly derived: (base: DefinitionSymbol, symbol: OperatorDefinitionSymbol) => void;
 }
 
-/** A definition that is complete. */
+/** The context and derived operators of a fully resolved definition. */
 interface Home {
   readonly context: DefinitionPlace;
   readonly found: Map<string, Subexpression>;
-  /** Paths to parts that are being looked up: a part that names itself has been reported where it stands. */
+  /** The paths being looked up, to stop on a part that names itself. That error was reported for the original. */
   readonly underWay: Set<string>;
 }
 
@@ -56,12 +56,12 @@ export class SubexpressionNames {
     this.resolveLet = resolveLet;
   }
 
-  /** To be called when a definition is complete. */
+  /** Registers a definition once it is fully resolved. */
   completed(symbol: DefinitionSymbol, context: DefinitionPlace): void {
     this.homes.set(symbol, { context, found: new Map(), underWay: new Set() });
   }
 
-  /** Finds what `path` leads to from a definition; reports if there is no such thing (MP212). `at` is where the definition is named. */
+  /** Selects the subexpression at `path`, or reports MP212. `at` is the occurrence of the definition's name. */
   select(base: DefinitionSymbol, at: Name, path: readonly Name[]): Subexpression | undefined {
     const home = this.homes.get(base);
     if (home === undefined) {
@@ -152,20 +152,20 @@ export class SubexpressionNames {
   }
 }
 
-/** Why a path leads nowhere. */
+/** The reason why a path is invalid. */
 interface Failure {
   readonly span: Span;
   readonly message: string;
   readonly hint?: string | undefined;
 }
 
-/** The way from a definition to a part of it. */
+/** Follows a path from a definition to one of its parts. */
 class Walk {
-  /** Where the names of the part that has been reached are looked up. */
+  /** The scope of the current part. */
   scope: Scope;
   readonly params: OperatorParameter[] = [];
   readonly symbols: OperatorParameterSymbol[] = [];
-  /** Resolved copies of the definitions of LETs on the way, outermost first. */
+  /** Resolved copies of the LET definitions along the path, outermost first. */
   readonly lets: (readonly Definition[])[] = [];
   readonly counts: number[] = [];
   private readonly findings: Findings;
@@ -173,7 +173,7 @@ class Walk {
   private readonly homes: ReadonlyMap<DefinitionSymbol, Home>;
   private part: Part | undefined;
   private instance: InstanceEntry | undefined;
-  /** Whether the part is all that a name stands for. */
+  /** True if the current part is the whole body of a definition. */
   private isBody = true;
 
   constructor(
@@ -203,7 +203,7 @@ class Walk {
     return this.end(last);
   }
 
-  /** The part as an expression; an operator given as an argument, applied to parameters of its own. */
+  /** Returns the part as an expression. An operator argument is applied to new parameters. */
   private end(last: Name): { readonly body: Expression } | Failure {
     const { part } = this;
     if (part === undefined)
@@ -277,7 +277,7 @@ class Walk {
     return undefined;
   }
 
-  /** What a label or a LET calls so. */
+  /** Selects a part by its label or LET name. */
   private named(part: Part, labelled: Part, step: Name): Failure | undefined {
     for (let around: Part = part; around.kind === 'let'; around = whole(around.body)) {
       const found = around.definitions.some(
@@ -333,7 +333,7 @@ class Walk {
     return undefined;
   }
 
-  /** A definition of a LET. */
+  /** Selects a definition of a LET. */
   private local(scope: Scope, step: Name): Failure | undefined {
     const entry = scope.own(step.text)?.entry;
     if (entry?.kind === 'instance') {
@@ -361,7 +361,7 @@ class Walk {
     return undefined;
   }
 
-  /** Goes into the body of a definition. */
+  /** Enters the body of a definition. */
   private enter(symbol: DefinitionSymbol, scope: Scope): void {
     this.isBody = true;
     this.scope = new Scope(scope, { fresh: true });
@@ -378,7 +378,7 @@ class Walk {
     this.part = body;
   }
 
-  /** Makes parameters of names that are bound around the part. */
+  /** Turns the names bound around the part into parameters. */
   private bind(names: readonly Name[]): void {
     this.scope = new Scope(this.scope);
     for (const name of names) {
@@ -395,7 +395,7 @@ class Walk {
     return symbol;
   }
 
-  /** Puts copies of the definitions of a LET around what follows. */
+  /** Wraps the rest of the path in copies of a LET's definitions. */
   private around(node: LetExpression): Scope {
     const definitions = copyTree(node.definitions);
     this.lets.push(definitions);

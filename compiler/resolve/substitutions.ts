@@ -15,22 +15,25 @@ import { Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators } from './standard-modules.ts';
 
-/** How the constants and variables of a module get their meaning where it is instantiated. */
+/** One instantiation of a module, with the substitutions for its constants and variables. */
 export interface Instance {
-  /** The module's name where the instance stands. */
+  /** The module's name in the INSTANCE statement. */
   readonly moduleName: Name;
   readonly prefix: string;
-  /** As written, for the substitutions; and under private names, for the module's own definitions. */
+  /** The parameters as written, for the substitutions. The module's own definitions use `privateParams`. */
   readonly params: readonly OperatorParameter[];
   readonly privateParams: readonly OperatorParameter[];
   readonly substitutions: ReadonlyMap<string, Substitution>;
   /** Names that have been substituted. */
   readonly used: Set<string>;
-  /** Where the instance stands. */
+  /** The context of the INSTANCE statement. */
   readonly outer: { readonly scope: Scope; readonly context: DefinitionContext };
 }
 
-/** Gives constants and variables of instantiated modules the meaning WITH says, or that of the same name where the instance stands. */
+/**
+ * Binds each constant and variable of an instantiated module to its WITH clause, or else to the same name in the outer
+ * scope.
+ */
 export class Substituter {
   private readonly findings: Findings;
   private readonly definitions: DefinitionResolver;
@@ -85,7 +88,7 @@ export class Substituter {
     );
   }
 
-  /** The slot of a value that is just the name of something with the wanted arity, and not of a parameter of the instance. */
+  /** The slot of a value that is a bare name of the wanted arity, unless it is a parameter of the instance. */
   private slotOf(
     value: Argument,
     arity: number,
@@ -145,7 +148,7 @@ export class Substituter {
     scope.define(name.text, symbol, { instanceParams: instance.params.length });
   }
 
-  /** A constant that means the one of the same name outside, which itself needs parameters of the instance around it, gets them. */
+  /** The arguments for an implicit substitute that itself takes the parameters of an enclosing instance. */
   private passedOn(name: Name, value: Argument, instance: Instance): readonly Expression[] {
     if (instance.substitutions.has(name.text) || value.kind !== 'application') return [];
     if (instance.params.some((param) => param.name.text === name.text)) return [];
@@ -154,12 +157,15 @@ export class Substituter {
   }
 }
 
-/** Whether something outside can stand for a constant or a variable itself; a variable that stands for an expression needs a name of its own. */
+/**
+ * True if an outer entry can replace a constant or variable directly. A variable substituted by an expression needs its
+ * own name.
+ */
 function mayStandFor(declared: 'constant' | 'variable', entry: Slot['entry']): boolean {
   return declared === 'constant' || (entry.kind !== 'operator' && entry.kind !== 'function');
 }
 
-/** Whether a value has the form of an operator with that many arguments; how many one takes that is only named, its use tells. */
+/** True if a value could be an operator of this arity. The arity of a bare name is checked where it is used. */
 function isOfArity(value: Argument, arity: number): boolean {
   switch (value.kind) {
     case 'lambda':

@@ -11,13 +11,13 @@ import type {
 import type { Span } from '../source/index.ts';
 
 /**
- * What a name stands for. Symbols are compared by identity: two names that look alike but are bound at different places have
- * different symbols, so later phases never have to think about capture.
+ * The meaning of a name. Symbols are compared by identity, and every binding creates its own, so later phases never
+ * have to think about capture.
  */
 interface SymbolBase<K extends string> {
   readonly kind: K;
   readonly name: string;
-  /** Where it is declared; undefined for what the standard modules define. */
+  /** The span of the declaration. Undefined for predefined names. */
   readonly span: Span | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface OperatorDefinitionSymbol extends SymbolBase<'operator'> {
   readonly params: readonly OperatorParameterSymbol[];
   readonly level: 'top' | 'let';
   readonly recursive: boolean;
-  /** True if it was made for a variable of an instance, as that stands for an expression: `WITH v <- e`. */
+  /** True if the operator represents an instance variable that was substituted by an expression: `WITH v <- e`. */
   readonly isVariableOfInstance?: boolean;
 }
 /** `f[x \in S] == e`, at top level or in a LET; the name denotes the function, also inside its own body. */
@@ -53,16 +53,16 @@ export interface OperatorParameterSymbol extends SymbolBase<'parameter'> {
 export interface BoundNameSymbol extends SymbolBase<'bound'> {
   readonly binder: 'expression' | 'with';
 }
-/** VARIABLE of the module, or a variable of the algorithm: global (`variables` of the block), of an archetype, process or procedure. */
+/** A VARIABLE of the module, or a global or local variable of the algorithm. */
 export interface VariableSymbol extends SymbolBase<'variable'> {
-  /** What it is called in the module, where it is a variable beside those of other bodies, if that is not its name. */
+  /** The module-level name, if the variable was renamed to avoid a clash. */
   readonly shown?: string;
   readonly scope: 'module' | 'global' | 'archetype' | 'process' | 'procedure';
   readonly declaration: StateVariable | undefined;
 }
 /** A parameter of an archetype or procedure. By value: a variable of that body. By reference: a resource of mapping arity `arity`. */
 export interface ArchetypeParameterSymbol extends SymbolBase<'archetypeParameter'> {
-  /** As for variables. */
+  /** See `VariableSymbol.shown`. */
   readonly shown?: string;
   readonly owner: 'archetype' | 'procedure';
   readonly ref: boolean;
@@ -71,7 +71,7 @@ export interface ArchetypeParameterSymbol extends SymbolBase<'archetypeParameter
 }
 /** `self` in an archetype, process or procedure; also the process name in an instance's arguments. */
 export type SelfSymbol = SymbolBase<'self'>;
-/** `pc`, `stack`, `ProcSet`, `vars`, `Init`, `Next`, `Spec`, `Termination`, a label's action, `defaultInitValue`: what pcal.trans defines. */
+/** A name that pcal.trans defines: a row of translation-table.ts, or the action of a label, process or procedure. */
 export interface TranslationSymbol extends SymbolBase<'translation'> {
   readonly arity: number;
 }
@@ -88,13 +88,13 @@ export type Symbol =
   | SelfSymbol
   | TranslationSymbol;
 
-/** What stands for a constant or a variable of an instantiated module. */
+/** The substitute for a constant or variable of an instantiated module. */
 export interface InstanceSubstitution {
   readonly declared: 'constant' | 'variable';
-  /** Where the module declares it. */
+  /** The declaration in the instantiated module. */
   readonly name: Name;
   readonly symbol: Symbol;
-  /** Where the instance says so: its WITH, or the module's name for what has the same name outside. */
+  /** The value in the WITH clause, or the module's name if the substitution is implicit. */
   readonly at: Span;
   /** Identifies the instance. */
   readonly instance: object;
@@ -102,23 +102,25 @@ export interface InstanceSubstitution {
   readonly instanceParams: number;
 }
 
-/** The bindings resolution found, by the node that carries the name. */
+/** The resolver's bindings, keyed by syntax node. */
 export interface Bindings {
   /**
-   * What an occurrence refers to: keyed by `Application` (its operator), `Infix`/`Prefix`/`Postfix` (when user-defined or from a module;
-   * the built-in operators of the language proper, such as `/\`, `=`, `\in`, `'`, `DOMAIN`, `SUBSET`, `UNION`, have none), `OperatorSymbol`,
-   * `AssignmentTarget`, `RefArgument`. A `M!Op` inside a named instance refers to a copy of the definition made for that instance; the copy for
-   * a parameterised instance `M(x)` has the instance's parameters before its own, so the arguments of `M(e)!Op(a)` are those of the steps, left
-   * to right, and then its own. Operators of standard modules are not copied: `M(e)!Len(s)` has the one argument.
+   * The symbol of each occurrence. The keys are `Application`, `Infix`, `Prefix`, `Postfix`, `OperatorSymbol`,
+   * `AssignmentTarget` and `RefArgument` nodes. Built-in operators such as `/\`, `=`, `\in`, `'` and `DOMAIN` have no
+   * entry.
+   *
+   * `M!Op` refers to the copy of the definition made for instance M. The copy takes the instance's parameters first, so
+   * `M(e)!Op(a)` has the arguments e and a. Standard operators are not copied: `M(e)!Len(s)` has one argument.
    */
   readonly references: ReadonlyMap<object, Symbol>;
-  /** What a binding occurrence declares: keyed by the `Name` node (parameters, bound names, with-names, variables, definitions' names). */
+  /** The symbol that each binding `Name` declares: parameters, bound names, `with` names, variables and definitions. */
   readonly declarations: ReadonlyMap<Name, Symbol>;
-  /** The definitions an INSTANCE inside LET makes, in definition order; substituted constants and variables are among them. */
+  /** The definitions that an INSTANCE inside a LET creates, in order. They include substituted constants and variables. */
   readonly letInstances: ReadonlyMap<InstanceDefinition, readonly DefinitionSymbol[]>;
   /**
-   * Operators that stand for named parts of a definition inside LET (`D!1`); they belong directly behind that definition. Those of definitions at
-   * top level are among the operators of the spec. A name of a part refers to its operator, with the arguments of all its steps from left to right.
+   * The operators derived from subexpressions of a LET definition (`D!1`), which belong directly after it. Those of
+   * top-level definitions are in `ResolvedSpec.operators`. A subexpression name applies its operator to the arguments
+   * of all its steps, from left to right.
    */
   readonly derived: ReadonlyMap<DefinitionSymbol['definition'], readonly OperatorDefinitionSymbol[]>;
   readonly substitutions: readonly InstanceSubstitution[];
@@ -128,7 +130,7 @@ export interface Bindings {
 export interface ResolvedSpec {
   readonly moduleName: string;
   readonly constants: readonly ConstantSymbol[];
-  /** What VARIABLES of the spec and its user modules declare, beside the algorithm. */
+  /** The variables that the spec and its user modules declare outside the algorithm. */
   readonly variables: readonly VariableSymbol[];
   /**
    * Top-level operator and function definitions of the spec and its user modules, `define` included, in definition order (a definition

@@ -1,4 +1,4 @@
-/** Something declared whose name may clash with another's. */
+/** A declaration whose name may clash with another. */
 export interface Declared {
   readonly written: string;
   /** The process, archetype or procedure that it belongs to. */
@@ -6,9 +6,9 @@ export interface Declared {
 }
 
 /**
- * Different names for what is declared, as pcal.trans chooses them: where one is taken, `x_`, then `x_` with as many letters of the owner as it takes.
- * `declared` comes in the order in which one gives way to what comes later, so that of several the last keeps its name. `isTaken` tells of names
- * that others have for good, `otherwise` makes one where letters do not suffice.
+ * Disambiguates names as pcal.trans does: `x_`, then `x_` plus as many letters of the owner's name as needed.
+ * `declared` is in ascending priority, so the last of several keeps its name. `isTaken` identifies reserved names, and
+ * `otherwise` supplies a name when the letters run out.
  */
 export function toldApart<T extends Declared>(
   declared: readonly T[],

@@ -7,13 +7,13 @@ import { hasActions } from './never-ends.ts';
 import type { Scope } from './scope.ts';
 import { reservedNames, translatedNames } from './translation-table.ts';
 
-/** True if a name has no meaning in a scope, but perhaps the reason why. */
+/** True if a name is undefined or hidden in a scope. */
 export function isFree(name: string, scope: Scope): boolean {
   const known = scope.find(name);
   return known === undefined || known.entry.kind === 'hidden';
 }
 
-/** Gives a name the meaning that the translation of an algorithm gives it, unless it has one. */
+/** Defines a name of the translation, unless it is already defined. */
 function defineTranslation(
   name: string,
   arity: number,
@@ -30,14 +30,14 @@ export function defineControlVariables(algorithm: Algorithm, scope: Scope): void
     if (kind === 'variable') defineTranslation(name, 0, scope, { shadowable: !exists(algorithm) });
 }
 
-/** Names of the translation for the initial states and the steps of an algorithm: not for its define section, which comes before. */
+/** Defines the names that initial values and statements can use. The `define` section comes before them. */
 export function defineForBodies(algorithm: Algorithm, scope: Scope): void {
   for (const name of reservedNames('abbreviation', algorithm)) defineTranslation(name, 0, scope);
 }
 
 /**
- * Names of the translation for the rest of the module. SANY refuses a second definition of any of them; we take one where it can only mean
- * another thing, and warn of it in plain PlusCal.
+ * Defines the translation's names for the rest of the module. SANY rejects redefining any of them. We allow it where
+ * the intent is clear, with a warning in plain PlusCal.
  */
 export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Findings): void {
   const isPlain = algorithm.dialect === 'pluscal';

@@ -5,23 +5,23 @@ import { labelsIn } from './labels.ts';
 interface Entry {
   readonly declaration: object;
   readonly id: string;
-  /** The process or procedure it belongs to; empty for those themselves. */
+  /** The enclosing process or procedure. Empty for a process or procedure itself. */
   readonly context: string;
   visible: string;
 }
 
-/** What the names of a PlusCal algorithm are in the module, where locals and labels of all bodies stand side by side. */
+/** The module-level names of a PlusCal algorithm, whose locals and labels all share one namespace. */
 export interface VisibleNames {
-  /** By the declaration of a variable or parameter; its own name if it keeps it. */
+  /** The module-level name of a variable or parameter. */
   readonly of: (declaration: { readonly name: Name }) => string;
-  /** What the labels of a body that do not keep their names are called. */
+  /** The new names of a body's renamed labels. */
   readonly labelsOf: (body: readonly Statement[]) => ReadonlyMap<string, string>;
 }
 
 /**
- * Names that are used more than once are told apart as pcal.trans does it: `x_`, then `x_` with as many letters of the process or procedure
- * as it takes. Global variables keep their names; of several others, in the order labels, procedures, processes, variables, parameters and
- * then of the text, the last one does.
+ * Disambiguates repeated names as pcal.trans does: `x_`, then `x_` plus as many letters of the owner's name as needed.
+ * Globals keep their names. The others are ordered by kind (labels, procedures, processes, variables, parameters) and
+ * then by position, and the last keeps its name.
  */
 export function visibleNames(algorithm: Algorithm): VisibleNames {
   const bodies = [...algorithm.procedures, ...algorithm.processes];
@@ -63,7 +63,7 @@ function entries(names: readonly Name[], context: string): readonly Entry[] {
   return names.map((name) => ({ declaration: name, id: name.text, context, visible: name.text }));
 }
 
-/** A label that is defined twice is an error of its own. */
+/** Removes duplicate labels, which a rule reports separately. */
 function distinct(names: readonly Name[]): readonly Name[] {
   return [...new Map([...names].reverse().map((name) => [name.text, name])).values()].reverse();
 }
@@ -84,7 +84,7 @@ function tellApart(all: readonly Entry[], taken: readonly string[]): void {
   }
 }
 
-/** Statements with labels, and gotos to them, under other names. */
+/** Renames labels, and the gotos that target them. */
 export function renameLabels(
   statements: readonly Statement[],
   names: ReadonlyMap<string, string>,

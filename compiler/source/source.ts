@@ -33,7 +33,7 @@ export class Source {
     return { line: low + 1, column: offset - (starts[low] ?? 0) + 1 };
   }
 
-  /** The text of a line (from 1), without its line end. */
+  /** The text of a line (from 1), without its terminator. */
   lineText(line: number): string {
     const starts = this.starts();
     const start = starts[line - 1];
@@ -55,7 +55,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** The smallest span that covers both; they must be of the same source. */
+/** The smallest span that covers two spans of the same source. */
 export function spanning(first: Span, last: Span): Span {
   return {
     source: first.source,

@@ -1,7 +1,7 @@
 /** The encoding of a text file. */
 export interface TextEncoding {
   readonly name: 'utf-8' | 'utf-16le' | 'utf-16be';
-  /** True if the bytes begin with a byte-order mark, which is no part of the text. */
+  /** True if the bytes begin with a byte-order mark, which is not part of the text. */
   readonly hasMark: boolean;
 }
 
@@ -13,8 +13,8 @@ export interface DecodedText {
 const marks = { 'utf-8': [0xef, 0xbb, 0xbf], 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] } as const;
 
 /**
- * The text in UTF-8, or in UTF-16 where a byte-order mark or the zeros of its first letter say so. A text in another encoding is answered with
- * what is wrong, since its letters could only be guessed: two words must not become equal.
+ * Decodes UTF-8, or UTF-16 if a byte-order mark or a zero byte in the first character indicates it. Returns a problem
+ * for any other encoding, because guessing could make two different words equal.
  */
 export function decodeText(bytes: Uint8Array): DecodedText | { readonly problem: string } {
   const encoding = encodingOf(bytes);
@@ -28,7 +28,7 @@ export function decodeText(bytes: Uint8Array): DecodedText | { readonly problem:
   }
 }
 
-/** The bytes of a text as a file has them that was in the encoding before. */
+/** Encodes a text in the encoding that its file had. */
 export function encodeText(text: string, { name, hasMark }: TextEncoding): Uint8Array {
   const marked = hasMark ? `\uFEFF${text}` : text;
   if (name === 'utf-8') return new TextEncoder().encode(marked);

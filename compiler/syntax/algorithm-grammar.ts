@@ -52,7 +52,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     this.performSelfAnalysis();
   }
 
-  /** Reads an algorithm whose text begins behind the word `algorithm` or `mpcal`. */
+  /** Parses an algorithm, starting after the keyword `algorithm` or `mpcal`. */
   parseAlgorithm(text: TokenText, start: AlgorithmStart, options: readonly string[]): Algorithm {
     this.begin(text, true);
     this.braces = this.next(t.LeftBrace, 1) || start.dialect === 'mpcal';
@@ -60,7 +60,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     return this.algorithm(start, options);
   }
 
-  /** What the last text was reported for, and where its last token ends. */
+  /** The diagnostics of the last parse, and the end offset of its last token. */
   get result(): {
     readonly diagnostics: readonly Diagnostic[];
     readonly broken: readonly Span[];
@@ -165,7 +165,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     this.OPTION(() => this.CONSUME(t.Semicolon));
   });
 
-  /** `fair {`, as an algorithm without processes could begin its body in version 1.5 of PlusCal. */
+  /** `fair {`, which could start the body of a single-process algorithm in PlusCal 1.5. */
   private fairBody(into: Sections, options: readonly string[]): void {
     const length = this.next(t.Plus, 1) ? 2 : 1;
     if (!this.next(t.FairWord) || this.next(t.ProcessWord, length)) return;
@@ -188,7 +188,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     into.body = body;
   });
 
-  /** What is an algorithm of one process has no others. */
+  /** An algorithm cannot have both a body and processes. */
   private reportBodyBesideProcesses({ body, processes, instances }: Sections): void {
     const [process] = [...processes, ...instances];
     if (body === undefined || process === undefined) return;
@@ -301,7 +301,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     return { kind: 'procedure', name, params, variables, body, span: this.spanFrom(first) };
   });
 
-  /** Initial values that pcal.trans has no syntax for. */
+  /** Reports initialisers that pcal.trans cannot parse. */
   private checkInitials(
     declared: readonly (Parameter | StateVariable)[],
     what: string,
@@ -469,14 +469,14 @@ export class AlgorithmGrammar extends StatementGrammar {
 }
 
 /**
- * Adds what a rule has read; nothing while the library records the grammar. The rule stands among the arguments, so that it is recorded
- * though there is nothing to add to.
+ * Appends a rule's results, except while chevrotain records the grammar. The rule is called in the arguments, so it is
+ * recorded even though there is no list yet.
  */
 function addAll<T>(list: T[] | undefined, items: readonly T[]): void {
   list?.push(...listed(items));
 }
 
-/** What a rule lists; nothing while the library records the grammar. */
+/** A rule's results, or an empty list while chevrotain records the grammar. */
 function listed<T>(items: readonly T[]): readonly T[] {
   return Array.isArray(items) ? items : [];
 }

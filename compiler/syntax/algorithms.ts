@@ -19,7 +19,10 @@ export interface Label extends Node<'label'> {
   readonly fairness: 'none' | 'strong' | 'unfair';
 }
 
-/** A parameter of an archetype, of a procedure, or of a macro (macros and plain PlusCal: all by value, arity 0). `ref x[_]` has `ref` true and arity 1. */
+/**
+ * A parameter of an archetype, procedure or macro. `ref x[_]` has `ref` true and arity 1. Macros and plain PlusCal have
+ * only value parameters.
+ */
 export interface Parameter extends Node<'parameter'> {
   readonly ref: boolean;
   readonly name: Name;
@@ -59,7 +62,7 @@ export interface AssignStatement extends StatementNode<'assign'> {
 export interface IfStatement extends StatementNode<'if'> {
   readonly condition: Expression;
   readonly then: readonly Statement[];
-  /** `elsif` is an `if` inside; undefined without `else`. */
+  /** Undefined without `else`. An `elsif` is a nested `if`. */
   readonly else: readonly Statement[] | undefined;
 }
 export interface WhileStatement extends StatementNode<'while'> {
@@ -105,7 +108,7 @@ export interface MacroCallStatement extends StatementNode<'macroCall'> {
 export interface YieldStatement extends StatementNode<'yield'> {
   readonly value: Expression;
 }
-/** `{ ... }` as a statement of its own; also what a macro call expands to. */
+/** A `{ ... }` statement, or the expansion of a macro call. */
 export interface BlockStatement extends StatementNode<'block'> {
   readonly body: readonly Statement[];
 }
@@ -153,7 +156,7 @@ export interface MappingMacroDefinition extends Node<'mappingMacro'> {
   readonly writeSpan: Span;
 }
 export type FairnessKind = 'unfair' | 'weak' | 'strong';
-/** A PlusCal process; a single-process algorithm has none but a body of its own. */
+/** A PlusCal process. A single-process algorithm has a body instead. */
 export interface ProcessDefinition extends Node<'process'> {
   readonly fairness: FairnessKind;
   readonly name: Name;
@@ -186,7 +189,7 @@ export interface Algorithm extends Node<'algorithm'> {
   readonly syntax: 'c' | 'p';
   /** `--fair algorithm`, or a body that begins with `fair`. */
   readonly fair: boolean;
-  /** What the file's `PlusCal options (...)` says, each without its hyphen: `wf`, `version 1.5`. */
+  /** The entries of the file's `PlusCal options (...)`, without hyphens: `wf`, `version 1.5`. */
   readonly options: readonly string[];
   readonly name: Name;
   readonly variables: readonly StateVariable[];

@@ -1,16 +1,16 @@
 import { closest } from '../diagnostics/index.ts';
 import { symbolSpellings } from './operators.ts';
 
-/** Operators that are a backslash and a word, the longest first. */
+/** The operators spelt as a backslash and a word, longest first. */
 const wordOperators = symbolSpellings
   .filter((spelling) => /^\\[A-Za-z]+$/.test(spelling))
   .sort((a, b) => b.length - a.length);
 const known: ReadonlySet<string> = new Set(wordOperators);
 
 /**
- * The operator at a backslash before a letter. As in SANY the longest one counts, and a name may follow it without a space: `a \ob` is `a \o b`,
- * and `S\T` is a set difference. A word that resembles an operator and has an operand behind it cannot be meant so: `\foral x` is answered as
- * a whole, for the caller to report. `isOperand` says whether a word can be one.
+ * Lexes a backslash followed by a letter. As in SANY, the longest operator wins and a name may follow without a space:
+ * `a \ob` is `a \o b`, and `S\T` is a set difference. A misspelt operator before an operand, as in `\foral x`, is
+ * returned whole for the caller to report. `isOperand` tests whether a word can be an operand.
  */
 export function backslashWordAt(
   text: string,
@@ -38,7 +38,7 @@ function leadsToOperand(
   const next = offset + space.length;
   const name = matchAt(/\w+/y, text, next);
   if (name !== undefined) return isOperand(name);
-  // Behind a name, brackets hold its arguments; few write `S\F (x)`, though.
+  // Parentheses after a name normally hold its arguments, but hardly anyone writes `S\F (x)`.
   return matchAt(operator === '\\' ? /["{~]|<<|\((?![*+./\\-])/y : /["{~]|<</y, text, next) !== undefined;
 }
 

@@ -20,7 +20,7 @@ import * as t from './tokens.ts';
 
 const otherAlone = 'OTHER is what holds in no arm of the CASE, but there is none';
 
-/** Expressions that begin with a word or a quantifier and go on as far to the right as they can. */
+/** Expressions that start with a keyword or quantifier and extend as far right as possible. */
 export abstract class BinderRules extends BracketRules {
   *quantifier(): Rule<Quantifier> {
     const token = this.advance();

@@ -23,14 +23,14 @@ interface ReadBound {
 
 /** Expressions in brackets (Specifying Systems, sections 16.1.6 to 16.1.10). */
 export abstract class BracketRules extends ExpressionRules {
-  /** How many EXCEPT values are open: `@` has a meaning inside them. */
+  /** The number of enclosing EXCEPT values, inside which `@` is allowed. */
   protected exceptDepth = 0;
-  /** True if the expression is assigned to something, so that `@` may be its old value. */
+  /** True on the right of an assignment, where `@` may mean the target's old value. */
   isAssigned = false;
-  /** How many expressions are open. */
+  /** The nesting depth of the current expression. */
   protected depth = 0;
 
-  /** Forgets the lists and brackets that were open where reading failed. */
+  /** Discards the lists and brackets that were open when parsing failed. */
   forget(): void {
     this.bullets = [];
     this.brackets = [];
@@ -38,7 +38,7 @@ export abstract class BracketRules extends ExpressionRules {
     this.depth = 0;
   }
 
-  /** How many brackets are open. */
+  /** The number of open brackets. */
   get openBrackets(): number {
     return this.brackets.length;
   }
@@ -214,7 +214,7 @@ export abstract class BracketRules extends ExpressionRules {
     return { kind: 'except', base, updates, span: this.spanFrom(start) };
   }
 
-  /** `.a[i, j].b`: the place an EXCEPT or an assignment changes. */
+  /** `.a[i, j].b`: the path that an EXCEPT or an assignment updates. */
   *path(): Rule<PathStep[]> {
     const steps: PathStep[] = [];
     for (;;) {

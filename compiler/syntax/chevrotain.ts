@@ -1,8 +1,8 @@
 import type * as chevrotain from 'chevrotain';
 
 /**
- * The one door to the parsing library. It loads the library's own bundle, which stands beside the entry point: the entry point pulls in
- * some seven hundred small files, which costs half a second of every start; the bundle costs twenty milliseconds.
+ * The only import of chevrotain. It loads the library's own bundle, which takes 20 ms. The entry point pulls in some
+ * 700 small files, and would add half a second to every start.
  */
 const bundle = new URL('../chevrotain.min.mjs', import.meta.resolve('chevrotain'));
 const library = (await import(bundle.href)) as typeof chevrotain;

@@ -2,13 +2,13 @@ import type { Source } from '../source/index.ts';
 import { readTokens } from './lexer.ts';
 import type { Comment, TokenText } from './lexer.ts';
 
-/** The words and symbols of a part of a text that is an algorithm's, and the comments between them, in order. */
+/** The tokens and comments of an algorithm, in order. */
 export interface AlgorithmText {
   readonly tokens: readonly { readonly start: number; readonly end: number; readonly text: string }[];
   readonly comments: readonly Comment[];
 }
 
-/** `start` and `end` are outside of comments, or within the one that holds the algorithm. */
+/** `start` and `end` must be outside any comment except the one that holds the algorithm. */
 export function algorithmText(source: Source, start: number, end: number): AlgorithmText {
   const { tokens, comments } = readTokens(source, { text: source.text, start, end }, 'mpcal');
   return {
@@ -18,8 +18,8 @@ export function algorithmText(source: Source, start: number, end: number): Algor
 }
 
 /**
- * The comment that stands directly before an offset, without its markers: on lines of its own, with no empty line between. Comments that
- * follow each other line by line are one.
+ * The comment directly above an offset, without its delimiters. It must be on lines of its own, with no blank line
+ * after it. Comments on consecutive lines are joined.
  */
 export function commentBefore(text: TokenText, offset: number): string | undefined {
   const source = text.source.text;
@@ -34,7 +34,7 @@ export function commentBefore(text: TokenText, offset: number): string | undefin
     parts.push(comment);
     next = comment.start;
   }
-  // Found from the last to the first; putting each in front would take time by the square of their number.
+  // The parts were collected backwards, because prepending each would take quadratic time.
   const lines = parts
     .reverse()
     .flatMap((comment) => commentLines(source.slice(comment.start, comment.end), comment.block));
@@ -46,7 +46,7 @@ function isOneLineEnd(between: string): boolean {
   return /^[ \t]*(?:\r\n|\n|\r)?[ \t]*$/.test(between);
 }
 
-/** Algorithms and translation markers are comments for TLA+ only. */
+/** True for algorithms and translation markers, which are comments only to TLA+. */
 function isStructure(comment: string): boolean {
   return (
     /^\\\*+[ \t]*(?:BEGIN|END) (?:PLUSCAL )?TRANSLATION/.test(comment) ||

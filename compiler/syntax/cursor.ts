@@ -24,8 +24,8 @@ import {
 } from './tokens.ts';
 
 /**
- * A parsing rule that may call rules without using the machine's stack: nested brackets are as deep as the user wrote them.
- * `yield* call(rule)` runs another rule to its end and answers its result.
+ * A parsing rule. Rules are generators, so deeply nested brackets do not overflow the call stack. `yield* call(rule)`
+ * runs another rule and returns its result.
  */
 export type Rule<T> = Generator<unknown, T, unknown>;
 
@@ -33,7 +33,7 @@ export function* call<T>(rule: Rule<T>): Rule<T> {
   return (yield rule) as T;
 }
 
-/** Runs a rule and all rules it calls; what a rule throws passes through its callers. */
+/** Runs a rule and the rules it calls. Exceptions propagate through the calling rules. */
 export function run<T>(root: Rule<T>): T {
   const callers: Rule<unknown>[] = [];
   let current: Rule<unknown> = root;
@@ -63,7 +63,7 @@ export function run<T>(root: Rule<T>): T {
   }
 }
 
-/** Unwinds the rules to the place where parsing can go on; it never leaves this folder. */
+/** Unwinds to a rule that can recover. It never escapes this folder. */
 export class SyntaxFailure extends Error {
   readonly diagnostic: Diagnostic;
 
@@ -73,7 +73,7 @@ export class SyntaxFailure extends Error {
   }
 }
 
-/** What the user probably meant, by what stands where something else was expected and by what stands before it. */
+/** Guesses the user's intent from an unexpected token and the one before it. */
 function hintFor(before: Token | undefined, actual: Token | undefined): { readonly hint?: string } {
   const slip = actual === undefined ? undefined : slips[actual.image];
   if (slip !== undefined) return { hint: slip };
@@ -91,13 +91,13 @@ function hintFor(before: Token | undefined, actual: Token | undefined): { readon
   return {};
 }
 
-/** What may have been meant by `=<<1>>`, whose first symbol is `=<`. */
+/** A hint for text such as `=<<1>>`, whose first token is `=<`. */
 export function partedHint(symbol: Token | undefined, next: Token | undefined): string | undefined {
   const isMeant = symbol?.image === '=<' && next?.image === '<' && symbol.endOffset === next.startOffset;
   return isMeant ? '`=<` is one symbol: write a space after `=`' : undefined;
 }
 
-/** What other languages write. */
+/** Hints for syntax from other languages. */
 const slips: Readonly<Record<string, string>> = {
   "'": 'a string stands in double quotes: "text"',
   '==': '`==` defines, `=` compares',
@@ -109,22 +109,22 @@ const unitStarts: ReadonlySet<TokenType> = new Set([
   ...[Constant, VariableWord, Assume, Theorem, UseOrHide, Local, InstanceWord, Recursive, Dashes, ModuleEnd],
 ]);
 
-/** Where the bullet of a junction list stands. */
+/** The position of a junction list's bullet. */
 export interface Bullet {
   readonly column: number;
   readonly span: Span;
 }
 
-/** A place in a text of tokens, with the junction lists and brackets that are open there. */
+/** A position in a token stream, with the junction lists and brackets that are open there. */
 export class Cursor {
   readonly source: Source;
   readonly text: TokenText;
   readonly diagnostics: Diagnostic[];
-  /** Parts of the text that could not be read; that has been reported. */
+  /** The spans that failed to parse and have been reported. */
   readonly broken: Span[] = [];
   /** Index of the next token. */
   position = 0;
-  /** Tokens taken and operators reduced so far: what parsing costs. */
+  /** The number of tokens consumed and operators reduced, as a measure of work. */
   steps = 0;
   protected bullets: Bullet[] = [];
   protected brackets: Token[] = [];
@@ -135,7 +135,7 @@ export class Cursor {
     this.diagnostics = diagnostics;
   }
 
-  /** A token ahead, or the end of the text where the column rule of the innermost junction list bars it. */
+  /** Looks ahead. Returns the end token if the column rule of the innermost junction list hides the real one. */
   peek(distance = 0): Token {
     const token = this.text.tokens[this.position + distance];
     if (token === undefined) return this.text.endToken;
@@ -162,7 +162,7 @@ export class Cursor {
     return this.at(type) ? this.advance() : undefined;
   }
 
-  /** Takes a token of the type; `purpose` says after "expected" what it is for, if the token alone does not tell. */
+  /** Consumes a token of the given type. `purpose` adds context to the "expected" message. */
   expect(type: TokenType, purpose?: string): Token {
     if (this.at(type)) return this.advance();
     return this.fail(`expected ${type.LABEL ?? type.name}${purpose === undefined ? '' : ` ${purpose}`}`);
@@ -191,7 +191,7 @@ export class Cursor {
     return this.nameOf(this.advance());
   }
 
-  /** The name of a record field: here the words of PlusCal statements are not reserved. */
+  /** The name of a record field. PlusCal keywords are allowed here. */
   fieldName(): Name {
     if (!this.atFieldName()) this.fail('expected the name of a field');
     return this.nameOf(this.advance());
@@ -207,7 +207,7 @@ export class Cursor {
     return { kind: 'name', text: token.image, span: tokenSpan(this.source, token) };
   }
 
-  /** From an offset to the end of the last token taken. */
+  /** The span from an offset to the end of the last consumed token. */
   spanFrom(start: number): Span {
     const last = this.text.tokens[this.position - 1];
     return { source: this.source, start, end: Math.max(start, last?.endOffset ?? start) };
@@ -217,7 +217,7 @@ export class Cursor {
     return this.peek().startOffset;
   }
 
-  /** Gives up the rule: `expected` says what should stand here. */
+  /** Abandons the rule. `expected` describes the missing syntax. */
   fail(expected: string, related: readonly RelatedSpan[] = []): never {
     throw new SyntaxFailure(this.unexpected(expected, related));
   }
@@ -240,7 +240,7 @@ export class Cursor {
       );
     }
     const before = this.text.tokens[this.position - 1];
-    // What is missing at the end of a line is missing there, not where the next unit begins.
+    // Report something missing at the end of its line, not at the start of the next unit.
     if (before !== undefined && actual.firstOnLine && this.beginsAnew(actual)) {
       const place = tokenSpan(this.source, before);
       return errorAt('MP103', place, `${expected} after this`, {
@@ -256,7 +256,7 @@ export class Cursor {
     });
   }
 
-  /** Whether something begins at a token that no expression goes on with. */
+  /** True if a token starts something new, and cannot continue an expression. */
   protected beginsAnew(token: Token): boolean {
     return unitStarts.has(token.tokenType) || startsDefinition(this.text, token.index);
   }

@@ -4,10 +4,10 @@ import type { TokenText } from './lexer.ts';
 import { operatorAt } from './symbols.ts';
 import * as t from './tokens.ts';
 
-/** Where the brackets of a text are closed, by the positions of those that open them. */
+/** Caches the index of each closing bracket by the index of its opener. */
 const closersOf = new WeakMap<TokenText, ReadonlyMap<number, number>>();
 
-/** Matches the parentheses and the square brackets of a text, each kind for itself; read once for a text. */
+/** Matches parentheses and square brackets, each kind independently, once per text. */
 function closersIn(text: TokenText): ReadonlyMap<number, number> {
   const read = closersOf.get(text);
   if (read !== undefined) return read;
@@ -29,7 +29,10 @@ function closersIn(text: TokenText): ReadonlyMap<number, number> {
   return closers;
 }
 
-/** Whether `Op(a, b) ==`, `f[x \\in S] ==`, `a + b ==`, `a^+ ==`, `-. a ==` or RECURSIVE stands at a token: no expression looks like that. */
+/**
+ * True if a token starts `Op(a, b) ==`, `f[x \in S] ==`, `a + b ==`, `a^+ ==`, `-. a ==` or RECURSIVE. No expression
+ * looks like these.
+ */
 export function startsDefinition(text: TokenText, index: number): boolean {
   const { tokens } = text;
   const is = (position: number, type: TokenType): boolean => {

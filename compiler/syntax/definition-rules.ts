@@ -16,7 +16,7 @@ import { infixOperators, postfixOperators } from './operators.ts';
 import { operatorAt } from './symbols.ts';
 import * as t from './tokens.ts';
 
-/** What stands left of `==`. */
+/** The left side of `==`. */
 interface Head {
   readonly start: number;
   readonly local: boolean;
@@ -28,15 +28,15 @@ interface Head {
 
 export type BodyRecovery = (failure: unknown) => Expression;
 
-/** Definitions, of modules and of LET alike (Specifying Systems, section 17.3). */
+/** Definitions, in modules and in LET (Specifying Systems, section 17.3). */
 export abstract class DefinitionRules extends BinderRules {
   atDefinition(): boolean {
     return this.atName() || this.at(t.Recursive) || this.peek().image === '-.';
   }
 
   /**
-   * Reads a definition. Where a body cannot be read and `onFailure` is given, it moves on and answers what stands for the body, so that the
-   * name at least is defined.
+   * Parses a definition. If the body fails to parse, `onFailure` skips it and returns a placeholder, so that the name
+   * is still defined.
    */
   *definition(local = false, start = this.startOffset, onFailure?: BodyRecovery): Rule<Definition> {
     const comment = commentBefore(this.text, start);

@@ -25,14 +25,14 @@ interface Pending extends PrecedenceRange {
 }
 
 /**
- * How high the tree of an expression may become, by nesting or by chains such as `a + b + c`. Reading takes no stack; the limit spares
- * those who walk the tree.
+ * The maximum height of an expression tree, counting chains such as `a + b + c`. The parser does not need the limit,
+ * but recursive tree walks do.
  */
 export const expressionDepthLimit = 10_000;
 
-/** Operator expressions by precedence ranges, junction lists by columns, and everything that can be an operand. */
+/** Parses operands, operators by their precedence ranges, and junction lists by their columns. */
 export class ExpressionParser extends DefinitionRules {
-  /** Reads one rule from the present position; a failure leaves the position where it happened. */
+  /** Runs one rule from the current position. On failure, the position stays at the error. */
   read<T>(rule: Rule<T>): T {
     this.forget();
     return run(rule);
@@ -64,7 +64,7 @@ export class ExpressionParser extends DefinitionRules {
     return whole;
   }
 
-  /** Counts one more expression around a chain of operators or suffixes. */
+  /** Adds one level to a chain of operators or suffixes, and checks the limit. */
   private grow(height: number): number {
     if (this.depth + height >= expressionDepthLimit) this.failTooDeep();
     return height + 1;
@@ -78,7 +78,7 @@ export class ExpressionParser extends DefinitionRules {
     );
   }
 
-  /** Takes the operators that stand before an operand. */
+  /** Consumes prefix operators. */
   private prefixes(operators: Pending[], height: number): number {
     for (let grown = height; ; grown = this.grow(grown)) {
       const token = this.peek();
@@ -100,8 +100,8 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /**
-   * `M!-`, read as an operand, where one follows that it stands before; or `M!-(a)`, where the operand has been read too. Minus is the only such
-   * operator that can be defined.
+   * Recognises an instance's prefix minus that was parsed as an operand: `M!-` before another operand, or `M!-(a)`.
+   * Minus is the only prefix operator that can be defined.
    */
   private minusOf(
     read: Expression,
@@ -121,7 +121,7 @@ export class ExpressionParser extends DefinitionRules {
     };
   }
 
-  /** Takes `[i]`, `.field` and postfix operators behind an operand. */
+  /** Consumes `[i]`, `.field` and postfix operators after an operand. */
   private *suffixes(operators: Pending[], operands: Expression[], height: number): Rule<number> {
     for (let grown = height; ; grown = this.grow(grown)) {
       const token = this.peek();
@@ -159,7 +159,7 @@ export class ExpressionParser extends DefinitionRules {
     }
   }
 
-  /** Takes an infix operator, if one follows that belongs to this expression. */
+  /** Consumes an infix operator, if one continues this expression. */
   private *infix(operators: Pending[], operands: Expression[]): Rule<boolean> {
     const steps = this.atName() ? yield* this.stepsToOperator(infixOperators) : undefined;
     const token = this.peek();
@@ -180,13 +180,13 @@ export class ExpressionParser extends DefinitionRules {
     return token.tokenType === t.Assign || token.tokenType === t.Parallel;
   }
 
-  /** Whether the text is an algorithm's. */
+  /** True while parsing an algorithm. */
   inStatement = false;
 
-  /** The factors of products, which another factor may follow. */
+  /** The factors of products that may still gain another factor. */
   private readonly growing = new WeakMap<Expression, Expression[]>();
 
-  /** Builds what binds tighter than the operator that comes next. */
+  /** Reduces the pending operators that bind tighter than the next one. */
   private settle(operators: Pending[], operands: Expression[], next: Pending): void {
     for (let left = operators.at(-1); left !== undefined; left = operators.at(-1)) {
       if (left.high < next.low) return;
@@ -242,7 +242,6 @@ export class ExpressionParser extends DefinitionRules {
     }
   }
 
-  /** What operators stand between. */
   private *operand(): Rule<Expression> {
     const token = this.peek();
     switch (token.tokenType) {
@@ -317,7 +316,7 @@ export class ExpressionParser extends DefinitionRules {
     return { kind: 'atSign', span };
   }
 
-  /** One item of a junction list. If it cannot be read, that is reported and the next one is: their columns tell them apart. */
+  /** Parses one item of a junction list. After an error it resumes at the next bullet, which it finds by column. */
   private *item(bullet: Bullet): Rule<Expression> {
     const [lists, opened, depth, except] = [
       this.bullets.length,
@@ -344,8 +343,8 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /**
-   * Moves to the next bullet of the list, if there is one before anything that stands left of the list. Not where brackets of the item are
-   * closed further down: then the lines in between belong to the item, and are only badly placed.
+   * Skips to the list's next bullet, unless something left of the list comes first. Gives up if the item's brackets
+   * close further down, since the lines in between are then just badly indented.
    */
   private canGoOn(bullet: Bullet, opened: number): boolean {
     const unclosed = this.brackets.length - opened;
@@ -406,7 +405,7 @@ function around(a: Span, b: Span): Span {
   return { source: a.source, start: Math.min(a.start, b.start), end: Math.max(a.end, b.end) };
 }
 
-/** How the source spells the operator, for messages. */
+/** The operator's source spelling, for messages. */
 function sourceSpelling(pending: Pending): string {
   return pending.span.source.text.slice(pending.span.start, pending.span.end);
 }

@@ -18,7 +18,7 @@ import { canonicalSpelling, prefixOperators } from './operators.ts';
 import { closers, openers, operatorAt } from './symbols.ts';
 import * as t from './tokens.ts';
 
-/** What says by its place which subexpression is meant, after `!`; names and brackets do as well. */
+/** The positional selectors that may follow `!`. Names and parentheses may follow it too. */
 const selectors: ReadonlySet<TokenType> = new Set([
   t.WholeNumber,
   t.Colon,
@@ -27,13 +27,13 @@ const selectors: ReadonlySet<TokenType> = new Set([
   t.RightTuple,
 ]);
 
-/** The name an expression consists of, if it is nothing but a name. */
+/** The name, if the expression is a bare name. */
 export function bareName(expression: Argument): Name | undefined {
   if (expression.kind !== 'application') return undefined;
   return expression.steps.length === 0 && expression.args.length === 0 ? expression.name : undefined;
 }
 
-/** Names, bounds and arguments: what all forms of expressions are made of. */
+/** Rules for names, bounds and arguments, which all kinds of expression share. */
 export abstract class ExpressionRules extends Cursor {
   abstract expression(): Rule<Expression>;
   abstract definition(): Rule<Definition>;
@@ -71,7 +71,7 @@ export abstract class ExpressionRules extends Cursor {
     return { kind: 'tuplePattern', names, span: this.spanFrom(start) };
   }
 
-  /** An expression that has been read turns out to be what stands before `\in`. */
+  /** Reinterprets a parsed expression as the pattern before `\in`. */
   patternOf(expression: Expression): Pattern | undefined {
     const name = bareName(expression);
     if (name !== undefined) return name;
@@ -112,7 +112,7 @@ export abstract class ExpressionRules extends Cursor {
     return this.at(t.Comma, distance) || this.at(t.RightParenthesis, distance);
   }
 
-  /** The last operator of a WITH has neither a comma nor a bracket behind it. */
+  /** The last operator in a WITH is followed by neither a comma nor a bracket. */
   protected endsSubstitution(distance: number): boolean {
     const token = this.peek(distance);
     return token === this.text.endToken || token.tokenType === t.In || this.beginsAnew(token);
@@ -144,8 +144,8 @@ export abstract class ExpressionRules extends Cursor {
   }
 
   /**
-   * `M!` or `M(a)!N!` before an operator that follows an operand, with the operator's token left to be taken; undefined, and nothing taken,
-   * where no such thing stands. A name can follow an operand in no other way than as the beginning of something else.
+   * Parses `M!` or `M(a)!N!` between an operand and an operator, leaving the operator unconsumed. Otherwise it consumes
+   * nothing and returns undefined, since any other name after an operand starts something new.
    */
   *stepsToOperator(
     operators: ReadonlyMap<string, unknown>,
@@ -184,13 +184,13 @@ export abstract class ExpressionRules extends Cursor {
     return steps > 0 && operators.has(operatorAt(this.peek(ahead)) ?? '');
   }
 
-  /** What stands after `!`: a name, an operator symbol, or a selector of a subexpression. */
+  /** Parses the name, operator symbol or subexpression selector after `!`. */
   private partName(): Name {
     if (this.atName()) return this.name();
     const token = this.peek();
     const operator = operatorAt(token);
     if (operator !== undefined) return { ...this.nameOf(this.advance()), text: operator };
-    // `!(x)`: the brackets are read as the arguments of a name without letters.
+    // `!(x)` is parsed as an empty name with arguments.
     if (this.at(t.LeftParenthesis)) return { ...this.nameOf(token), text: '' };
     if (!selectors.has(token.tokenType)) this.fail('expected the name of an operator after `!`');
     return { ...this.nameOf(this.advance()), text: canonicalSpelling(token.image) };

@@ -1,7 +1,7 @@
 import type { Span } from '../source/index.ts';
 import type { Definition } from './modules.ts';
 
-/** An identifier where it is written. */
+/** An identifier with its span. */
 export interface Name {
   readonly kind: 'name';
   readonly text: string;
@@ -29,7 +29,7 @@ export interface Bound extends Node<'bound'> {
 export interface NumberLiteral extends Node<'number'> {
   readonly value: bigint;
 }
-/** A decimal such as `3.14`: parses, has no value TLC or we could compute with. */
+/** A decimal such as `3.14`. It parses but cannot be evaluated, as in TLC. */
 export interface DecimalLiteral extends Node<'decimal'> {
   readonly text: string;
 }
@@ -54,12 +54,15 @@ export interface InstanceStep extends Node<'instanceStep'> {
   readonly name: Name;
   readonly args: readonly Argument[];
 }
-/** `x`, `Op(a, b)`, `M!Op(a)`, `M(x)!N!Op`, `Op(a)!2!lab(b)`: a name with what stands before and after it. A bare identifier has no steps and no args. */
+/**
+ * A name with its steps and arguments: `x`, `Op(a, b)`, `M!Op(a)`, `M(x)!N!Op`, `Op(a)!2!lab(b)`. A bare identifier has
+ * neither.
+ */
 export interface Application extends Node<'application'> {
   readonly steps: readonly InstanceStep[];
   readonly name: Name;
   readonly args: readonly Argument[];
-  /** How an operator of an instance is written that stands at its operands, as in `a M!+ b`; absent for `M!+(a, b)`. */
+  /** Set when an instance's operator is written in operator position, as in `a M!+ b`. Absent for `M!+(a, b)`. */
   readonly fixity?: 'infix' | 'prefix' | 'postfix';
 }
 /** An operator symbol given as an argument, such as `+` in `FoldSeq(+, 0, s)`; canonical spelling. May have instance steps (`M!+`). */
@@ -70,13 +73,13 @@ export interface Lambda extends Node<'lambda'> {
   readonly params: readonly Name[];
   readonly body: Expression;
 }
-/** What may stand where an operator argument stands. */
+/** Anything that can be passed to an operator. */
 export type Argument = Expression | OperatorSymbol | Lambda;
 
 /**
- * Operators carry their canonical spelling (`\land` -> `/\`, `\leq` and `=<` -> `<=`, `\o` for `\circ`, `#` for `/=`, `\cup` for `\union`,
- * `\X` for `\times`, `(+)` for `\oplus`, Unicode likewise); `operatorSpan` is where it is written.
- * Prefix minus is `-.`; junction lists and infix `/\` differ in kind.
+ * `operator` is the canonical spelling from operators.ts: `/\` for `\land`, `<=` for `\leq` and `=<`, `\o` for `\circ`,
+ * and so on, including Unicode. `operatorSpan` covers the source spelling. Prefix minus is `-.`. A junction list is a
+ * different kind of node from infix `/\`.
  */
 export interface Infix extends Node<'infix'> {
   readonly operator: string;
@@ -94,7 +97,7 @@ export interface Postfix extends Node<'postfix'> {
   readonly operatorSpan: Span;
   readonly operand: Expression;
 }
-/** A bulleted list; `bullets[i]` stands before `items[i]`. */
+/** A bulleted list. `bullets[i]` precedes `items[i]`. */
 export interface Junction extends Node<'junction'> {
   readonly operator: '/\\' | '\\/';
   readonly bullets: readonly Span[];
@@ -223,15 +226,15 @@ export interface MappingSpecial extends Node<'mappingSpecial'> {
   readonly name: 'variable' | 'value';
 }
 /**
- * Made by macro expansion only, never by the parser: the argument `inner` of a macro call, standing where the macro's parameter stood.
- * Names in `inner` are resolved in the scope of the call, whatever the macro binds around it.
+ * A macro argument, substituted for its parameter. Only macro expansion creates this node. Names in `inner` resolve in
+ * the caller's scope, whatever the macro binds around it.
  */
 export interface MacroArgument extends Node<'macroArgument'> {
   readonly inner: Expression;
   /** Identifies the call this argument belongs to. */
   readonly call: object;
 }
-/** Stands where the parser could not make sense of the text; a diagnostic has been reported. */
+/** A placeholder for text that failed to parse. The error has been reported. */
 export type ErrorExpression = Node<'error'>;
 
 export type Expression =

@@ -12,7 +12,7 @@ import type { Token, TokenText } from './lexer.ts';
 import type { Definition } from './modules.ts';
 import { allTokenTypes, EOF, ExpressionStart, Identifier, OperatorToken, Recursive } from './tokens.ts';
 
-/** Our wording of the library's messages; the position is told by the span. */
+/** Our wording of chevrotain's messages. They omit the position, which the span carries. */
 const messages: IParserErrorMessageProvider = {
   buildMismatchTokenMessage: ({ expected }) => `expected ${expected.LABEL ?? expected.name}`,
   buildNotAllInputParsedMessage: () => 'expected the end of the text',
@@ -20,7 +20,7 @@ const messages: IParserErrorMessageProvider = {
   buildEarlyExitMessage: ({ ruleName }) => `expected ${choices[ruleName] ?? ruleName}`,
 };
 
-/** What users call that which the rules with several alternatives choose from. */
+/** A user-facing description of each rule that has alternatives. */
 const choices: Readonly<Record<string, string>> = {
   label: '`+` or `-`',
   statement: 'a statement',
@@ -37,19 +37,19 @@ const choices: Readonly<Record<string, string>> = {
 };
 
 /**
- * What the grammars of modules and algorithms share: the hand-over to the expression parser, and recovery from errors. Rules fail by
- * throwing; whoever can go on behind the failure catches it with `attempt`.
+ * The base of the grammars. It delegates to the expression parser and recovers from errors. A rule fails by throwing,
+ * and a caller that can recover catches that with `attempt`.
  */
 export abstract class GrammarBase extends EmbeddedActionsParser {
   protected text: TokenText;
   protected expressions: ExpressionParser;
   protected diagnostics: Diagnostic[] = [];
-  /** True if the text is plain PlusCal, of which pcal.trans accepts less than we do. */
+  /** True for plain PlusCal, where pcal.trans is stricter than this parser. */
   protected isForTranslator = false;
   /** A failure at this token follows from an earlier one and is not reported. */
   private quietAt = -1;
 
-  /** With `validate`, the library checks the grammar for ambiguities and the like, which takes longer than to use it. */
+  /** With `validate`, chevrotain checks the grammar for ambiguities, which takes longer than parsing. */
   constructor(validate: boolean) {
     super(allTokenTypes, {
       recoveryEnabled: false,
@@ -61,7 +61,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     this.expressions = new ExpressionParser(emptyText, this.diagnostics);
   }
 
-  /** Makes the parser ready for a text. */
+  /** Resets the parser for a new text. */
   protected begin(text: TokenText, inStatement: boolean): void {
     this.text = text;
     this.diagnostics = [];
@@ -77,7 +77,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     return token.tokenType === EOF ? this.text.tokens.length : (token as Token).index;
   }
 
-  /** The next token but `distance`, never undefined. */
+  /** The token `distance` positions after the next one. Never undefined. */
   protected ahead(distance = 0): Token {
     return this.text.tokens[this.position + distance] ?? this.text.endToken;
   }
@@ -90,7 +90,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     while (this.position < position && !this.next(EOF)) this.SKIP_TOKEN();
   }
 
-  /** Lets the expression parser read from here. */
+  /** Runs the expression parser from the current position. */
   protected read<T>(rule: (parser: ExpressionParser) => Rule<T>): T {
     this.expressions.position = this.position;
     try {
@@ -109,7 +109,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     };
   }
 
-  /** From a token to the last one taken. */
+  /** The span from a token to the last consumed one. */
   protected spanFrom(first: IToken): Span {
     const last = this.text.tokens[this.position - 1];
     const start = Math.min(this.RECORDING_PHASE ? 0 : first.startOffset, this.text.endToken.startOffset);
@@ -144,10 +144,10 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     );
   });
 
-  /** Skips what is left of a definition that begins in the given column. */
+  /** Skips the rest of a definition that starts in the given column. */
   protected abstract skipDefinition(column: number): void;
 
-  /** Runs a rule; if it fails, reports why, lets `resync` move on and answers `otherwise`. */
+  /** Runs a rule. On failure it reports the error, calls `resync` and returns the result of `otherwise`. */
   protected attempt<T>(rule: () => T, resync: (first: Token) => void, otherwise: (first: Token) => T): T {
     const first = this.ahead();
     try {
@@ -162,19 +162,19 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     }
   }
 
-  /** Reports a failure of a rule, unless nothing was read since the last one; passes on what is no failure of a rule. */
+  /** Reports a rule's failure, unless nothing was consumed since the last one. Rethrows any other error. */
   protected note(error: unknown): void {
     if (error instanceof SyntaxFailure) this.reportHere(() => error.diagnostic);
     else if (error instanceof Error && isRecognitionException(error)) this.report(error.message);
     else throw error;
   }
 
-  /** Reports what was expected instead of what stands here. */
+  /** Reports that something else was expected here. */
   protected report(expected: string, related: readonly RelatedSpan[] = []): void {
     this.reportHere(() => this.unexpected(expected, related));
   }
 
-  /** Warns of what we understand and pcal.trans does not. */
+  /** Warns about syntax that this parser accepts and pcal.trans rejects. */
   protected refused(at: Token | Span, message: string, hint: string): void {
     const span = 'image' in at ? this.name(at).span : at;
     if (this.isForTranslator) this.diagnostics.push(warningAt('MP908', span, message, { hint }));
@@ -186,8 +186,8 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   }
 
   /**
-   * Whether a token that has to stand here is missing. Then that has been reported, and the rule can go on as if it stood here. `opened` is
-   * the bracket it closes.
+   * True if a required token is missing. It reports that, so the rule can continue as if the token were there. `opened`
+   * is the bracket that it would close.
    */
   protected lacks(type: TokenType, opened?: IToken): boolean {
     if (this.RECORDING_PHASE || this.next(type)) return false;
@@ -199,7 +199,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     return true;
   }
 
-  /** "expected X" with what stands here instead. */
+  /** Builds an "expected X" diagnostic that names the actual token. */
   private unexpected(expected: string, related: readonly RelatedSpan[]): Diagnostic {
     const token = this.text.tokens[this.position];
     if (token !== undefined) {
@@ -218,7 +218,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     });
   }
 
-  /** What the user may have meant where a token stands that cannot stand there. */
+  /** Guesses the user's intent from an unexpected token. */
   protected abstract hintFor(expected: string, token: Token): { readonly hint?: string };
 }
 
@@ -243,7 +243,7 @@ const emptyText: TokenText = {
   },
 };
 
-/** What rules answer while the library records the grammar: nobody looks at it. */
+/** The dummy result of a rule while chevrotain records the grammar. */
 export function recorded<T>(token: IToken): T {
   return token as unknown as T;
 }

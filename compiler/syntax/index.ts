@@ -1,4 +1,8 @@
-/** Text to syntax tree: TLA+ modules, PlusCal and Modular PlusCal. */
+/**
+ * Parses TLA+ modules, PlusCal and Modular PlusCal into syntax trees. It never resolves names. The node types are in
+ * expressions.ts, modules.ts and algorithms.ts. Add tokens to tokens.ts, operators to operators.ts, expression syntax
+ * to a *-rules.ts file, and statements to a *-grammar.ts file.
+ */
 export type * from './algorithms.ts';
 export type * from './expressions.ts';
 export type * from './modules.ts';

@@ -1,6 +1,6 @@
 import type { Statement } from './algorithms.ts';
 
-/** The statements directly inside of a statement, in the order of the text. */
+/** The statements directly inside a statement, in source order. */
 export function innerStatements(statement: Statement): readonly Statement[] {
   switch (statement.kind) {
     case 'if':
@@ -16,17 +16,17 @@ export function innerStatements(statement: Statement): readonly Statement[] {
   }
 }
 
-/** Whether `test` holds for a statement or for one inside of it. */
+/** True if `test` holds for a statement or any nested one. */
 export function anyStatement(statement: Statement, test: (one: Statement) => boolean): boolean {
   return test(statement) || innerStatements(statement).some((inner) => anyStatement(inner, test));
 }
 
-/** Whether a statement begins a step, or ends a path by goto, call or return. */
+/** True for a labelled statement, a goto, a call or a return. */
 export function isJumpOrLabelled({ kind, label }: Statement): boolean {
   return label !== undefined || kind === 'goto' || kind === 'call' || kind === 'return';
 }
 
-/** Whether a path through a statement leaves the step it stands in. */
+/** True if some path through a statement leaves the current step. */
 export function leavesStep(statement: Statement): boolean {
   return anyStatement(statement, isJumpOrLabelled);
 }

@@ -22,12 +22,12 @@ import {
 } from './tokens.ts';
 import type { Vocabulary } from './tokens.ts';
 
-/** A token with its place: `column` decides junction lists and counts tab stops of eight. */
+/** A token with its position. `column` delimits junction lists, and assumes tab stops of eight. */
 export interface Token extends IToken {
-  /** Position among the tokens of its text. */
+  /** Its index in the token stream. */
   index: number;
   endOffset: number;
-  /** From 1; 0 for the end of the text, which is left of every bullet. */
+  /** Counts from 1. The end token has 0, which is left of every bullet. */
   column: number;
   firstOnLine: boolean;
 }
@@ -43,13 +43,13 @@ export interface TokenText {
   readonly source: Source;
   readonly tokens: readonly Token[];
   readonly comments: readonly Comment[];
-  /** Stands after the last token. */
+  /** The sentinel after the last token. */
   readonly endToken: Token;
-  /** What no token could be made of. */
+  /** The lexical errors. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** What of the source to read: `[start, end)` of `text`, which is the source's text or a copy with parts blanked out. */
+/** The range `[start, end)` to lex. `text` is the source text, or a copy with parts blanked out. */
 export interface Window {
   readonly text: string;
   readonly start: number;
@@ -89,7 +89,7 @@ export function readTokens(source: Source, window: Window, vocabulary: Vocabular
   return { source, tokens, comments, endToken, diagnostics };
 }
 
-/** The tokens with what no token could be made of, which is reported, in the order of the text. */
+/** Reports unrecognised text, and merges it into the tokens in source order. */
 function withInvalidText(
   result: ILexingResult,
   window: Window,
@@ -134,7 +134,7 @@ function setType(token: IToken, type: TokenType): void {
 
 const numberSets: Readonly<Record<string, string>> = { ℕ: 'Nat', ℤ: 'Int', ℝ: 'Real' };
 
-/** Gives words and symbols their own types. */
+/** Assigns specific token types to keywords and symbols. */
 function classify(token: Token, vocabulary: Vocabulary, source: Source, diagnostics: Diagnostic[]): void {
   switch (token.tokenType) {
     case Identifier: {
@@ -173,7 +173,7 @@ function classify(token: Token, vocabulary: Vocabulary, source: Source, diagnost
   }
 }
 
-/** Reads a word that is no operator as the operator that was probably meant. */
+/** Replaces an unknown backslash word with the operator that was probably meant. */
 function correctOperator(token: Token, source: Source, diagnostics: Diagnostic[]): void {
   const meant = closest(token.image, symbolSpellings) ?? '\\';
   const message = `\`${token.image}\` is not an operator of TLA+`;
@@ -184,7 +184,7 @@ function correctOperator(token: Token, source: Source, diagnostics: Diagnostic[]
   token.image = meant;
 }
 
-/** Columns of ever larger offsets, in one pass over the text. */
+/** Computes the columns of increasing offsets in one pass over the text. */
 class LineReader {
   private readonly text: string;
   private readonly starts: readonly number[];

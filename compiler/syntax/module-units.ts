@@ -11,7 +11,7 @@ import type { Module, Unit } from './modules.ts';
 import { readStatement } from './theorems.ts';
 import * as t from './tokens.ts';
 
-/** Tokens a unit begins with, when they stand first on their line. */
+/** The tokens that start a unit when they come first on a line. */
 const unitWords = new Set([
   t.Constant,
   t.VariableWord,
@@ -23,13 +23,13 @@ const unitWords = new Set([
   t.Recursive,
 ]);
 
-/** The algorithm of a module, with the place in the text where it stands among the units. */
+/** A module's algorithm, with the offset that orders it among the units. */
 export interface PlacedAlgorithm {
   readonly algorithm: Algorithm;
   readonly start: number;
 }
 
-/** A module as the units tell it; `closed` says whether its `====` was found. */
+/** A parsed module without its translation spans. `closed` is true if its `====` was found. */
 export type ReadModule = Omit<Module, 'translation' | 'pluscalTranslation'> & { readonly closed: boolean };
 
 /** Reads the units of a module (Specifying Systems, section 17.5). */
@@ -46,12 +46,12 @@ export class ModuleReader {
     this.algorithm = algorithm;
   }
 
-  /** Parts of the module that could not be read. */
+  /** The spans that failed to parse. */
   get broken(): readonly Span[] {
     return this.parser.broken;
   }
 
-  /** The module at the present position, which is at its `----`. */
+  /** Parses the module whose `----` is at the current position. */
   module(): ReadModule {
     const start = this.parser.startOffset;
     let name: Name = { kind: 'name', text: '', span: tokenSpan(this.text.source, this.parser.peek()) };
@@ -180,7 +180,7 @@ export class ModuleReader {
     );
   }
 
-  /** A theorem with its proof, as far as the next thing that can only be a unit of the module. */
+  /** Skips a theorem and its proof, up to the next token that can only start a unit. */
   private skipProof(units: Unit[], first: Token): void {
     const { parser } = this;
     parser.advance();
@@ -193,7 +193,10 @@ export class ModuleReader {
     units.push({ kind: 'skipped', theorem, span: parser.spanFrom(first.startOffset) });
   }
 
-  /** Moves to where the next unit begins: a line no further right than this unit that begins like one, or a line across the module. */
+  /**
+   * Skips to the next unit: a separator line, or a line that starts like a unit and is indented no further than this
+   * one.
+   */
   private skipUnit(first: Token): void {
     for (; this.parser.position < this.text.tokens.length; this.parser.position += 1) {
       const token = this.text.tokens[this.parser.position];
@@ -204,7 +207,7 @@ export class ModuleReader {
     }
   }
 
-  /** Runs a step; after a failure it has been reported and the position is at the next unit. */
+  /** Runs a parsing step. On failure it reports the error and skips to the next unit. */
   private recovering(step: () => void): void {
     const before = this.parser.position;
     const first = this.text.tokens[before] ?? this.text.endToken;

@@ -19,7 +19,7 @@ export interface OperatorDefinition extends Node<'operatorDefinition'> {
   readonly fixity: 'name' | 'infix' | 'prefix' | 'postfix';
   readonly params: readonly OperatorParameter[];
   readonly body: Expression;
-  /** The comment that stands directly before the definition, without its markers. */
+  /** The comment directly above the definition, without its delimiters. */
   readonly comment: string | undefined;
 }
 /** `f[x \in S, y \in T] == e` */
@@ -65,19 +65,22 @@ export interface Assumption extends Node<'assume'> {
   readonly name: Name | undefined;
   readonly body: Expression;
 }
-/** `THEOREM Name == e`: `e` may be used by that name. Undefined where the statement is no single expression, such as ASSUME with PROVE. */
+/**
+ * `THEOREM Name == e`, which lets expressions use `e` by name. The formula is undefined unless it is a single
+ * expression, which ASSUME/PROVE is not.
+ */
 export interface Theorem {
   readonly name: Name;
   readonly body: Expression | undefined;
 }
-/** THEOREM, LEMMA, proofs, USE, HIDE and the like: parsed over, but for the statement of a theorem with a name. */
+/** THEOREM, LEMMA, proofs, USE, HIDE and the like. Only the statement of a named theorem is kept. */
 export interface SkippedUnit extends Node<'skipped'> {
   readonly theorem: Theorem | undefined;
 }
 export interface NestedModule extends Node<'nestedModule'> {
   readonly module: Module;
 }
-/** Where the algorithm stands among the units (it is inside a comment). */
+/** The algorithm as a unit of the module, although it is written inside a comment. */
 export interface AlgorithmUnit extends Node<'algorithmUnit'> {
   readonly algorithm: Algorithm;
 }
@@ -94,9 +97,9 @@ export type Unit =
 export interface Module extends Node<'module'> {
   readonly name: Name;
   readonly extends: readonly Name[];
-  /** In the order of the text; the algorithm is a unit at its place. Text between BEGIN and END TRANSLATION is left out. */
+  /** The units in source order, including the algorithm. Text between BEGIN and END TRANSLATION is omitted. */
   readonly units: readonly Unit[];
-  /** Spans between the markers, if they stand in the file: what is between them, exclusive of the marker lines. */
+  /** The text between the translation markers, if present, excluding the marker lines. */
   readonly translation: Span | undefined;
   readonly pluscalTranslation: Span | undefined;
 }

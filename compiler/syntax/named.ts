@@ -1,6 +1,6 @@
 import type { Name } from './expressions.ts';
 
-/** Declarations by name; of several with one name, the first. For what is looked up once for every use of a name. */
+/** Indexes declarations by name, for repeated lookups. The first of several with one name wins. */
 export function byName<T extends { readonly name: Name }>(
   declarations: readonly T[],
 ): ReadonlyMap<string, T> {

@@ -1,6 +1,6 @@
 /**
- * The operator symbols of TLA+ with their precedence ranges (Specifying Systems, table 6; DOMAIN, SUBSET and UNION as SANY has them).
- * A canonical spelling stands for all ways to write an operator.
+ * A precedence range from Specifying Systems, table 6. DOMAIN, SUBSET and UNION follow SANY. The tables below list each
+ * operator under its canonical spelling.
  */
 export interface PrecedenceRange {
   readonly low: number;
@@ -160,7 +160,7 @@ const otherSpellings: Readonly<Record<string, string>> = {
   '∷': '::',
 };
 
-/** The canonical spelling of an operator or other symbol; what has no other spelling is its own. */
+/** The canonical spelling of a symbol. A symbol with only one spelling is returned unchanged. */
 export function canonicalSpelling(image: string): string {
   return otherSpellings[image] ?? image;
 }
@@ -170,7 +170,7 @@ function spellingsOf(canonical: string): readonly string[] {
   return [canonical, ...others];
 }
 
-/** Everything that is written as a symbol, in all spellings; the lexer takes the longest that fits. */
+/** Every spelling of every symbol. The lexer takes the longest match. */
 export const symbolSpellings: readonly string[] = [
   ...infixRanges.flatMap(([, , , operators]) => operators.split(' ')),
   ...['~', '[]', '<>', '-.', "'", '^+', '^*', '^#', '\\A', '\\E', '\\AA', '\\EE'],
@@ -178,21 +178,21 @@ export const symbolSpellings: readonly string[] = [
   ...['->', '<-', '|->', '!', '@', '.'],
 ].flatMap(spellingsOf);
 
-/** Operators that may stand between two operands, by canonical spelling. */
+/** The infix operators, by canonical spelling. */
 export const infixOperators: ReadonlyMap<string, InfixOperator> = new Map(
   infixRanges.flatMap(([low, high, associative, operators]) =>
     operators.split(' ').map((operator) => [operator, { operator, low, high, associative }] as const),
   ),
 );
 
-/** Operators that may stand before an operand, by the canonical spelling they have there (minus: `-.`). */
+/** The prefix operators, by canonical spelling. Minus is `-.`. */
 export const prefixOperators: ReadonlyMap<string, UnaryOperator> = new Map(
   prefixRanges.flatMap(([low, high, operators]) =>
     operators.split(' ').map((operator) => [operator, { operator, low, high }] as const),
   ),
 );
 
-/** Operators that may stand after an operand, by canonical spelling. */
+/** The postfix operators, by canonical spelling. */
 export const postfixOperators: ReadonlyMap<string, UnaryOperator> = new Map(
   ["'", '^+', '^*', '^#'].map((operator) => [operator, { operator, low: 15, high: 15 }]),
 );

@@ -23,15 +23,15 @@ import { Dashes, ModuleEnd, ModuleWord } from './tokens.ts';
 import { translationOptions } from './translation-options.ts';
 import { unreadAlgorithm } from './unread-algorithm.ts';
 
-/** One parser serves all texts; made when the first algorithm comes. */
+/** One parser, created on first use, serves all texts. */
 let algorithmParser: AlgorithmGrammar | undefined;
 
 export interface ParsedModule extends PhaseResult<Module> {
-  /** Parts of the text that could not be read, so that what they declare is not known; that has been reported. */
+  /** The spans that failed to parse and have been reported. Their declarations are unknown. */
   readonly broken: readonly Span[];
 }
 
-/** Reads a `.tla` file: its first module with the algorithm in it. What stands before the module is ignored. */
+/** Parses the first module of a `.tla` file, and its algorithm. Text before the module is ignored. */
 export function parseModule(source: Source): ParsedModule {
   const start = moduleStart(source.text);
   if (start === undefined) {
@@ -46,24 +46,24 @@ export function parseModule(source: Source): ParsedModule {
   return moduleAt(source, start);
 }
 
-/** Reads the module of a name that stands behind another module in its file; undefined if there is none. */
+/** Parses the named module that follows another in the same file. Returns undefined if there is none. */
 export function parseFurtherModule(behind: Module, name: string): ParsedModule | undefined {
   const { source, end } = behind.span;
   const start = furtherModuleStart(source.text, name, end);
   return start === undefined ? undefined : moduleAt(source, start);
 }
 
-/** Reads a module again, with the translation that stands in it as units, and without the algorithm. */
+/** Parses a module again, with its TLA+ translation as units and without its algorithm. */
 export function parseTranslated({ span }: Module): ParsedModule {
   return moduleAt(span.source, span.start, true);
 }
 
-/** With `translated`, the translation that stands in the module is read and the algorithm is not. */
+/** With `translated`, parses the module's translation instead of its algorithm. */
 function moduleAt(source: Source, start: number, translated = false): ParsedModule {
   const regions = translationRegions(source, start, translated);
   const text = readTokens(source, { text: regions.text, start, end: regions.text.length }, 'module');
   const diagnostics: Diagnostic[] = [...regions.diagnostics];
-  /** What stands behind the module is not ours to judge, but for its algorithm. */
+  /** Errors after the module are ignored, unless they are in its algorithm. */
   const ofAlgorithm: Diagnostic[] = [];
   const moduleEnd = endOfModule(text);
   const translation = isBefore(moduleEnd, regions.translation) ? regions.translation : undefined;
@@ -74,14 +74,14 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     const begin = inside ?? algorithmAround(source, { start, end: moduleEnd }, translation, ofAlgorithm);
     const unread = begin === undefined && ofAlgorithm.length === 0 ? unreadAlgorithm(source) : undefined;
     if (unread !== undefined) ofAlgorithm.push(unread);
-    // Without an algorithm, what stands between the markers is all there is.
+    // Without an algorithm, the text between the markers is part of the spec.
     if (begin === undefined && translation !== undefined) {
       const read = moduleAt(source, start, true);
       return { ...read, diagnostics: inSourceOrder([...read.diagnostics, ...ofAlgorithm]) };
     }
     if (begin !== undefined) {
       const read = parseAlgorithm(source, regions.text, begin, ofAlgorithm);
-      // The translation stands between the markers, so it sees what is defined between the algorithm and them.
+      // The algorithm takes effect at the markers, so it sees the definitions between itself and them.
       const place = inside === undefined ? 0 : begin.start;
       algorithm = { ...read, start: Math.max(place, translation?.start ?? 0) };
     }
@@ -93,7 +93,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     ...[...diagnostics, ...text.diagnostics].filter(({ span }) => span.start < end),
     ...ofAlgorithm,
   ];
-  // Texts that swallow or hide others: it is not known what else the module says.
+  // These errors swallow or hide other text, so the rest of the module is unknown.
   const isObscure = own.some(({ code }) => code === 'MP102' || code === 'MP107');
   return {
     value: {
@@ -110,7 +110,7 @@ function isBefore(end: number, span: Span | undefined): boolean {
   return span !== undefined && span.start < end;
 }
 
-/** The algorithm outside of the only module, or of the first one, of a file. */
+/** Finds an algorithm written outside the file's first module. */
 function algorithmAround(
   source: Source,
   module: { readonly start: number; readonly end: number },
@@ -121,7 +121,7 @@ function algorithmAround(
   return findAlgorithmAround(source, module, translation, diagnostics);
 }
 
-/** Where the `====` of the module that a text begins with stands; infinite if it is missing. */
+/** The offset of the first module's `====`, or Infinity if it is missing. */
 function endOfModule({ tokens }: TokenText): number {
   let depth = 0;
   for (const [index, token] of tokens.entries()) {
@@ -149,12 +149,12 @@ function parseAlgorithm(
   algorithmParser ??= new AlgorithmGrammar();
   const algorithm = algorithmParser.parseAlgorithm(tokens, start, options);
   const { diagnostics: found, broken, end } = algorithmParser.result;
-  // Text behind the algorithm, in the same comment, is a comment.
+  // Text after the algorithm, in the same comment, is just a comment.
   diagnostics.push(...found, ...tokens.diagnostics.filter((diagnostic) => diagnostic.span.start < end));
   return { algorithm, broken };
 }
 
-/** Reads a text that is one expression. */
+/** Parses a single expression. */
 export function parseExpression(source: Source): PhaseResult<Expression> {
   const text = readTokens(source, { text: source.text, start: 0, end: source.text.length }, 'module');
   const diagnostics: Diagnostic[] = [...text.diagnostics];
@@ -171,7 +171,7 @@ export function parseExpression(source: Source): PhaseResult<Expression> {
   }
 }
 
-/** Reads a text that consists of units of a module: definitions, declarations. */
+/** Parses definitions and declarations without an enclosing module. */
 export function parseUnits(source: Source): PhaseResult<readonly Unit[]> {
   const text = readTokens(source, { text: source.text, start: 0, end: source.text.length }, 'module');
   const diagnostics: Diagnostic[] = [...text.diagnostics];
@@ -179,7 +179,7 @@ export function parseUnits(source: Source): PhaseResult<readonly Unit[]> {
   return { value, diagnostics: withoutEchoes(diagnostics) };
 }
 
-/** In source order; what a rule expected instead of an invalid symbol is left out, since the symbol has been reported. */
+/** Sorts diagnostics, and drops "expected" errors at invalid symbols that the lexer already reported. */
 function withoutEchoes(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const invalid = new Set(diagnostics.filter(({ code }) => code === 'MP101').map(({ span }) => span.start));
   return inSourceOrder(diagnostics.filter(({ code, span }) => code === 'MP101' || !invalid.has(span.start)));

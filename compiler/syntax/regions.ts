@@ -3,7 +3,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import type { Comment } from './lexer.ts';
 
-/** The parts of a file that are no TLA+ units of the user: what pcal.trans and the MPCal compiler wrote. */
+/** The parts of a file that pcal.trans and the MPCal compiler generated. */
 export interface TranslationRegions {
   readonly translation: Span | undefined;
   readonly pluscalTranslation: Span | undefined;
@@ -15,15 +15,15 @@ export interface TranslationRegions {
 interface Marker {
   readonly span: Span;
   readonly begin: boolean;
-  /** Where the next line starts. */
+  /** The offset of the next line. */
   readonly lineEnd: number;
   readonly lineStart: number;
 }
 
 /**
- * Finds the lines `\* BEGIN TRANSLATION`, `\* END TRANSLATION` and their PLUSCAL forms. They are found as lines, whatever comment they
- * stand in: the text between them is not ours to understand. With `keep`, the translation to TLA+ is not blanked out. Lines before `start`
- * do not count.
+ * Finds the lines `\* BEGIN TRANSLATION` and `\* END TRANSLATION`, and their PLUSCAL forms, from `start` on. The search
+ * is by line and ignores comments, because the text between the markers may be anything. With `keep`, the TLA+
+ * translation is not blanked out.
  */
 export function translationRegions(source: Source, start: number, keep = false): TranslationRegions {
   const diagnostics: Diagnostic[] = [];
@@ -80,12 +80,12 @@ function blanked(text: string, span: Span): string {
   return text.slice(0, span.start) + ' '.repeat(span.end - span.start) + text.slice(span.end);
 }
 
-/** Where the first module of a file begins; what stands before is ignored. */
+/** The offset of a file's first module. Earlier text is ignored. */
 export function moduleStart(text: string): number | undefined {
   return /(?<!-)-{4,}[ \t]*MODULE\b/.exec(text)?.index;
 }
 
-/** Where a module of that name begins behind an offset. */
+/** The start of the named module, searching from an offset. */
 export function furtherModuleStart(text: string, name: string, offset: number): number | undefined {
   const heads = /^[ \t]*(-{4,}[ \t]*MODULE[ \t]+(\w+)[ \t]*-{4,})/gm;
   heads.lastIndex = offset;
@@ -98,9 +98,9 @@ export function furtherModuleStart(text: string, name: string, offset: number): 
 export interface AlgorithmStart {
   readonly dialect: 'mpcal' | 'pluscal';
   readonly fair: boolean;
-  /** From `--` on. */
+  /** The offset of `--`. */
   readonly start: number;
-  /** Behind the word `algorithm` or `mpcal`. */
+  /** The offset after the keyword `algorithm` or `mpcal`. */
   readonly bodyStart: number;
   /** The end of the comment's text. */
   readonly end: number;
@@ -108,8 +108,8 @@ export interface AlgorithmStart {
 }
 
 /**
- * The algorithm of the module: the `--mpcal` block if there is one, the first `--algorithm` otherwise. Another algorithm is an error,
- * since nothing would say which of them the module's properties are about.
+ * Finds the module's `--mpcal` block, or else its first `--algorithm`. A second algorithm is an error, because the
+ * module's properties would be ambiguous.
  */
 export function findAlgorithm(
   source: Source,
@@ -119,7 +119,8 @@ export function findAlgorithm(
 ): AlgorithmStart | undefined {
   const blocks = comments.filter((comment) => comment.block);
   const found = blocks.flatMap((comment) => startsIn(source, text, comment, certainStart));
-  // A comment may speak about `--algorithm`; if nothing else is there but what could be a body, it is an algorithm with an error.
+  // A comment may merely mention `--algorithm`. If there is no other candidate and a body seems to follow, it is a
+  // malformed algorithm.
   if (found.length === 0)
     return blocks.flatMap((comment) => startsIn(source, text, comment, possibleStart))[0];
   const chosen = found.find((start) => start.dialect === 'mpcal') ?? found[0];
@@ -136,8 +137,8 @@ export function findAlgorithm(
 }
 
 /**
- * The algorithm that stands above a module or below it, in a comment or not: the text there means nothing to TLA+. Its translation belongs
- * between markers in the module, so without them there is none.
+ * Finds an algorithm above or below a module, where TLA+ ignores the text and no comment is needed. It counts only if
+ * the module has translation markers.
  */
 export function findAlgorithmAround(
   source: Source,
@@ -172,7 +173,7 @@ const head = '--(?:(mpcal)|(fair[ \\t\\r\\n]+)?algorithm)(?=[ \\t\\r\\n]+[0-9]*[
 const certainStart = new RegExp(`${head}\\s*(?:\\{|\\(\\*|\\\\\\*|${words}))`);
 const possibleStart = new RegExp(`${head})(?=[\\s\\S]*(?:\\{|\\bbegin\\b|\\bend\\s+algorithm\\b))`);
 
-/** At most one: what follows the first algorithm of a comment belongs to it. */
+/** Returns at most one start, because the rest of a comment belongs to its first algorithm. */
 function startsIn(
   source: Source,
   text: string,

@@ -11,7 +11,7 @@ interface Section {
 const processes: Section = { place: 4, name: 'processes', isSingle: false };
 const body: Section = { place: 4, name: 'the body', isSingle: false };
 
-/** By the word that a section begins with. */
+/** The sections, by their first keyword. */
 const sections: ReadonlyMap<TokenType, Section> = new Map([
   [t.VariablesWord, { place: 0, name: 'the variables', isSingle: true }],
   [t.DefineWord, { place: 1, name: 'the define section', isSingle: true }],
@@ -23,11 +23,11 @@ const sections: ReadonlyMap<TokenType, Section> = new Map([
   [t.LeftBrace, body],
 ]);
 
-/** The order that pcal.trans wants the sections of an algorithm in (PlusCal manual, appendix A). */
+/** Checks the section order that pcal.trans requires (PlusCal manual, appendix A). */
 export class SectionOrder {
   private last: Section | undefined;
 
-  /** What is wrong with a section that begins here, behind those asked about before. */
+  /** Describes the problem, if any, with this section following the ones seen so far. */
   problemWith({ tokenType }: Token): { readonly message: string; readonly hint: string } | undefined {
     const section = sections.get(tokenType);
     const { last } = this;

@@ -5,7 +5,7 @@ import { recorded } from './grammar-base.ts';
 import { StatementRecovery } from './statement-recovery.ts';
 import * as t from './tokens.ts';
 
-/** Labels and the statements that hold no statements (PlusCal manual, sections 3.2 and 3.8; `ref` and `yield` are Modular PlusCal). */
+/** Labels and simple statements (PlusCal manual, sections 3.2 and 3.8). `ref` and `yield` are Modular PlusCal. */
 export abstract class SimpleStatementGrammar extends StatementRecovery {
   /** `l:`, `l:+` or `l:-` */
   protected readonly label = this.RULE('label', (): Label => {
@@ -165,7 +165,7 @@ export abstract class SimpleStatementGrammar extends StatementRecovery {
     ]);
   });
 
-  /** How many `[_]` follow. */
+  /** Counts the `[_]` that follow. */
   protected readonly mappingArity = this.RULE('mappingArity', (): number => {
     let arity = 0;
     this.MANY(() => {

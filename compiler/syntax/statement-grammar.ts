@@ -7,10 +7,10 @@ import { SimpleStatementGrammar } from './simple-statement-grammar.ts';
 import { compoundWords } from './statement-recovery.ts';
 import * as t from './tokens.ts';
 
-/** How deep statements may stand in each other; nobody writes half as many, and the machine's stack allows for more. */
+/** The maximum nesting of statements. It is far above real use, and within the limits of the call stack. */
 export const statementDepthLimit = 100;
 
-/** Words that follow `end` where more than a statement ends. */
+/** The keywords after `end` that close something larger than a statement. */
 const outerWords: ReadonlySet<TokenType> = new Set([
   ...[t.AlgorithmWord, t.ProcessWord, t.ProcedureWord, t.MacroWord, t.DefineWord],
 ]);
@@ -22,7 +22,7 @@ interface Arm {
   readonly then: readonly Statement[];
 }
 
-/** The statements of PlusCal in both syntaxes (PlusCal manual, appendix A) with what Modular PlusCal adds. */
+/** PlusCal statements in both syntaxes (PlusCal manual, appendix A), with the Modular PlusCal additions. */
 export abstract class StatementGrammar extends SimpleStatementGrammar {
   private depth = 0;
 
@@ -87,7 +87,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     ]),
   );
 
-  /** Statements up to the end of what they stand in. */
+  /** Statements up to the end of the enclosing construct. */
   protected readonly sequence = this.RULE('sequence', (): Statement[] => {
     const statements: Statement[] = [];
     if (this.RECORDING_PHASE) {
@@ -115,7 +115,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     return statements;
   });
 
-  /** In C syntax, a branch may be one statement; the braces around several are no statement of their own. */
+  /** In C-syntax, a branch is one statement or a braced list. Those braces do not create a block node. */
   private readonly branch = this.RULE('branch', (): readonly Statement[] => {
     if (!this.RECORDING_PHASE && this.next(t.LeftBrace)) return this.SUBRULE1(this.block);
     return [this.SUBRULE2(this.statement)];
@@ -162,7 +162,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     },
   );
 
-  /** How far ahead the `else` of the statement just read stands; a semicolon may come before it. */
+  /** The lookahead distance to this statement's `else`, which a semicolon may precede. */
   private elseDistance(): number | undefined {
     if (this.next(t.ElseStatement)) return 0;
     return this.next(t.Semicolon) && this.next(t.ElseStatement, 1) ? 1 : undefined;
@@ -299,9 +299,9 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     return body;
   });
 
-  /** `end if`, `end while` ... in P syntax; a wrong word is reported and taken for the right one. */
+  /** `end if`, `end while` and so on in P-syntax. A wrong keyword is reported and then accepted. */
   private readonly endOf = this.RULE('endOf', (word: TokenType): void => {
-    // `end algorithm` and the like end something further out.
+    // `end algorithm` and the like close an outer construct.
     if (!this.RECORDING_PHASE && this.next(t.EndWord) && outerWords.has(this.ahead(1).tokenType)) {
       this.report(`expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
       return;

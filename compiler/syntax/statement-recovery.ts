@@ -11,7 +11,7 @@ import type { Token } from './lexer.ts';
 import { closers, openers } from './symbols.ts';
 import * as t from './tokens.ts';
 
-/** Words a section of an algorithm begins with, beside those of Modular PlusCal that may be names. */
+/** The keywords that start a section, except the Modular PlusCal ones that may also be names. */
 const sectionWords: ReadonlySet<TokenType> = new Set([
   ...[t.VariablesWord, t.DefineWord, t.MacroWord, t.ProcedureWord, t.ProcessWord, t.FairWord, t.BeginWord],
 ]);
@@ -21,15 +21,15 @@ const statementWords: ReadonlySet<TokenType> = new Set([
 ]);
 /** Words that end a sequence of statements in P syntax. */
 const endWords: ReadonlySet<TokenType> = new Set([t.ElseStatement, t.ElsifWord, t.EndWord, t.OrWord]);
-/** Words inside or behind a statement of statements. */
+/** The keywords inside or at the end of a compound statement. */
 const innerWords: ReadonlySet<TokenType> = new Set([...endWords, t.DoWord, t.ThenStatement]);
-/** Words that a statement of statements begins with and, in P syntax, ends with behind `end`. */
+/** The keywords that start a compound statement, and follow its `end` in P-syntax. */
 export const compoundWords: ReadonlySet<TokenType> = new Set([
   ...[t.IfStatementWord, t.WhileWord, t.EitherWord, t.WithStatementWord],
 ]);
 const compound: ReadonlySet<Statement['kind']> = new Set(['block', 'if', 'while', 'with', 'either']);
 
-/** Where parsing of an algorithm goes on after an error, and what may separate statements. */
+/** Error recovery in algorithms, and the rules for statement separators. */
 export abstract class StatementRecovery extends GrammarBase {
   /** C syntax (braces) or P syntax (`begin` and `end`). */
   protected braces = true;
@@ -47,7 +47,7 @@ export abstract class StatementRecovery extends GrammarBase {
     return token.tokenType === t.EqualSign ? { hint: '`:=` assigns, `=` compares' } : {};
   }
 
-  /** Runs the rule of an assignment, in whose expressions `@` has a meaning. */
+  /** Runs an assignment's rule, with `@` allowed in its expressions. */
   protected assigning<T>(rule: () => T): T {
     this.isAssigning = true;
     try {
@@ -80,7 +80,7 @@ export abstract class StatementRecovery extends GrammarBase {
     }
   }
 
-  /** What `process` and `with` say of names stands in parentheses in C syntax, and in none in P syntax. */
+  /** The bindings of `process` and `with` take parentheses in C-syntax, but not in P-syntax. */
   protected checkParentheses(
     word: 'process' | 'with',
     opened: IToken | undefined,
@@ -108,7 +108,7 @@ export abstract class StatementRecovery extends GrammarBase {
     return this.braces ? this.next(t.RightBrace) : endWords.has(this.LA(1).tokenType);
   }
 
-  /** At something that only stands between the bodies of an algorithm. */
+  /** True at a token that can only start a section. */
   protected atSection(): boolean {
     const type = this.LA(1).tokenType;
     if (sectionWords.has(type)) return true;
@@ -144,7 +144,7 @@ export abstract class StatementRecovery extends GrammarBase {
     );
   }
 
-  /** Moves to the end of an expression that could not be read; `depth` brackets of it are open. */
+  /** Skips to the end of a malformed expression that has `depth` open brackets. */
   private skipExpression(depth: number): void {
     let open = depth;
     for (; !this.next(t.EOF); this.SKIP_TOKEN()) {
@@ -159,7 +159,7 @@ export abstract class StatementRecovery extends GrammarBase {
     }
   }
 
-  /** Moves behind a statement that could not be read, or to where another begins. */
+  /** Skips past a malformed statement, or to the start of the next one. */
   protected skipStatement(first: Token): void {
     let open = 0;
     for (; !this.next(t.EOF) && !this.atSection(); this.SKIP_TOKEN()) {

@@ -4,7 +4,7 @@ import type { TokenType } from './chevrotain.ts';
 import * as t from './tokens.ts';
 import { EOF, StringText } from './tokens.ts';
 
-/** The canonical spelling of an operator symbol at a token; undefined if the token is none. */
+/** The canonical spelling of an operator token, or undefined for any other token. */
 export function operatorAt(token: Token): string | undefined {
   const canonical = canonicalSpelling(token.image);
   if (token.tokenType === StringText || token.tokenType === EOF) return undefined;
@@ -13,7 +13,7 @@ export function operatorAt(token: Token): string | undefined {
   return known ? canonical : undefined;
 }
 
-/** Brackets. */
+/** The opening brackets. */
 export const openers: ReadonlySet<TokenType> = new Set([
   t.LeftParenthesis,
   t.LeftBrace,

@@ -8,8 +8,8 @@ import * as t from './tokens.ts';
 const proofWords = new Set(['PROOF', 'BY', 'OBVIOUS', 'OMITTED']);
 
 /**
- * Reads the statement of a theorem, which stands between two positions with its proof behind it. Undefined if it is not one expression; that is
- * no mistake, and matters only where the theorem's name is used.
+ * Parses a theorem's statement from a token range that also holds its proof. Returns undefined if it is not a single
+ * expression. That is an error only if the theorem's name is used.
  */
 export function readStatement(text: TokenText, start: number, end: number): Expression | undefined {
   const whole = text.tokens.slice(start, end);

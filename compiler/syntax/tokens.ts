@@ -3,7 +3,7 @@ import type { CustomPatternMatcherReturn, TokenType } from './chevrotain.ts';
 import { backslashWordAt } from './backslash-words.ts';
 import { canonicalSpelling, symbolSpellings } from './operators.ts';
 
-/** Every token type, in the order of definition; keywords and symbols are told apart after lexing, by their text. */
+/** Every token type, in definition order. Keywords and symbols are classified by their text after lexing. */
 export const allTokenTypes: TokenType[] = [];
 
 function tokenType(
@@ -36,9 +36,9 @@ export const StringText = tokenType('StringText', 'a string', /"(?:[^"\\\n\r]|\\
 export const UnterminatedString = tokenType('UnterminatedString', 'a string', /"(?:[^"\\\n\r]|\\.)*\\?/, [
   ExpressionStart,
 ]);
-/** `WF_` and `SF_`: what follows is the subscript. */
+/** `WF_` and `SF_`, which are followed by the subscript. */
 export const FairnessPrefix = tokenType('FairnessPrefix', '`WF_` or `SF_`', /[WS]F_/, [ExpressionStart]);
-/** With digits it is no name, but taken in one piece: a long run of both is read once. */
+/** A run of digits and underscores is not a name. It is still one token, so that a long run is scanned only once. */
 export const Underscore = tokenType('Underscore', '`_`', /[0-9]*_[0-9_]*/, []);
 export const SpecialVariable = tokenType(
   'SpecialVariable',
@@ -51,7 +51,7 @@ export const Dashes = tokenType('Dashes', '`----`', /-{4,}/, []);
 /** Four or more equals signs: the end of a module. */
 export const ModuleEnd = tokenType('ModuleEnd', '`====`', /={4,}/, []);
 
-/** Text that is no symbol; it has been reported and no rule takes it. */
+/** Unrecognised text. The lexer reports it, and no rule accepts it. */
 export const InvalidText = tokenType('InvalidText', 'a symbol', undefined, []);
 
 /** Any operator symbol that has no type of its own. */
@@ -177,7 +177,7 @@ export const VariablesWord = statementKeyword('VariablesWord', 'variable', 'vari
 export const WhileWord = statementKeyword('WhileWord', 'while');
 export const WithStatementWord = statementKeyword('WithStatementWord', 'with');
 
-/** Words of Modular PlusCal; those that could also be names count as names too. */
+/** Defines a Modular PlusCal keyword. With `alsoName`, it is accepted as an identifier too. */
 function mpcalKeyword(name: string, spelling: string, alsoName: boolean): TokenType {
   const type = tokenType(name, `\`${spelling}\``, undefined, alsoName ? [Identifier] : []);
   mpcalKeywords.set(spelling, type);
@@ -202,7 +202,7 @@ export function moduleSpellings(): readonly string[] {
   return [...moduleKeywords.keys()];
 }
 
-/** Which words are keywords: PlusCal's only inside algorithms, Modular PlusCal's only inside `--mpcal`. */
+/** The set of keywords in effect. PlusCal's apply only inside algorithms, and Modular PlusCal's only inside `--mpcal`. */
 export type Vocabulary = 'module' | 'pluscal' | 'mpcal';
 
 export function keywordType(image: string, vocabulary: Vocabulary): TokenType | undefined {
@@ -240,7 +240,7 @@ const BlockComment = createToken({
   line_breaks: true,
   group: 'comments',
 });
-/** Whether a word can be an operand, or begin one; the words of PlusCal's statements end expressions. */
+/** True if a word can start an operand. PlusCal keywords end an expression instead. */
 function mayBeOperand(word: string): boolean {
   const type = keywordType(word, 'pluscal');
   return type === undefined || type.CATEGORIES?.includes(ExpressionStart) === true;
@@ -251,7 +251,10 @@ function matchBackslashWord(text: string, offset: number): CustomPatternMatcherR
   return word === undefined ? null : [word];
 }
 
-/** A backslash with the word behind it, or alone before a name: the lexer's caller decides whether there is such an operator. */
+/**
+ * A backslash and the following word, or a lone backslash before a name. The lexer's caller checks that the operator
+ * exists.
+ */
 const BackslashWord = createToken({
   name: 'BackslashWord',
   pattern: matchBackslashWord,

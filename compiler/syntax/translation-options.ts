@@ -3,7 +3,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source } from '../source/index.ts';
 import type { Algorithm, FairnessKind } from './algorithms.ts';
 
-/** Options of pcal.trans, by name: how many words follow. */
+/** The options of pcal.trans, each with its number of arguments. */
 const known: Readonly<Record<string, number>> = {
   termination: 0,
   wf: 0,
@@ -15,7 +15,7 @@ const known: Readonly<Record<string, number>> = {
   reportLabels: 0,
   labelRoot: 1,
   version: 1,
-  // What follows says how the translation is written and tested, not what it means.
+  // The remaining options affect how the translation is written and tested, not its meaning.
   nocfg: 0,
   noold: 0,
   debug: 0,
@@ -31,8 +31,8 @@ const known: Readonly<Record<string, number>> = {
 const fairnessOptions: readonly string[] = ['wf', 'sf', 'wfNext', 'nof'];
 
 /**
- * The options that a file gives pcal.trans: the first `PlusCal options (...)`, wherever it stands (PlusCal manual, appendix B). Each is given
- * without its hyphen, which may be left out, and with the word that belongs to it: `wf`, `version 1.5`.
+ * Parses the first `PlusCal options (...)` anywhere in a file (PlusCal manual, appendix B). Each option is returned
+ * with its argument and without its optional hyphen: `wf`, `version 1.5`.
  */
 export function translationOptions(source: Source, diagnostics: Diagnostic[]): readonly string[] {
   const line = /\bPlusCal\s+options?\s*\(([^()]*)/d.exec(source.text);
@@ -68,7 +68,7 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
   return options;
 }
 
-/** Options behind `Pluscal options`: pcal.trans passes over them in silence. */
+/** Reports misspellings such as `Pluscal options`, which pcal.trans silently ignores. */
 function reportMisspelt(source: Source, diagnostics: Diagnostic[]): void {
   const found = /\bpluscal\s+options?(?=\s*\(\s*-[a-z])/i.exec(source.text);
   if (found === null) return;
@@ -77,25 +77,25 @@ function reportMisspelt(source: Source, diagnostics: Diagnostic[]): void {
   diagnostics.push(warningAt('MP908', span, 'pcal.trans does not read options behind this.', { hint }));
 }
 
-/** The word given with an option: `1.5` for `version`. */
+/** An option's argument: `1.5` for `version`. */
 export function optionValue({ options }: Pick<Algorithm, 'options'>, name: string): string | undefined {
   return options.find((option) => option.startsWith(`${name} `))?.slice(name.length + 1);
 }
 
 /** The fairness conditions that pcal.trans writes into Spec. */
 export interface AlgorithmFairness {
-  /** True if there is weak fairness of the next-state action. */
+  /** True if the next-state action is weakly fair. */
   readonly ofNext: boolean;
-  /** The fairness of a process that is declared with the given one. */
+  /** The effective fairness of a process, given its declared fairness. */
   readonly ofProcess: (declared: FairnessKind) => FairnessKind;
 }
 
-/** The fairness of an algorithm: what its text says, and what the options say where the text is silent. */
+/** An algorithm's fairness as declared, with the options supplying defaults. */
 export function fairnessOf(algorithm: Algorithm): AlgorithmFairness {
   const { options, fair } = algorithm;
   const given = fairnessOptions.find((option) => options.includes(option));
   const asked = given ?? (options.includes('termination') ? 'wf' : undefined);
-  // Without processes, fairness of the one there is and of the next-state action are the same, and a written `fair` beats -nof.
+  // With a single process, its fairness is that of the next-state action, and an explicit `fair` overrides -nof.
   if (algorithm.body !== undefined)
     return { ofNext: fair || (asked !== undefined && asked !== 'nof'), ofProcess: (declared) => declared };
   if (asked === 'nof') return { ofNext: false, ofProcess: () => 'unfair' };

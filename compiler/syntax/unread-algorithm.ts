@@ -2,7 +2,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import { closest, warningAt } from '../diagnostics/index.ts';
 import type { Source } from '../source/index.ts';
 
-/** `algorithm Name` and how an algorithm goes on, behind dashes of any kind or at the beginning of a comment. */
+/** Matches `algorithm Name` and a plausible continuation, after any kind of dash or at the start of a comment. */
 const lookalike =
   /((?:[-‐‑‒–—―−]+|(?<=\(\*\s*|\\\*\s*))[ \t]*(?:fair[ \t]+)?\b(?:algorithm|algoritm|algorythm|pluscal|mpcal))[ \t]+\w+\s*(?:\{|variables?\b|define\b|macro\b|procedure\b|process\b|fair\b|begin\b|archetype\b|mapping\b)/iu;
 
@@ -11,9 +11,8 @@ const misspelt =
   /(--(?:fair[ \t]+)?(\w+))[ \t]+\w+\s*(?:\{|variables?\b|define\b|macro\b|process\b|begin\b|archetype\b|mapping\b)/giu;
 
 /**
- * Of a module without an algorithm: the place of a text that looks like one, and is a comment to the parser. Editors make a long dash of the two hyphens.
- * Undefined if there is none; behind the module
- * stands what is not in use.
+ * In a module without an algorithm, reports a comment that looks like one. Editors often turn the two hyphens into a
+ * long dash. Text after the module is ignored.
  */
 export function unreadAlgorithm(source: Source): Diagnostic | undefined {
   const end = /^={4,}/m.exec(source.text)?.index;

@@ -20,7 +20,7 @@ F[x \\in 1..2] == x
 const compiled = (text: string, given: readonly string[]): ReturnType<typeof compileExpression> =>
   compileExpression(new Source('expression', text), { spec, given, findModule: () => undefined });
 
-/** What is wrong, as `CODE message`. */
+/** The diagnostics, as `CODE message`. */
 const problems = (given: readonly string[]): readonly string[] =>
   compiled('N', given).diagnostics.map(({ code, message }) => `${code} ${message}`);
 
@@ -28,21 +28,21 @@ describe('a name that is given a value', () => {
   const constantsOf = (text: string, given: readonly string[]): readonly string[] | undefined =>
     compiled(text, given).value?.constants.map(({ name }) => name);
 
-  it('may be a constant, which needs it anyway', () => {
+  it('a constant is required whether or not it is listed as given', () => {
     expect(constantsOf('Uses + N', ['N'])).toEqual(['N']);
     expect(constantsOf('Uses + N', [])).toEqual(['N']);
   });
 
-  it('may be a definition, which then is a constant wherever it is used', () => {
+  it('an overridden definition becomes a constant everywhere', () => {
     expect(constantsOf('Uses', ['N', 'Def'])).toEqual(['Def']);
   });
 
-  it('may be a definition about states, which can be evaluated then', () => {
+  it('an overridden state-level definition can be evaluated', () => {
     expect(compiled('State', []).diagnostics.map(({ code }) => code)).toEqual(['MP801']);
     expect(constantsOf('State', ['State'])).toEqual(['State']);
   });
 
-  it('has to be known, but for what pcal.trans declares', () => {
+  it('an unknown name cannot be set, except defaultInitValue', () => {
     expect(problems(['defaultInitValue', 'Nope'])).toEqual([
       'MP201 The spec has no constant or definition Nope.',
     ]);
@@ -63,14 +63,14 @@ describe('a name that is given a value', () => {
     expect(codesFor('other')).toEqual(['MP110']);
   });
 
-  it('cannot take arguments', () => {
+  it('an operator with parameters cannot be given a value', () => {
     expect(problems(['Op', 'Two'])).toEqual([
       'MP110 Op takes 1 argument, so it cannot have a value.',
       'MP110 Two takes 2 arguments, so it cannot have a value.',
     ]);
   });
 
-  it('may be a function', () => {
+  it('a function definition can be given a value', () => {
     expect(constantsOf('F[1]', ['F'])).toEqual(['F']);
   });
 });

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { shapes } from '../../bench/compiler/shapes.ts';
 import type { Shape } from '../../bench/compiler/shapes.ts';
 
-/** What the compiler does is counted, since times tell of the machine as well. */
+/** Counts the compiler's work, because timings depend on the machine. */
 class Counting {
   private readonly session = new Session();
 
@@ -15,7 +15,7 @@ class Counting {
     this.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
   }
 
-  /** How often every block of the compiler has run since the last time, by file, function and offset. */
+  /** The execution count of every compiler block since the last call, by file, function and offset. */
   take(): ReadonlyMap<string, number> {
     const { result } = this.post('Profiler.takePreciseCoverage') as Profiler.TakePreciseCoverageReturnType;
     const counts = new Map<string, number>();
@@ -36,7 +36,7 @@ class Counting {
     this.session.disconnect();
   }
 
-  /** The inspector of the own process answers before it returns. */
+  /** The in-process inspector calls back synchronously. */
   private post(method: string, parameters?: object): unknown {
     let answer: unknown;
     this.session.post(method, parameters, (error, result) => {
@@ -47,23 +47,23 @@ class Counting {
   }
 }
 
-// V8 leaves out calls that it has optimised.
+// V8 does not count calls that it has optimised away.
 setFlagsFromString('--no-opt');
 const counting = new Counting();
-// What is loaded before the counting begins is not counted in full.
+// Modules loaded before counting starts are only partly counted.
 const { analyze, compile, formatSpec, parseModule, pluscalOf, renderDiagnostics, resolveSpec, Source } =
   await import('../../compiler/index.ts');
 
 const small = 15;
 const large = 10 * small;
-/** Ten times as much, and the logarithm of a binary search or a sort; a square is a hundred times as much. */
+/** Allows a factor of ten, times the logarithm from a binary search or sort. Quadratic growth would give a hundred. */
 const mostTimes = 30;
-/** Squares, but nothing that grows faster. */
+/** Allows quadratic growth, but nothing faster. */
 const mostTimesOfSquare = 130;
-/** What runs this often for each element or less is no matter, as what begins at some depth only. */
+/** Blocks that run at most this often per element are ignored. Some only start to run at a certain depth. */
 const fewForEach = 60;
 
-/** All phases, over a spec of some size. */
+/** Runs all phases on a spec of the given size. */
 function run(shape: Shape, size: number): ReadonlyMap<string, number> {
   const source = new Source('Long.tla', shape.text(size));
   const modules = shape.modules?.(size) ?? new Map<string, string>();
@@ -73,7 +73,7 @@ function run(shape: Shape, size: number): ReadonlyMap<string, number> {
   };
   counting.take();
   const { diagnostics } = compile(source, { fileName: 'Long.ts', findModule });
-  // With errors in an early phase, `compile` leaves the later ones out.
+  // `compile` skips later phases after an error, so run them explicitly.
   analyze(resolveSpec(parseModule(source).value, { findModule }).value, { multipleWrites: true });
   renderDiagnostics(diagnostics, { color: false });
   pluscalOf(source, { findModule });
@@ -81,7 +81,7 @@ function run(shape: Shape, size: number): ReadonlyMap<string, number> {
   return counting.take();
 }
 
-describe('a spec ten times as long is ten times the work, in every part of the compiler', () => {
+describe('every part of the compiler scales linearly with the spec', () => {
   afterAll(() => {
     counting.stop();
   });

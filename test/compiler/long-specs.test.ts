@@ -46,47 +46,47 @@ function compiled(text: string): readonly Diagnostic[] {
   return compile(new Source('Long.tla', text), { fileName: 'Long.ts', findModule }).diagnostics;
 }
 
-describe('a spec that is long and not deep takes no stack', () => {
-  it('has thousands of labels', () => {
+describe('long, shallow specs do not overflow the stack', () => {
+  it('a body can have thousands of labels', () => {
     const source = new Source('Long.tla', algorithm(times(3000, (i) => `l${i}: v := v + ${i};`)));
     const { value, diagnostics } = resolveSpec(parseModule(source).value, { findModule });
     expect(hasErrors([...diagnostics, ...analyze(value, { multipleWrites: true })])).toBe(false);
     expect(lower(value).algorithm?.archetypes[0]?.sections).toHaveLength(3000);
   });
 
-  it('has thousands of LET definitions, each of which uses the one before', () => {
+  it('a LET can chain thousands of definitions', () => {
     const definitions = times(1500, (i) => `a${i} == ${i === 1 ? '1' : `a${i - 1}`}`);
     expect(compiled(`---- MODULE Long ----\nL == LET ${definitions} IN a1500\n====\n`)).toEqual([]);
   });
 
-  it('assigns to thousands of variables in one step, in PlusCal too', () => {
+  it('a step can assign thousands of variables, also in the PlusCal form', () => {
     const variables = `${times(2000, (i) => `v${i} = 0,`)} w = 0`;
     const text = algorithm(`l: skip;\n${times(2000, (i) => `v${i} := x;`)}`, variables);
     expect(pluscalOf(new Source('Long.tla', text), { findModule }).value?.algorithm).toContain('v2000 := ');
   });
 });
 
-describe('what is too deep is told with its place', () => {
-  it('a step that changes a variable so often that its PlusCal form would nest', () => {
+describe('excessive depth is reported with its position', () => {
+  it('a step with too many reassignments for its PlusCal form is reported', () => {
     const text = algorithm(`first: skip;\nl: skip;\n${times(1500, (i) => `v := v + ${i};`)}`);
     const { value, diagnostics } = pluscalOf(new Source('Long.tla', text), { findModule });
     expect(value).toBeUndefined();
     expect(told(diagnostics)).toEqual(['MP109 8:1']);
   });
 
-  it('a step that branches so often that its PlusCal form would nest', () => {
+  it('a step with too many branches for its PlusCal form is reported', () => {
     const text = algorithm(
       `l: skip;\n${times(1500, (i) => `if (v > ${i}) { with (c \\in {1, 2}) { v := c; }; };`)}`,
     );
     expect(told(pluscalOf(new Source('Long.tla', text), { findModule }).diagnostics)).toEqual(['MP109 7:1']);
   });
 
-  it.each(['=', '\\in'])('a with of more names than can stand in each other: %s', (relation) => {
+  it.each(['=', '\\in'])('a with that binds too many names is reported: %s', (relation) => {
     const bindings = Array.from({ length: 450 }, (_, i) => `b${i} ${relation} {v}`).join(', ');
     expect(told(compiled(algorithm(`l: with (${bindings}) { v := b1; }`)))).toEqual(['MP109 7:1']);
   });
 
-  it('a chain of modules', () => {
+  it('an overlong chain of modules is reported', () => {
     const module = (number: number): Source =>
       new Source(
         `M${number}.tla`,

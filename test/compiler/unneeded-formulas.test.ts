@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { compile } from '../../compiler/compile.ts';
 import { Source } from '../../compiler/source/index.ts';
 
-/** What compiling a block says, as `severity CODE marked text`, and the operators exported beside the archetype. */
+/** Compiles a block. Returns its diagnostics as `severity CODE marked text`, and the exported operators. */
 function compiled(
   after: string,
   body = 'a: out := 1',
@@ -34,22 +34,22 @@ ${after}
   };
 }
 
-describe('compiling leaves out formulas that are in error', () => {
-  it('and those that use them, and tells of the error itself as a warning', () => {
+describe('compiling drops faulty formulas', () => {
+  it('a faulty formula and its users are dropped with a warning', () => {
     expect(compiled('Good(n) == n + 1\nBad == y = 0\nWorse(n) == n + Bad\nLast(n) == Good(n)')).toEqual({
       found: ['warning MP201 y'],
       exported: ['good', 'last'],
     });
   });
 
-  it('if they cannot be read', () => {
+  it('a formula with a syntax error is dropped', () => {
     expect(compiled('Good(n) == n\nBad == (1 +\nLast(n) == Good(n)')).toEqual({
       found: ['warning MP103 +'],
       exported: ['good', 'last'],
     });
   });
 
-  it('above the algorithm and in its define section', () => {
+  it('faulty formulas are dropped above the algorithm and in its define section', () => {
     const beside = { before: 'Good == 1\nBad == y\nASSUME Bad = 1', define: 'Worse == z' };
     expect(compiled('', 'a: out := Good', beside)).toEqual({
       found: ['warning MP201 y', 'warning MP201 z'],
@@ -57,19 +57,19 @@ describe('compiling leaves out formulas that are in error', () => {
     });
   });
 
-  it('but not if the algorithm needs them', () => {
+  it('a faulty formula that the algorithm needs is an error', () => {
     const beside = { before: 'Bad == y', define: 'Worse == Bad' };
     expect(compiled('', 'a: out := Worse', beside)).toEqual({ found: ['error MP201 y'], exported: [] });
   });
 
-  it('but not a second definition of a name above the algorithm', () => {
+  it('a duplicate definition above the algorithm is an error', () => {
     expect(compiled('', 'a: out := 3', { before: 'Nat == 1' })).toEqual({
       found: ['error MP203 Nat'],
       exported: [],
     });
   });
 
-  it('but not if the algorithm is in error, too', () => {
+  it('nothing is dropped if the algorithm has errors too', () => {
     expect(compiled('Bad == y = 0', 'a: out := z')).toEqual({
       found: ['error MP201 z', 'error MP201 y'],
       exported: [],

@@ -5,9 +5,9 @@ import type { FormulaLevel, Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 
-/** The definitions of a plain specification that look as if they describe its behaviours, the likeliest first. */
+/** The definitions that may describe the behaviours of a plain specification, most likely first. */
 export interface BehaviourCandidates {
-  /** Of the form `Init /\ [][Next]_vars /\ ...`. */
+  /** Formulas of the form `Init /\ [][Next]_vars /\ ...`. */
   readonly specifications: readonly string[];
   /** State predicates that give every variable a value. */
   readonly initials: readonly string[];
@@ -55,7 +55,10 @@ export function behaviourCandidates(
   };
 }
 
-/** The names that a configuration can use: the usual one, those that contain it, the others, and last type invariants. */
+/**
+ * Ranks the names that a configuration can use: the usual name, names that contain it, the rest, and type invariants
+ * last.
+ */
 function ranked(operators: readonly LoweredOperator[], usual: string): readonly string[] {
   const rank = (name: string): number =>
     [name === usual, name.includes(usual), !/Type|Inv/.test(name), true].indexOf(true);

@@ -3,19 +3,20 @@ import { anyCore, mapCore } from '../../../compiler/internals.ts';
 import type { Levels } from './levels.ts';
 import { levelOf } from './levels.ts';
 
-/** What is known of definitions. */
+/** Lookups into the spec's definitions. */
 export interface Definitions {
-  /** What an application of a definition stands for. */
+  /** Unfolds an application of a definition once. */
   once(core: Core): Core | undefined;
   bodyOf(symbol: DefinitionSymbol): Core | undefined;
-  /** The variable that an application is just another name of. */
+  /** The variable that an application is an alias for. */
   variableNamed(core: Core): Core | undefined;
 }
 
 /**
- * Prepares ENABLED in an instance whose variable v stands for an expression e. ENABLED A asks whether there is any next value of v, not of the
- * variables in e (Specifying Systems, section 17.8), so v' must stay a name of its own: `(v + 1)'` becomes `v' + 1`, and `UNCHANGED v`
- * becomes `v' = v`. Code for ENABLED takes the application that stands for v under a prime as that name.
+ * Prepares ENABLED in an instance that substitutes an expression e for its variable v. ENABLED A quantifies over the
+ * next value of v, not over the variables in e (Specifying Systems, section 17.8). So v' must remain a name: `(v + 1)'`
+ * becomes `v' + 1`, and `UNCHANGED v` becomes `v' = v`. The code emitted for ENABLED treats the primed application that
+ * represents v as that name.
  */
 export class EnabledVariables {
   private readonly definitions: Definitions;
@@ -27,7 +28,7 @@ export class EnabledVariables {
     this.levels = levels;
   }
 
-  /** The expression with all that is ENABLED in it prepared. */
+  /** Rewrites every ENABLED in an expression. */
   prepare(core: Core): Core {
     const replace: Replace = (node) => {
       if (node.kind !== 'primitive' || node.operator !== 'ENABLED') return undefined;
@@ -37,7 +38,7 @@ export class EnabledVariables {
     return mapCore(core, replace);
   }
 
-  /** True if an expression mentions a variable of an instance that stands for an expression. */
+  /** True if the expression mentions an instance variable that was substituted by an expression. */
   private speaksOfInstance(core: CoreArgument): boolean {
     return anyCore(core, (node) => {
       if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
@@ -51,7 +52,7 @@ export class EnabledVariables {
   private definitionSpeaksOfInstance(symbol: DefinitionSymbol): boolean {
     const known = this.known.get(symbol);
     if (known !== undefined) return known;
-    // What recursion finds is found by the other branches.
+    // A recursive call adds nothing that the other branches do not find.
     this.known.set(symbol, false);
     const body = this.definitions.bodyOf(symbol);
     const speaks = body !== undefined && this.speaksOfInstance(body);
@@ -88,7 +89,7 @@ export class EnabledVariables {
     return { kind: 'primitive', operator: '=', args: [this.primed(core), core], span };
   }
 
-  /** The value of an expression in the second state, with primes at what must have them. */
+  /** Primes an expression, pushing the prime down to the parts that need it. */
   private primed(core: Core): Core {
     return mapCore(core, (node) => {
       if (node.kind === 'lambda') return undefined;

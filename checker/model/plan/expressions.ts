@@ -1,17 +1,17 @@
 import type { BoundNameSymbol, Core, ModelExpression, Transition } from '../../../compiler/internals.ts';
 
-/** Collects what a model has to evaluate, so that all of it is compiled at once. */
+/** Collects the expressions that a model evaluates, so that they are compiled together. */
 export class Expressions {
   readonly all: ModelExpression[] = [];
   /** Actions and initial predicates whose states are enumerated. */
   readonly transitions: Transition[] = [];
 
-  /** Answers the place of the expression among the program's. */
+  /** Returns the expression's index in the program. */
   add(core: Core, bound: readonly BoundNameSymbol[] = []): number {
     return this.push({ core, bound });
   }
 
-  /** The same for one that is evaluated once, before or after all is explored. */
+  /** Like `add`, for an expression that is evaluated once, before or after the search. */
   addOnce(core: Core): number {
     return this.push({ core, bound: [], isOnce: true });
   }
@@ -21,7 +21,7 @@ export class Expressions {
     return this.all.length - 1;
   }
 
-  /** Answers the place of the action among the program's transitions. */
+  /** Returns the action's index in the program's transitions. */
   addTransition(transition: Transition): number {
     return this.transitions.push(transition) - 1;
   }

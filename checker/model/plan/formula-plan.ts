@@ -2,16 +2,16 @@ import type { BoundNameSymbol, Span } from '../../../compiler/internals.ts';
 
 /** A quantifier over a constant set, to be expanded. */
 export interface Range {
-  /** The place of the set, which is evaluated with the names bound outside. */
+  /** The index of the set's expression, which is evaluated with the enclosing bound names. */
   readonly set: number;
-  /** What is bound to an element, or to its components. */
+  /** The names bound to an element, or to its components. */
   readonly symbols: readonly BoundNameSymbol[];
   readonly isTuple: boolean;
 }
 
 /**
- * A temporal formula whose leaves are places of expressions, and whose quantifiers are not yet expanded. Leaves are evaluated with the
- * values of the names bound around them, outermost first.
+ * A temporal formula whose leaves are expression indices and whose quantifiers are not yet expanded. A leaf is
+ * evaluated with the values of the enclosing bound names, outermost first.
  */
 export type FormulaPlan =
   | { readonly kind: 'constant'; readonly value: boolean }
@@ -26,21 +26,24 @@ export type FormulaPlan =
       readonly right: FormulaPlan;
     }
   | { readonly kind: 'forAll' | 'exists'; readonly range: Range; readonly body: FormulaPlan }
-  /** WF or SF of an action; of steps of the algorithm if it is about nothing else, and in any case as the formula it stands for. */
+  /**
+   * WF or SF of an action. It always has the equivalent formula, and also the algorithm's steps if the action consists
+   * only of those.
+   */
   | {
       readonly kind: 'fairness';
       readonly strong: boolean;
       readonly steps: StepsPlan | undefined;
       readonly formula: FormulaPlan;
     }
-  /** The fairness that the algorithm itself asks for. */
+  /** The fairness that the algorithm declares. */
   | { readonly kind: 'algorithmFairness' };
 
 /** An action that is a set of steps of the algorithm. */
 export type StepsPlan =
-  /** What pcal.trans calls by this name, with the place of the identity it is applied to. */
+  /** The action that pcal.trans gives this name. `self` is the expression index of its argument. */
   | { readonly kind: 'named'; readonly name: string; readonly self: number | undefined }
-  /** Steps from other labels than these only. */
+  /** The steps of `part`, except those from these labels. */
   | { readonly kind: 'without'; readonly part: StepsPlan; readonly labels: readonly string[] }
   | { readonly kind: 'union'; readonly parts: readonly StepsPlan[] }
   | { readonly kind: 'exists'; readonly range: Range; readonly body: StepsPlan };

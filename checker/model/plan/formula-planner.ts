@@ -22,7 +22,7 @@ import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 import { translation } from './translation.ts';
 
-/** Turns temporal formulas into plans; the expressions at their leaves are added to those of the model. */
+/** Turns temporal formulas into plans, and adds their leaves to the model's expressions. */
 export class FormulaPlanner {
   readonly diagnostics: Diagnostic[] = [];
   private readonly expressions: Expressions;
@@ -39,7 +39,7 @@ export class FormulaPlanner {
     this.unfolding = unfolding;
   }
 
-  /** `boxed`: whether an operator such as [] stands around, so that formulas about steps make sense. */
+  /** `boxed` is true under an operator such as [], where actions are allowed. */
   plan(core: Core, boxed = false): FormulaPlan {
     const level = this.levels.of(core);
     if (core.kind === 'boolean') return { kind: 'constant', value: core.value };
@@ -118,7 +118,7 @@ export class FormulaPlanner {
     }
   }
 
-  /** A name of the translation that is a formula. */
+  /** Plans a formula that pcal.trans defines. */
   private named(core: Core, name: string, boxed: boolean): FormulaPlan {
     if (name === 'Termination') return { kind: 'eventually', operand: { kind: 'terminated' } };
     if (name !== 'Spec') return this.problem(core, `${name} is no temporal formula that can be checked.`);
@@ -140,7 +140,7 @@ export class FormulaPlanner {
     };
   }
 
-  /** What a LET defines about steps and behaviours is put where it is used; the rest is defined again at every leaf. */
+  /** Inlines a LET's action and temporal definitions. The others are repeated at every leaf. */
   private let(core: Extract<Core, { kind: 'let' }>, boxed: boolean): FormulaPlan {
     const body = this.unfolding.withoutLet(core);
     if (body.kind !== 'let') return this.plan(body, boxed);
@@ -151,7 +151,7 @@ export class FormulaPlanner {
     return plan;
   }
 
-  /** Plans what stands under bounds, and wraps it once for each name or tuple they bind. */
+  /** Plans a quantifier's body, and wraps it once for each bound name or tuple. */
   private ranges<T>(bounds: readonly CoreBound[], planBody: () => T, wrap: (range: Range, body: T) => T): T {
     const outside = this.bound;
     const wanted = bounds.flatMap(({ set, patterns }) =>
@@ -192,7 +192,7 @@ export class FormulaPlanner {
     return { kind: 'fairness', strong, steps, formula: { kind: 'or', operands: [happens, never] } };
   }
 
-  /** Whether a subscript changes whenever anything does. */
+  /** True if the subscript changes whenever any variable does. */
   private isEverything(subscript: Core): boolean {
     if (variablesBeside(this.layout).length > 0) return false;
     if (subscript.kind === 'name')
@@ -201,7 +201,7 @@ export class FormulaPlanner {
     return unfolded !== undefined && this.isEverything(unfolded);
   }
 
-  /** The steps of the algorithm that an action consists of; undefined if it is something else. */
+  /** The algorithm steps that make up an action, or undefined for any other kind of action. */
   steps(action: Core): StepsPlan | undefined {
     switch (action.kind) {
       case 'name':

@@ -23,7 +23,7 @@ export interface FrontEndOptions {
   readonly config: Pick<Config, 'source' | 'values' | 'replacements'>;
 }
 
-/** The compiler's front end for one spec and its constants. Modules are asked for once. */
+/** The compiler's front end for one spec and its constants. Each module is loaded once. */
 export class FrontEnd {
   readonly source: Source;
   private readonly config: FrontEndOptions['config'];
@@ -39,12 +39,12 @@ export class FrontEnd {
     };
   }
 
-  /** The spec with further definitions at its end, its constants bound. */
+  /** Appends definitions to the spec, and binds its constants. */
   bound(units: readonly OperatorDefinition[]): PhaseResult<BoundSpec | undefined> {
     const { source, findModule } = this;
     const { value, diagnostics } = checkWithUnits(source, { findModule }, units);
     if (value !== undefined) return joined(diagnostics, this.withConstants(value.spec, value.added));
-    // What is wrong with the constants is told together with what is wrong with the definitions.
+    // Report errors in the constants together with errors in the definitions.
     const alone = checkWithUnits(source, { findModule }, []).value;
     const constants = alone === undefined ? undefined : this.withConstants(alone.spec, []);
     const ofNames = withMisspeltStatements(diagnostics, this.config.source);
@@ -59,7 +59,7 @@ export class FrontEnd {
     return bindConstants(spec, added, config, {
       defaultInitValue,
       askFor: (missing) => (config.source === undefined ? hintWithoutFile(missing) : hintForFile(missing)),
-      // A file may serve several specs; what is given on the command line is meant for this one.
+      // A file may serve several specs, but a command-line setting is meant for this one.
       isStrict: (span) => span.source !== config.source,
     });
   }
@@ -78,8 +78,8 @@ function hintWithoutFile(missing: readonly ConstantSymbol[]): string {
 }
 
 /**
- * Names that a configuration has and the spec has not may be statements that are misspelt: `INVARIENT Safe` below a PROPERTY is read as two further
- * properties. What stands behind such a word in its line is not told to be unknown as well.
+ * An unknown name in a configuration may be a misspelt keyword: `INVARIENT Safe` below a PROPERTY parses as two more
+ * properties. The rest of such a line is not reported as unknown too.
  */
 function withMisspeltStatements(
   diagnostics: readonly Diagnostic[],
@@ -107,7 +107,7 @@ function withMisspeltStatements(
   });
 }
 
-/** True if a name that the spec defines has been found that may be meant. */
+/** True if the hint suggests a name that the spec defines. */
 function isSuggestion({ hint }: Diagnostic): boolean {
   return hint?.startsWith('Did you mean') === true;
 }

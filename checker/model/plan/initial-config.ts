@@ -12,22 +12,22 @@ import { behaviourCandidates } from './behaviours.ts';
 import { Levels, levelOf } from './levels.ts';
 import { Unfolding } from './unfold.ts';
 
-/** What a configuration has to say of a spec, and what it could. */
+/** The required and optional entries of a spec's configuration. */
 export interface Requirements {
   readonly constants: readonly { readonly name: string; readonly arity: number }[];
-  /** Definitions about states that look like invariants. */
+  /** State predicates that look like invariants. */
   readonly invariants: readonly string[];
   /** Definitions that are temporal formulas. */
   readonly properties: readonly string[];
   /** Definitions of whole specifications besides Spec. */
   readonly specifications: readonly string[];
-  /** Whether the spec has an algorithm that can be explored. */
+  /** True if the spec has an algorithm that can be explored. */
   readonly hasAlgorithm: boolean;
-  /** Present if it has none. */
+  /** Present if the spec has no algorithm. */
   readonly plain?: BehaviourCandidates & { readonly variables: readonly string[] };
 }
 
-/** What a spec needs to be checked. The value is undefined if the spec has errors. */
+/** Finds the settings needed to check a spec. The value is undefined if the spec has errors. */
 export function requirementsOf(
   source: Source,
   findModule: FindModule,
@@ -89,7 +89,7 @@ const predicates: ReadonlySet<string> = new Set([
   '/\\', '\\/', '~', '=>', '<=>', '\\equiv', '=', '#', '/=', '\\in', '\\notin', '\\subseteq', '<', '>', '<=', '>=',
 ]); // prettier-ignore
 
-/** Whether an expression is TRUE or FALSE by its form. */
+/** True if the expression is syntactically a Boolean. */
 function isPredicate(core: Core): boolean {
   if (core.kind === 'quantifier' || core.kind === 'boolean') return true;
   if (core.kind === 'primitive') return predicates.has(core.operator);
@@ -98,7 +98,7 @@ function isPredicate(core: Core): boolean {
   return core.kind === 'if' && isPredicate(core.then);
 }
 
-/** A conjunction that says how behaviours begin: Init, or Spec with more. */
+/** True for a conjunction that includes Init or Spec. */
 function isSpecification({ definition }: LoweredOperator): boolean {
   if (definition.kind !== 'operator' || definition.body.kind !== 'primitive') return false;
   return definition.body.args.some(
@@ -121,7 +121,7 @@ function behaviourLines({ specifications: [specification], plain }: Requirements
   ];
 }
 
-/** The text of a configuration to begin with: constants to fill in, and what the spec seems to claim. */
+/** Writes a starter configuration, with constants to fill in and the likely invariants and properties. */
 export function initialConfigText(required: Requirements): string {
   const { constants, invariants, properties } = required;
   const sections: string[][] = [behaviourLines(required)];

@@ -8,7 +8,7 @@ import type { Unfolding } from './unfold.ts';
  * prime, since the action runs with the state under construction as both of its states.
  */
 export class InitialPredicate {
-  /** The variables that are somewhere given values. */
+  /** The variables that some conjunct gives a value. */
   private readonly given = new Set<ModelVariable>();
   private readonly layout: ModelLayout;
   private readonly levels: Levels;
@@ -20,7 +20,7 @@ export class InitialPredicate {
     this.unfolding = unfolding;
   }
 
-  /** The variables of which no predicate so far says anything. */
+  /** The variables that no predicate so far gives a value. */
   get missing(): readonly ModelVariable[] {
     return this.layout.variables.filter((variable) => !this.given.has(variable));
   }

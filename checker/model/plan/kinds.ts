@@ -12,7 +12,7 @@ const sets: ReadonlySet<string> = new Set([
   'DOMAIN',
 ]);
 
-/** What an expression is, in words, if its form shows that it is no formula; undefined where only its value could tell. */
+/** Describes an expression that is syntactically not a formula. Returns undefined if that depends on its value. */
 export function otherThanFormula(core: Core, unfolding: Unfolding): string | undefined {
   switch (core.kind) {
     case 'integer':

@@ -10,15 +10,15 @@ import { definitionOf, hasErrors, parseExpression } from '../../../compiler/inte
 import type { Diagnostic } from '../../../compiler/internals.ts';
 import type { ConfigName } from '../../config/index.ts';
 
-/** Something a configuration names: an invariant, a property, a view. */
+/** An expression that a configuration names, such as an invariant, a property or a view. */
 export interface NamedExpression {
   readonly name: string;
   readonly span: Span;
-  /** The definition added to the spec whose body it is. */
+  /** The definition that is added to the spec to hold the expression. */
   readonly unit: OperatorDefinition;
 }
 
-/** What a name or, from the command line, an expression stands for. A name such as `M!Inv` is looked up in the instance. */
+/** Wraps a name, or a command-line expression, in a definition. A name such as `M!Inv` is looked up in the instance. */
 export function namedExpression(name: ConfigName, number: number): NamedExpression {
   const parts = name.text.split('!').map((text): Name => ({ kind: 'name', text, span: name.span }));
   const last = parts.pop() as Name;
@@ -33,7 +33,7 @@ export function namedExpression(name: ConfigName, number: number): NamedExpressi
   return { name: name.text, span, unit: definitionOf(`model$${number}`, body, span) };
 }
 
-/** The expression in a text. */
+/** Parses an expression given as text. */
 export function writtenExpression(
   source: Source,
   number: number,
@@ -47,7 +47,7 @@ export function writtenExpression(
   };
 }
 
-/** Where the definition stands that a name alone stands for; the place of the name itself otherwise. */
+/** The span of the definition that a bare name refers to, or else the span of the name itself. */
 export function definitionSpan(added: LoweredOperator): Span {
   const { definition } = added;
   const span = definition.kind === 'operator' ? definition.body.span : definition.span;

@@ -34,13 +34,13 @@ export type Role =
   | 'postcondition'
   | 'possible';
 
-/** Something the configuration wants of a model. */
+/** An expression and its role in the configuration. */
 export interface NamedRole {
   readonly role: Role;
   readonly expression: NamedExpression;
 }
 
-/** A predicate by the place of its expression. */
+/** A predicate, identified by its expression index. */
 export interface PlannedPredicate {
   readonly name: string;
   readonly span: Span;
@@ -52,7 +52,7 @@ export interface PlannedProperty {
   readonly formula: FormulaPlan;
 }
 
-/** What a model evaluates, by the places of expressions in its program. */
+/** Everything a model evaluates, as indices into its program's expressions. */
 export interface Plan {
   readonly invariants: readonly PlannedPredicate[];
   readonly constraints: readonly PlannedPredicate[];
@@ -66,12 +66,12 @@ export interface Plan {
   readonly specification: SpecificationPlan;
 }
 
-/** A role with the definition, added to the spec, that its expression has become. */
+/** A role with the lowered definition of its expression. */
 export interface FilledRole extends NamedRole {
   readonly definition: LoweredOperator;
 }
 
-/** Decides how each thing the configuration names is evaluated; its expressions are added to `expressions`. */
+/** Plans the evaluation of every entry of the configuration, and adds the code it needs to `expressions`. */
 export function planOf(
   spec: LoweredSpec,
   named: readonly FilledRole[],
@@ -195,7 +195,7 @@ class Planner {
     );
   }
 
-  /** False, and told, if an expression can be seen to be none. */
+  /** Reports an error and returns false if the expression is clearly not a formula. */
   private isFormula({ name, span }: NamedExpression, core: Core): boolean {
     const other = otherThanFormula(core, this.unfolding);
     if (other !== undefined)
@@ -274,7 +274,7 @@ class Planner {
 
 const levelNames = ['a constant', 'about states', 'about steps', 'a temporal formula'] as const;
 
-/** What to write instead, so that it works as it stands. `isOption`: the formula was given on the command line. */
+/** Suggests a correction that works verbatim. `isOption` is true if the formula came from the command line. */
 function remedyFor(role: Role, name: string, level: FormulaLevel, isOption: boolean): string | undefined {
   const isAboutSteps = level === levelOf.action;
   switch (role) {
@@ -304,7 +304,7 @@ function remedyFor(role: Role, name: string, level: FormulaLevel, isOption: bool
   }
 }
 
-/** The expression that an added definition stands for. */
+/** The body of an added definition. */
 export function bodyOf(definition: LoweredOperator): Core {
   if (definition.definition.kind !== 'operator') throw new Error('model: a function among the names');
   return definition.definition.body;

@@ -2,7 +2,10 @@ import type { Core, ModelImpurities } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { Unfolding } from './unfold.ts';
 
-/** Says which code is a function of states alone. Only such code may be remembered or skipped: the rest prints, draws at random or uses registers. */
+/**
+ * Identifies the code that depends on states alone. Only such code may be cached or skipped. The rest prints, draws at
+ * random or uses registers.
+ */
 export interface Purity {
   readonly ofExpression: (place: number) => boolean;
   /** `transition` is undefined for the steps of an algorithm. */

@@ -14,10 +14,10 @@ import {
   translatedName,
 } from '../../../compiler/internals.ts';
 
-/** The TLA+ variables that an expression may read, primed or not; undefined where only evaluating it would tell. */
+/** The TLA+ variables that an expression may read, primed or not. Undefined if they are not known statically. */
 export type ReadVariables = ReadonlySet<string> | undefined;
 
-/** Finds what expressions read, looking through definitions. */
+/** Finds the variables that expressions read, looking through definitions. */
 export class Reads {
   private readonly layout: ModelLayout;
   private readonly definitions: ReadonlyMap<DefinitionSymbol, CoreDefinition>;
@@ -27,7 +27,7 @@ export class Reads {
     this.definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
   }
 
-  /** What decides whether a step that `[A]_v` holds of is one that it must be looked at for: the variables of v. */
+  /** The variables of v in `[A]_v`. A step that changes none of them needs no check. */
   ofSubscript(core: Core): ReadVariables {
     const innermost = core.kind === 'let' ? core.body : core;
     if (innermost.kind !== 'action' || !innermost.box) return undefined;
@@ -52,7 +52,7 @@ export class Reads {
     return read;
   }
 
-  /** Adds what a node reads itself. False if that is not known. */
+  /** Adds the variables that the node itself reads. Returns false if they are unknown. */
   private readBy(node: CoreArgument, read: Set<string>): boolean {
     switch (node.kind) {
       case 'name': {
@@ -70,7 +70,7 @@ export class Reads {
         if (typeof operator === 'string') return true;
         return operator.kind !== 'translation' || addTranslation(operator.name, read);
       }
-      // Whether an action is enabled may depend on what its guards read: on everything, if it is one of the algorithm's.
+      // ENABLED depends on the action's guards. For an action of the algorithm, those may read any variable.
       case 'primitive':
         return node.operator !== 'ENABLED';
       case 'temporary':

@@ -23,17 +23,17 @@ import type { TransitionTree } from './transitions.ts';
 import { TransitionPlanner } from './transitions.ts';
 import type { Unfolding } from './unfold.ts';
 
-/** The behaviours to be explored, as those of the algorithm with what is said besides. */
+/** The behaviours to explore, expressed as restrictions and extensions of the algorithm's. */
 export interface SpecificationPlan {
-  /** How initial states are found where they are not the algorithm's. */
+  /** The initial predicate, or undefined if the algorithm supplies the initial states. */
   readonly initial: PlannedInitial | undefined;
-  /** Places of predicates that leave initial states of the algorithm out. */
+  /** Indices of the predicates that filter the algorithm's initial states. */
   readonly initialFilters: readonly number[];
-  /** The steps that are taken; undefined for all. */
+  /** The algorithm steps to take. An empty list means no restriction. */
   readonly steps: readonly StepsPlan[];
-  /** Places of predicates that leave steps out. */
+  /** Indices of the predicates that filter steps. */
   readonly stepFilters: readonly number[];
-  /** Where there is more to the steps than the algorithm's: what they are, as alternatives. */
+  /** The disjuncts of a next-state relation that goes beyond the algorithm's steps. */
   readonly actions: readonly PlannedAction[];
   /** The steps of a specification without an algorithm. */
   readonly transitions: readonly TransitionTree[];
@@ -41,25 +41,25 @@ export interface SpecificationPlan {
   readonly assumptions: readonly FormulaPlan[];
 }
 
-/** The initial predicate, by its place among the program's transitions. */
+/** The initial predicate. `place` is its index in the program's transitions. */
 export interface PlannedInitial {
   readonly span: Span;
   readonly place: number;
 }
 
-/** An action of the specification that is not just steps of the algorithm, by its place among the program's. */
+/** An action that is more than a set of algorithm steps. `place` is its index in the program's transitions. */
 export interface PlannedAction {
   readonly name: string;
   readonly span: Span;
   readonly place: number;
-  /** Whether every such step is one of the algorithm's. */
+  /** True if every step of the action is also a step of the algorithm. */
   readonly isOfAlgorithm: boolean;
 }
 
 /** `[A]_v` in a specification, or NEXT. */
 interface StepFormula {
   readonly action: Core;
-  /** What holds of every step, those that leave v unchanged included. */
+  /** The formula that holds for every step, including those that leave v unchanged. */
   readonly boxed: Core;
 }
 
@@ -72,7 +72,7 @@ interface Conjuncts {
 
 const noConjuncts: Conjuncts = { initParts: [], nextParts: [], assumptions: [] };
 
-/** Takes the specification that a configuration names apart: Init, [][Next]_vars, fairness and what else is said of behaviours. */
+/** Plans the specification that a configuration names. Use one planner for each specification. */
 export class SpecificationPlanner {
   readonly diagnostics: Diagnostic[] = [];
   private readonly planner: FormulaPlanner;
@@ -102,7 +102,7 @@ export class SpecificationPlanner {
     this.unfolding = unfolding;
   }
 
-  /** A temporal formula: SPECIFICATION. */
+  /** Plans the temporal formula named by SPECIFICATION. */
   ofFormula(core: Core, name: string, at: Span): SpecificationPlan {
     const { initParts, nextParts, assumptions } = this.split(core);
     this.assumptions.push(...assumptions);
@@ -117,7 +117,7 @@ export class SpecificationPlanner {
     return this.result();
   }
 
-  /** INIT and NEXT. */
+  /** Plans the pair named by INIT and NEXT. */
   ofPredicates(init: Core, next: Core): SpecificationPlan {
     if (this.levels.of(init) > levelOf.state) {
       const hint = 'Leave out primes and temporal operators: x = 0.';
@@ -127,7 +127,7 @@ export class SpecificationPlanner {
     return this.result();
   }
 
-  /** The plan so far; at first, one without behaviours. */
+  /** The plan so far, which is initially empty. */
   result(): SpecificationPlan {
     const { initial, initialFilters, steps, stepFilters, actions, transitions, assumptions } = this;
     return { initial, initialFilters, steps, stepFilters, actions, transitions, assumptions };
@@ -163,7 +163,7 @@ export class SpecificationPlanner {
     return { ...noConjuncts, assumptions: [this.planner.plan(core)] };
   }
 
-  /** Whether there are variables of which the algorithm says nothing. */
+  /** True if the module declares variables outside the algorithm. */
   private get hasExtraVariables(): boolean {
     return variablesBeside(this.layout).length > 0;
   }
@@ -176,7 +176,7 @@ export class SpecificationPlanner {
     else this.initialFilters.push(...filters.map((part) => this.expressions.add(part)));
   }
 
-  /** Initial states that are not said to be the algorithm's. */
+  /** Plans an initial predicate that must enumerate its own states. */
   private ownInit(parts: readonly Core[]): void {
     const [first] = parts;
     if (first === undefined) return;
@@ -253,7 +253,10 @@ export class SpecificationPlanner {
     this.filter(others.map(({ boxed }) => boxed));
   }
 
-  /** Where no one formula need say all of a step: steps of each, with what the others ask of them. What the algorithm says comes first. */
+  /**
+   * Plans formulas that may each determine only part of a step. Each action is conjoined with the boxed form of the
+   * others, the algorithm's first.
+   */
   private nextTogether(parts: readonly StepFormula[]): void {
     const ofAlgorithm = parts.filter(({ action }) => isOfAlgorithm(this.unfolding.actions(action)));
     const ordered = [...ofAlgorithm, ...parts.filter((part) => !ofAlgorithm.includes(part))];
@@ -270,7 +273,7 @@ export class SpecificationPlanner {
     this.stepFilters.push(...parts.map((part) => this.expressions.add(this.unfolding.actions(part))));
   }
 
-  /** The alternatives of an action, each by the name of its definition. */
+  /** Plans each disjunct of an action under the name of its definition. */
   private alternatives(core: Core, name: string): void {
     if (this.isPlain) {
       const planner = new TransitionPlanner(this.expressions, this.levels, this.unfolding);
@@ -296,7 +299,7 @@ export class SpecificationPlanner {
     return core.operator.kind === 'operator' && core.operator.recursive;
   }
 
-  /** All conjuncts of all parts besides the one wanted; undefined if that is not among them. */
+  /** The conjuncts of all parts except the wanted one, or undefined if it is not among them. */
   private otherConjuncts(
     parts: readonly Core[],
     isWanted: (part: Core) => boolean,
@@ -308,7 +311,7 @@ export class SpecificationPlanner {
     return undefined;
   }
 
-  /** The conjuncts besides the one wanted; undefined if that is not among them. */
+  /** Like `otherConjuncts`, for one expression. Looks through definitions. */
   private otherConjunctsOf(core: Core, isWanted: (part: Core) => boolean): readonly Core[] | undefined {
     if (isWanted(core)) return [];
     if (core.kind === 'primitive' && core.operator === '/\\') return this.otherConjuncts(core.args, isWanted);
@@ -326,7 +329,7 @@ function boxOf(action: Core, subscript: Core): Core {
   return { kind: 'action', box: true, action, subscript, span: action.span };
 }
 
-/** Whether an unfolded action can be taken only as a step that the algorithm takes. */
+/** True if every step of an unfolded action is a step of the algorithm. */
 function isOfAlgorithm(action: Core): boolean {
   switch (action.kind) {
     case 'name':
@@ -349,7 +352,7 @@ function isOfAlgorithm(action: Core): boolean {
   }
 }
 
-/** What the body of `\\E i \\in S : A(i)` is called. */
+/** The name of an action: A for `\E i \in S : A(i)`. */
 function nameOf(core: Core): string | undefined {
   if (core.kind === 'quantifier') return nameOf(core.body);
   if (core.kind === 'name' && core.symbol.kind === 'translation') return core.symbol.name;

@@ -8,7 +8,7 @@ import type {
 } from '../../../compiler/internals.ts';
 import { anyCore, isPatternTuple, mapArgument, mapChildren, mapCore } from '../../../compiler/internals.ts';
 
-/** The body of an operator with arguments in the places of its parameters. */
+/** Substitutes arguments for the parameters in an operator's body. */
 export function substituted(body: Core, params: readonly object[], given: readonly CoreArgument[]): Core {
   const args = new Map(params.map((parameter, position) => [parameter, given[position]]));
   const replace: Replace = (node) => {
@@ -27,7 +27,7 @@ export function substituted(body: Core, params: readonly object[], given: readon
   return mapCore(freshCopy(body), replace);
 }
 
-/** An operator given as an argument, applied. */
+/** Applies an operator that was passed as an argument. */
 function appliedTo(operator: CoreArgument, args: readonly CoreArgument[], { span }: Core): Core {
   if (operator.kind === 'lambda') return substituted(operator.body, operator.params, args);
   if (operator.kind !== 'operatorReference') return operator;
@@ -37,8 +37,8 @@ function appliedTo(operator: CoreArgument, args: readonly CoreArgument[], { span
 }
 
 /**
- * A copy with new symbols for all that the expression binds. Symbols are compared by identity. Without this, two unfoldings of one definition would
- * capture each other's bound names, and share what is inferred about their LETs.
+ * Copies an expression with fresh symbols for every name it binds. Symbols are compared by identity. Without this, two
+ * unfoldings of one definition would capture each other's bound names, and share the facts inferred about their LETs.
  */
 export function freshCopy(core: Core): Core {
   const copies = new Map<unknown, unknown>();

@@ -37,11 +37,11 @@ const formulas: ReadonlySet<string> = new Set([
   '\\cdot',
 ]);
 
-/** Replaces names of definitions by what they stand for, arguments included: TLA+'s meaning of a definition. */
+/** Inlines definitions by substituting their arguments, which is how TLA+ defines application. */
 export class Unfolding {
   private readonly definitions = new Map<DefinitionSymbol, CoreDefinition>();
   private readonly levels: Levels;
-  /** Definitions that say ENABLED, by themselves or through others. */
+  /** Caches whether a definition uses ENABLED, directly or indirectly. */
   private readonly enabling = new Map<DefinitionSymbol, boolean>();
   private readonly impure: ReadonlySet<CoreDefinition>;
   /** Recursive definitions that are being unfolded. */
@@ -162,8 +162,8 @@ export class Unfolding {
   }
 
   /**
-   * The expression with every definition unfolded that is about steps, and what LETs in it define about states: a prime around a parameter or a
-   * name of a LET is about the argument or the definition, not about its value. So are those that say ENABLED of something.
+   * Unfolds every action definition, every definition that uses ENABLED, and state-level LET definitions. This is
+   * needed because priming a parameter or a LET name primes its expression, not its value.
    */
   actions(core: Core): Core {
     const isEnabling = this.saysEnabled(core);
@@ -203,7 +203,7 @@ export class Unfolding {
   private definitionSaysEnabled(symbol: DefinitionSymbol): boolean {
     const known = this.enabling.get(symbol);
     if (known !== undefined) return known;
-    // What recursion finds is found by the other branches.
+    // A recursive call adds nothing that the other branches do not find.
     this.enabling.set(symbol, false);
     const definition = this.definitions.get(symbol);
     const says =
@@ -248,7 +248,7 @@ export class Unfolding {
     return tuple?.kind === 'tuple' ? tuple : core;
   }
 
-  /** The variable that an application of definitions is just another name of, such as those for the variables of an instance with parameters. */
+  /** The variable that an application is an alias for. The variables of a parameterised instance are such aliases. */
   variableNamed(core: Core): Core | undefined {
     let named: CoreArgument | undefined = core;
     while (named?.kind === 'apply' && named.operator.kind === 'operator' && !named.operator.recursive) {
@@ -273,7 +273,7 @@ export class Unfolding {
     return this.levels.of(core) >= level;
   }
 
-  /** A LET around an action: what it defines about states is evaluated once, unless a prime is put on it. */
+  /** Unfolds a LET around an action. Its state-level definitions are evaluated once, unless they are primed. */
   private withinLet(core: CoreLet): Core {
     const isAction = (definition: CoreDefinition): boolean =>
       definitionChildren(definition).some(
@@ -297,13 +297,13 @@ export class Unfolding {
     return this.withoutLet(unfolded, ({ symbol }) => primed.has(symbol));
   }
 
-  /** A LET's body with what it defines about states put into the places of its names, or only what is `wanted`; the rest stays defined. */
+  /** Inlines a LET's state-dependent definitions, or only those that are `wanted`. The rest stay in the LET. */
   withoutLet(
     core: CoreLet,
     wanted: (definition: CoreDefinition) => boolean = ({ kind }) => kind === 'operator',
   ): Core {
     const inlined = new Map<object, CoreDefinition>();
-    // `LET f[x \in S] == e IN f` is what a function is inlined as.
+    // A function is inlined as `LET f[x \in S] == e IN f`.
     const isInline = ({ symbol }: CoreDefinition): boolean =>
       core.body.kind === 'apply' && core.body.operator === symbol;
     for (const definition of core.definitions) {
@@ -336,7 +336,7 @@ export class Unfolding {
   }
 }
 
-/** The definitions of a LET that something in it asks for in another state than the first. */
+/** The definitions of a LET that are evaluated in a state other than the current one. */
 function definitionsUnderPrimes({ definitions, body }: CoreLet): ReadonlySet<object> {
   const own = new Map<object, CoreDefinition>(
     definitions.map((definition) => [definition.symbol, definition]),

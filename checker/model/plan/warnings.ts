@@ -1,10 +1,13 @@
 import type { Site } from '../../../runtime/tla/index.ts';
 import { setWarningHook } from '../../../runtime/tla/index.ts';
 
-/** Something that a spec most likely does not mean, such as an assignment to a field that the record does not have. */
+/** Receives likely mistakes, such as an assignment to a field that the record lacks. */
 export type WarningSink = (message: string, at: Site | undefined) => void;
 
-/** Hears what evaluation warns of, once for each place in the spec: a search may come by the same place in every state. The answer ends it. */
+/**
+ * Forwards evaluation warnings once per source position, since a search may hit the same one in every state. Returns a
+ * function that stops listening.
+ */
 export function listenToWarnings(tell: WarningSink): () => void {
   const places = new Set<string>();
   const messages = new Set<string>();

@@ -9,8 +9,9 @@ import type { Analysis, Rule, Step } from '../analysis.ts';
 import { assignedTwice } from './parallel-assignments-differ.ts';
 
 /**
- * On every path of a step a variable is assigned at most once, as pcal.trans demands: an error without multiple writes, otherwise a warning about
- * plain PlusCal. There it counts what calls and returns assign, too.
+ * A step assigns each variable at most once on every path, as pcal.trans requires. This is an error without
+ * `multipleWrites`, and otherwise a warning in plain PlusCal. In plain PlusCal, the implicit assignments of calls and
+ * returns count too.
  */
 export const assignmentsAreSingle: Rule = (analysis) => {
   const { algorithm, options, bodies } = analysis;
@@ -24,7 +25,7 @@ export const assignmentsAreSingle: Rule = (analysis) => {
   });
 };
 
-/** The place of each variable's assignment, by symbol. */
+/** The span of each variable's assignment, by symbol. */
 type Assigned = ReadonlyMap<object, Span>;
 
 class Paths {
@@ -43,7 +44,7 @@ class Paths {
     this.owner = owner;
   }
 
-  /** Follows the paths through a sequence; answers what a path to its end may have assigned in the step under way. */
+  /** Follows every path through a sequence. Returns the variables that the current step may have assigned by its end. */
   follow(statements: Parameters<typeof stepsOf>[0], before: Assigned): Assigned {
     let assigned = before;
     const steps = stepsOf(statements);
@@ -88,7 +89,7 @@ class Paths {
     });
   }
 
-  /** A call or return after an assignment to one of the variables that it sets or restores. */
+  /** Reports a call or return that sets or restores a variable which the step has already assigned. */
   private checkJump({ statement }: Step, next: Step | undefined, assigned: Assigned): void {
     const { algorithm, spec } = this.analysis;
     if (algorithm.dialect !== 'pluscal' || assigned.size === 0) return;

@@ -7,8 +7,8 @@ import type { Rule } from '../analysis.ts';
 import { walk } from '../walk.ts';
 
 /**
- * In plain PlusCal, no step binds a name that the translation has defined above it, for an earlier label, process or procedure: SANY refuses
- * `\E a \in S` below `a == ...`.
+ * In plain PlusCal, no step binds the name of an earlier label, process or procedure. The translation defines those
+ * names, and SANY rejects `\E a \in S` below `a == ...`.
  */
 export const boundNamesAreFree: Rule = ({ algorithm, bodies, spec }) => {
   if (algorithm.dialect === 'mpcal') return [];

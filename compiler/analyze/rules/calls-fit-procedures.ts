@@ -5,7 +5,7 @@ import { headOf } from '../analysis.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { callsIn, withPlaceholders } from '../references.ts';
 
-/** A call names a procedure, gives as many arguments as it has parameters, and references for its references, with the same arity. */
+/** A call names a procedure and passes one argument per parameter. A `ref` parameter gets a reference of the same arity. */
 export const callsFitProcedures: Rule = (analysis) => {
   const procedures = new Map(
     analysis.algorithm.procedures.map((procedure) => [procedure.name.text, procedure]),

@@ -3,7 +3,10 @@ import { allSteps, headOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 import { bare } from '../walk.ts';
 
-/** An `either` has two branches or more, without which pcal.trans refuses it; a `with` does not choose from the empty set, which would block for ever. */
+/**
+ * An `either` has at least two branches, as pcal.trans requires. A `with` does not choose from the empty set, which
+ * would block for ever.
+ */
 export const choicesHaveAlternatives: Rule = ({ algorithm, bodies }) => {
   const isPlain = algorithm.dialect === 'pluscal';
   return [

@@ -6,8 +6,8 @@ import { LevelChecker } from '../level-checker.ts';
 import type { LevelProblem } from '../level-checker.ts';
 
 /**
- * What is primed, assumed, enabled or substituted is of no higher level than has a meaning there, and `[]` and `<>` stand before actions only
- * as `[][A]_v` and `<><<A>>_v` (Specifying Systems, sections 17.2 and 16.2.4). Holds of modules without an algorithm too.
+ * Primed, assumed, ENABLED and substituted expressions stay within their allowed levels. `[]` and `<>` apply to actions
+ * only as `[][A]_v` and `<><<A>>_v` (Specifying Systems, sections 17.2 and 16.2.4).
  */
 export const formulasKeepTheirLevel: Rule<ModuleAnalysis> = ({ spec }) => {
   const checker = new LevelChecker(spec.bindings);

@@ -10,8 +10,8 @@ interface Local {
 }
 
 /**
- * Formulas speak of the locals of all archetypes, and several can have one of the same name. The plain name stands for the first one's then, which is
- * told once, since nothing in the formula shows it.
+ * Warns once when a formula names a local that several archetypes declare. The name means the first archetype's local,
+ * which the formula does not show.
  */
 export const formulasNameOneLocal: Rule = (analysis) => {
   if (analysis.algorithm.dialect !== 'mpcal') return [];
@@ -49,7 +49,7 @@ export const formulasNameOneLocal: Rule = (analysis) => {
   return [...found.values()];
 };
 
-/** The locals that are variables of processes, by the name they have in their bodies. */
+/** The locals that become process variables, by declared name. */
 function localsOf({ bodies, spec }: Analysis): ReadonlyMap<string, readonly Local[]> {
   const found = new Map<string, Local[]>();
   for (const { name: owner, params, variables } of bodies)

@@ -4,7 +4,8 @@ import type { Analysis, Rule } from '../analysis.ts';
 import { walk } from '../walk.ts';
 
 /**
- * In plain PlusCal, the locals of a process set are chosen from one set for all: `variable v \in S` becomes `v \in [P -> S]`, where SANY knows no `self`.
+ * In plain PlusCal, all processes of a set choose a local from the same set. `variable v \in S` becomes `v \in [P ->
+ * S]`, where `self` is not in scope.
  */
 export const initialSetsSuitAll: Rule = (analysis) => {
   const { algorithm } = analysis;
@@ -29,7 +30,7 @@ export const initialSetsSuitAll: Rule = (analysis) => {
     );
 };
 
-/** Whether a variable is chosen from a set that depends on `self`, or on another local. */
+/** True if a variable's initial set depends on `self` or on another local. */
 function dependsOnSelf(
   { initial }: StateVariable,
   { variables }: ProcessDefinition,

@@ -11,8 +11,8 @@ import { countOfIndices } from './calls-fit-procedures.ts';
 import { withPlaceholders } from '../references.ts';
 
 /**
- * An instance names an archetype, gives as many arguments as it has parameters, global variables for references with the same arity, and values
- * for values. (An expression for a reference becomes a local variable of the process.)
+ * An instance names an archetype and passes one argument per parameter. A value parameter gets a value. A `ref`
+ * parameter gets a global variable with the same arity, or an expression, which becomes a local of the process.
  */
 export const instancesFitArchetypes: Rule = (analysis) => {
   const archetypes = new Map(

@@ -2,7 +2,7 @@ import { errorAt } from '../../diagnostics/index.ts';
 import { allSteps } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** `Done` is where a process ends, `Error` where a procedure that does not return ends. */
+/** A process ends at `Done`. A procedure that fails to return ends at `Error`. */
 export const impliedLabels: readonly string[] = ['Done', 'Error'];
 
 /** No label is called `Done` or `Error`. */

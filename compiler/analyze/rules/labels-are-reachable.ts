@@ -24,7 +24,7 @@ export const labelsAreReachable: Rule = ({ bodies }) =>
     );
   });
 
-/** Follows control through a sequence that is entered alive or not; answers whether its end is reached. */
+/** Follows control through a sequence, whose start may be unreachable. Returns true if its end is reachable. */
 function follow(
   statements: readonly Statement[],
   entered: boolean,

@@ -5,8 +5,8 @@ import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
 import type { Rule, Step } from '../analysis.ts';
 
 /**
- * A label stands after goto, after return, after call (unless a goto or return follows it directly), and after an `if`, `either` or `with` that contains a
- * label or one of these.
+ * A label is required after goto, return and call, unless a goto or return directly follows the call. It is also
+ * required after an `if`, `either` or `with` that contains a label or a jump.
  */
 export const labelsFollowJumps: Rule = ({ bodies }) => bodies.flatMap((body) => inSequence(body.statements));
 

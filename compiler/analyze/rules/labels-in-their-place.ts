@@ -4,7 +4,7 @@ import type { Statement } from '../../syntax/index.ts';
 import { allSteps } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** No label inside a macro, a mapping macro or a `with`: what stands there is part of one step. */
+/** Macros, mapping macros and `with` statements contain no labels, because they run within one step. */
 export const labelsInTheirPlace: Rule = ({ algorithm, bodies }) => [
   ...algorithm.macros.flatMap((macro) => labelsIn(macro.body, `macro ${macro.name.text}`)),
   ...algorithm.mappingMacros.flatMap((macro) =>

@@ -3,7 +3,7 @@ import type { Statement } from '../../syntax/index.ts';
 import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** A `while` is the first statement of its label: control comes back to it. The first statement of a body is another rule's. */
+/** Every `while` has a label, because control returns to it. `labelsStartBodies` covers the first statement of a body. */
 export const labelsStartLoops: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
     const [first] = stepsOf(body.statements);
@@ -23,7 +23,10 @@ export const labelsStartLoops: Rule = ({ bodies }) =>
       });
   });
 
-/** The macro call in whose expansion a statement stands. A block that the user wrote surrounds its statements in the text; an expansion does not. */
+/**
+ * The macro call that a statement was expanded from. Unlike a written block, an expansion's span does not enclose its
+ * statements.
+ */
 function macroCallOf(statement: Statement, within: readonly Statement[]): Statement | undefined {
   for (const outer of within) {
     if (outer === statement) return undefined;

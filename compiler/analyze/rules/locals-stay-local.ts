@@ -4,8 +4,8 @@ import type { Rule } from '../analysis.ts';
 import { walk } from '../walk.ts';
 
 /**
- * PlusCal: a body uses its own locals only. Another's is allowed, as pcal.trans allows it, but denotes the one of the reader's own identity,
- * which is seldom what is meant.
+ * Warns when a PlusCal body uses another body's local. pcal.trans allows it, but indexes the variable with the reader's
+ * own `self`, which is rarely intended.
  */
 export const localsStayLocal: Rule = ({ algorithm, bodies, symbolOf }) => {
   if (algorithm.dialect !== 'pluscal') return [];

@@ -8,8 +8,8 @@ import { accessesIn, callsIn } from '../references.ts';
 import { walk } from '../walk.ts';
 
 /**
- * The indices of a mapped reference depend on no bound name (of a quantifier, a constructor, a LET parameter): a mapping macro runs before the
- * expression is evaluated, once for each occurrence.
+ * The indices of a mapped reference use no name bound by a quantifier, a constructor or a LET parameter. The mapping
+ * macro runs once per occurrence, before the expression is evaluated.
  */
 export const mappedReadsAreFree: Rule = (analysis) => {
   const mapped = mappedParameters(analysis);
@@ -35,7 +35,7 @@ export const mappedReadsAreFree: Rule = (analysis) => {
   );
 };
 
-/** Declarations of the parameters that some instance maps, directly or through the calls of procedures. */
+/** The declarations of the parameters that some instance maps, directly or through procedure calls. */
 function mappedParameters({ algorithm, bodies, symbolOf }: Analysis): ReadonlySet<Parameter> {
   const mapped = new Set<Parameter>();
   const archetypes = byName(algorithm.archetypes);
@@ -70,7 +70,7 @@ function isReference(symbol: Symbol | undefined): symbol is ArchetypeParameterSy
   return symbol?.kind === 'archetypeParameter' && symbol.ref;
 }
 
-/** The first name in a tree that an expression binds, directly or through a definition of LET; `@` counts. */
+/** The first expression-bound name that a tree uses, directly or through a LET definition. `@` counts as one. */
 function boundNameIn(tree: unknown, analysis: Analysis, visited: Set<Symbol>): string | undefined {
   let found: string | undefined;
   const own = new Set(declaredIn(tree, analysis));
@@ -95,7 +95,7 @@ function boundNameIn(tree: unknown, analysis: Analysis, visited: Set<Symbol>): s
   return found;
 }
 
-/** What a tree binds itself: that is no dependence on the outside. */
+/** The names that a tree binds itself, which are not outside dependencies. */
 function declaredIn(tree: unknown, { spec }: Analysis): readonly Symbol[] {
   const symbols: Symbol[] = [];
   walk(tree, (node) => {

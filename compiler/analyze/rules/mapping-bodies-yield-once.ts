@@ -7,8 +7,8 @@ import type { Rule } from '../analysis.ts';
 import { bare } from '../walk.ts';
 
 /**
- * No path through the body of a mapping macro yields twice, and every path through a read body yields. A path through a write body need not: it
- * stores only what it assigns to `$variable`. A path that ends at `assert FALSE` is never completed.
+ * No path through a mapping macro yields twice, and every path through a read body yields. A write path without a yield
+ * stores only its assignments to `$variable`. A path that ends in `assert FALSE` is exempt.
  */
 export const mappingBodiesYieldOnce: Rule = ({ algorithm }) =>
   algorithm.mappingMacros.flatMap((macro) => {
@@ -18,7 +18,7 @@ export const mappingBodiesYieldOnce: Rule = ({ algorithm }) =>
     return [...readProblems(macro.read, macro.readSpan, `The read body of ${text}`), ...problems];
   });
 
-/** What the paths to a place have done: whether some have not yielded, and where one has. */
+/** Summarises the paths to a statement: whether some have not yielded, and where one has. */
 interface Paths {
   readonly withoutYield: boolean;
   readonly yielded: Span | undefined;

@@ -6,8 +6,8 @@ import { countOfIndices } from './calls-fit-procedures.ts';
 import { withPlaceholders } from '../references.ts';
 
 /**
- * A mapping of an instance names a mapping macro that exists, and a reference argument (by name, or by its position), with as many `[_]` as
- * that has; no argument is mapped twice.
+ * A mapping clause names an existing mapping macro and a reference argument, by name or position, with a matching
+ * number of `[_]`. No argument is mapped twice.
  */
 export const mappingsApplyToReferences: Rule = ({ algorithm }) => {
   const archetypes = new Map(algorithm.archetypes.map((archetype) => [archetype.name.text, archetype]));
@@ -71,7 +71,7 @@ function targetProblems(
   });
 }
 
-/** The arguments a mapping is about, from 0: a variable that is passed twice is mapped in both places. */
+/** The zero-based positions of the arguments that a clause maps. A variable that is passed twice is mapped at both. */
 export function mappedPositions(mapping: MappingClause, instance: InstanceDeclaration): readonly number[] {
   const { target } = mapping;
   if (target.kind === 'byPosition') {

@@ -3,7 +3,7 @@ import { reservedNames } from '../../resolve/index.ts';
 import type { Algorithm, Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 
-/** No variable or parameter takes a name that the algorithm or its translation has a meaning for. */
+/** No variable or parameter takes a name that the algorithm or its translation defines. */
 export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
   const globals = algorithm.variables.map(({ name }) => name);
   const locals = bodies.flatMap((body) => [...body.params, ...body.variables].map(({ name }) => name));
@@ -25,7 +25,7 @@ export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
   );
 };
 
-/** Names that mean something in the bodies of the algorithm. */
+/** The names that are predefined in the algorithm's bodies. */
 function reservedEverywhere(algorithm: Algorithm): readonly string[] {
   return [
     ...reservedNames('variable', algorithm),

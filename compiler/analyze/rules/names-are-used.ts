@@ -4,7 +4,7 @@ import type { MacroDefinition, Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 import { walk } from '../walk.ts';
 
-/** Every variable and every parameter occurs somewhere. A name that begins with `_` says that it is meant not to. */
+/** Every variable and parameter is used. A leading `_` marks a name as deliberately unused. */
 export const namesAreUsed: Rule = ({ algorithm, bodies, spec }) => {
   const used = new Set<unknown>(spec.bindings.references.values());
   const isUsed = (name: Name): boolean => used.has(spec.bindings.declarations.get(name));
@@ -46,7 +46,7 @@ function unused(
   ];
 }
 
-/** A macro's parameters are looked for by their text: its body is resolved where it is expanded only. */
+/** Matches a macro's parameters by name, because its body is resolved only where it is expanded. */
 function occursIn(macro: MacroDefinition): (name: Name) => boolean {
   const texts = new Set<string>();
   walk(macro.body, (node) => {

@@ -3,8 +3,8 @@ import type { Rule } from '../analysis.ts';
 import { StateReads } from '../state-reads.ts';
 
 /**
- * Modular PlusCal: archetypes, procedures and mapping macros see no global variables (LANGUAGE: "PlusCal and MPCal syntax"), through
- * operators neither. A program that runs an archetype has none.
+ * In Modular PlusCal, archetypes, procedures and mapping macros cannot read global variables, even through operators.
+ * Globals do not exist in a running program.
  */
 export const operatorsHideNoGlobals: Rule = ({ algorithm, bodies, spec }) => {
   if (algorithm.dialect !== 'mpcal') return [];

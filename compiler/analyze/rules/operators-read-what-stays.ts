@@ -7,8 +7,8 @@ import type { Analysis, Rule } from '../analysis.ts';
 import { StateReads } from '../state-reads.ts';
 
 /**
- * An operator that reads a variable speaks of the state in which the step began: pcal.trans primes what statements say themselves, and
- * nothing within definitions. After an assignment that is seldom what is meant.
+ * Warns when an operator reads a variable that the step has already assigned. The operator sees the old value, because
+ * pcal.trans adds primes in statements but not inside definitions.
  */
 export const operatorsReadWhatStays: Rule = (analysis) => {
   const problems: Diagnostic[] = [];
@@ -26,7 +26,7 @@ interface Surroundings {
 
 type Assigned = ReadonlySet<Symbol>;
 
-/** Follows the paths through a sequence; answers what a path to its end may have assigned in the step under way. */
+/** Follows every path through a sequence. Returns the variables that the current step may have assigned by its end. */
 function alongPaths(statements: readonly Statement[], before: Assigned, around: Surroundings): Assigned {
   let assigned = new Set(before);
   for (const { statement, label } of stepsOf(statements)) {
@@ -45,7 +45,7 @@ function alongPaths(statements: readonly Statement[], before: Assigned, around: 
   return assigned;
 }
 
-/** Warns of the operators in a statement's own expressions; those of the statements in it are met along the paths. */
+/** Checks the operators in a statement's own expressions. `alongPaths` visits nested statements. */
 function reportUses(statement: Statement, assigned: Assigned, { reads, problems }: Surroundings): void {
   for (const { operator, node, variables } of reads.usesIn(ownParts(statement))) {
     const changed = [...variables].find((variable) => assigned.has(variable));

@@ -5,7 +5,7 @@ import type { AssignmentTarget } from '../../syntax/index.ts';
 import { allSteps } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
-/** No `||` assigns to a variable as a whole and again: which of the two would hold is nobody's guess. */
+/** A `||` that assigns a whole variable does not assign it again, since the result would be ambiguous. */
 export const parallelAssignmentsDiffer: Rule = ({ algorithm, bodies }) =>
   [
     ...bodies.map((body) => body.statements),
@@ -16,7 +16,7 @@ export const parallelAssignmentsDiffer: Rule = ({ algorithm, bodies }) =>
     ),
   );
 
-/** The first targets that are a variable or an element of it, and the variable as a whole. */
+/** The first target that touches a variable, and the first that assigns all of it. */
 interface Earlier {
   readonly any: AssignmentTarget;
   readonly whole: AssignmentTarget | undefined;
@@ -36,7 +36,7 @@ function clashes(targets: readonly AssignmentTarget[]): readonly Diagnostic[] {
   });
 }
 
-/** MP502 with both places. */
+/** Builds an MP502 diagnostic that points to both assignments. */
 export function assignedTwice(
   target: AssignmentTarget,
   earlier: Span,

@@ -4,8 +4,8 @@ import type { Rule } from '../analysis.ts';
 import { accessesIn, refTargetsOf, withPlaceholders } from '../references.ts';
 
 /**
- * An access to a `ref` parameter of arity k has at least k indices (further ones of a read apply to the value read); an assignment has exactly k,
- * because with more it would have to read as well. A field counts as an index: `p.f` is `p["f"]`.
+ * A read of a `ref` parameter of arity k has at least k indices, and any others apply to the value read. An assignment
+ * has exactly k, because more would require a read too. A field counts as an index: `p.f` is `p["f"]`.
  */
 export const referencesHaveIndices: Rule = ({ bodies, symbolOf }) =>
   bodies.flatMap((body) => {

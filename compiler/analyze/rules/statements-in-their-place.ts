@@ -5,7 +5,8 @@ import { allSteps, headOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
 /**
- * `return` stands in procedures, `yield` in mapping macros; a mapping macro is part of a step, so it neither jumps nor calls nor loops.
+ * `return` appears only in procedures, and `yield` only in mapping macros. A mapping macro runs within one step, so it
+ * cannot jump, call or loop.
  */
 export const statementsInTheirPlace: Rule = ({ algorithm, bodies }) => [
   ...bodies.flatMap((body) =>

@@ -1,27 +1,29 @@
 /**
- * A part of a spec, as far as it matters; `completeSpec` puts the rest around it.
- * `module`: a whole file. `units`: what stands between the first and the last line of a module. `mpcal`: what stands in the braces of an
- * `--mpcal` block. `pluscal`: what stands between `--algorithm Example` and `end algorithm`.
+ * A fragment of a spec, which `completeSpec` expands to a file. The kinds are:
+ * - `module`: a whole file.
+ * - `units`: the text between a module's first and last lines.
+ * - `mpcal`: the text inside the braces of an `--mpcal` block.
+ * - `pluscal`: the text between `--algorithm Example` and `end algorithm`.
  */
 export interface Example {
   readonly kind: 'module' | 'units' | 'mpcal' | 'pluscal';
   readonly text: string;
 }
 
-/** What a diagnostic means, for `mpcal-ts explain`. */
+/** The text that `mpcal-ts explain` prints for a code. */
 export interface Explanation {
-  /** One paragraph: what the rule is, and why there is one. */
+  /** One paragraph that states the rule and its reason. */
   readonly meaning: string;
-  /** What is reported with the code, and the same put right. Undefined where the problem is in no spec. */
+  /** An example that triggers the code, and its corrected form. Undefined if compiling a spec cannot trigger it. */
   readonly examples:
     { readonly kind: Example['kind']; readonly wrong: string; readonly right: string } | undefined;
   /** Other modules the examples need, by name. */
   readonly modules?: Readonly<Record<string, string>>;
-  /** The option of `compile` without which this is not reported. */
+  /** The `compile` option that enables this diagnostic. */
   readonly option?: '--no-multiple-writes';
 }
 
-/** The text of a file that consists of the example and what it needs around it; the module is called `Example`. */
+/** Expands an example to a complete module called `Example`. */
 export function completeSpec({ kind, text }: Example): string {
   switch (kind) {
     case 'module':

@@ -1,3 +1,4 @@
+/** The texts of `mpcal-ts explain`. Add a new code to the file for its range. A test compiles every example. */
 import type { DiagnosticCode } from '../codes.ts';
 import { controlExplanations } from './control.ts';
 import type { Explanation } from './explanation.ts';
@@ -9,7 +10,7 @@ import { warningExplanations } from './warnings.ts';
 export { completeSpec } from './explanation.ts';
 export type { Example, Explanation } from './explanation.ts';
 
-/** What every diagnostic means, with a wrong and a right example. */
+/** The explanation of every code, with a wrong and a right example. */
 export const explanations: Readonly<Record<DiagnosticCode, Explanation>> = {
   ...syntaxExplanations,
   ...nameExplanations,

@@ -4,7 +4,7 @@ const deep = '('.repeat(45);
 const deepEnd = ')'.repeat(45);
 const negations = '~'.repeat(90);
 
-/** MP1xx: texts that are no spec. */
+/** MP1xx: lexical and syntax errors. */
 export const syntaxExplanations = {
   MP101: {
     meaning:

@@ -1,6 +1,6 @@
 import type { Explanation } from './explanation.ts';
 
-/** MP9xx: what is allowed and probably not meant. */
+/** MP9xx: legal but probably unintended code. */
 export const warningExplanations = {
   MP901: {
     meaning: 'A variable or parameter occurs nowhere. A name that begins with `_` says that this is meant.',
@@ -41,7 +41,7 @@ export const warningExplanations = {
   MP905: {
     meaning:
       'The TLA+ that pcal.trans writes for `assert` and `print` uses operators of TLC, and for procedures those of Sequences. `mpcal-ts pluscal` adds the module to EXTENDS, but cannot where the spec defines one of its names. mpcal-ts does not need the modules; TLC cannot do without.',
-    // Only `mpcal-ts pluscal` says so; compiling does not.
+    // Reported only by `mpcal-ts pluscal`.
     examples: undefined,
   },
   MP906: {
@@ -58,7 +58,7 @@ export const warningExplanations = {
   MP907: {
     meaning:
       'Two instances of an archetype have variables and labels of the same names; so have the procedures that PlusCal needs for one that is given different references. In PlusCal all of them are told apart, as pcal.trans does: `x_`, `x`. What stands after the algorithm speaks of all of them in Modular PlusCal and of one only in the PlusCal form.',
-    // Only `mpcal-ts pluscal` says so; compiling does not.
+    // Reported only by `mpcal-ts pluscal`.
     examples: undefined,
   },
   MP908: {

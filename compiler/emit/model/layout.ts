@@ -18,68 +18,68 @@ import { distinctNames } from './names.ts';
 
 type StateSymbol = VariableSymbol | ArchetypeParameterSymbol;
 
-/** Where a variable's value is in the array of a state: at a fixed place, or at one relative to the first of its process. */
+/** A variable's slot in the state array: either fixed, or relative to the first slot of its process. */
 export type ModelPlace =
   { readonly kind: 'shared'; readonly slot: number } | { readonly kind: 'own'; readonly offset: number };
 
-/** A TLA+ variable as pcal.trans declares it, or as a module does beside the algorithm. */
+/** A TLA+ variable, declared by pcal.trans or by the module itself. */
 export interface ModelVariable {
   readonly name: string;
-  /** Its number: the place in `ModelLayout.variables`. */
+  /** Its index in `ModelLayout.variables`. */
   readonly index: number;
   readonly place: ModelPlace;
-  /** The process declarations whose processes have the variable, by number; undefined for shared variables. */
+  /** The indices of the process declarations that have the variable. Undefined for shared variables. */
   readonly owners: readonly number[] | undefined;
-  /** Whether VARIABLES declare it: then it is none of the `vars` of pcal.trans, and no step of the algorithm says anything of it. */
+  /** True if VARIABLES declares it. It is then not in `vars`, and the algorithm's steps do not constrain it. */
   readonly isBeside: boolean;
 }
 
-/** One whose name is not final. */
+/** A variable whose name is not final yet. */
 interface Draft extends ModelVariable {
   name: string;
 }
 
-/** What runs: one for each `process`, of PlusCal or as an instance of an archetype, or the algorithm itself if it has none. */
+/** A `process` declaration or archetype instance, or the algorithm itself if it has no processes. */
 export interface ModelDeclaration {
   readonly name: string;
   readonly span: Span;
   readonly fairness: FairnessKind;
   readonly relation: '=' | '\\in';
-  /** undefined for an algorithm without processes. */
+  /** Undefined for an algorithm without processes. */
   readonly id: Core | undefined;
   readonly body: LoweredArchetype;
   readonly instance: LoweredInstance | undefined;
-  /** Number of places each of its processes has; 0 for an algorithm without processes. */
+  /** The number of slots per process, or 0 for an algorithm without processes. */
   readonly size: number;
 }
 
 /**
- * How states are laid out. Shared variables come first, those beside the algorithm as the last of them, then the places of each process, in the
- * order of the declarations.
+ * The layout of a state: the algorithm's shared variables, then the module's variables, then the slots of each process
+ * in declaration order.
  */
 export interface ModelLayout {
   readonly variables: readonly ModelVariable[];
   readonly globals: readonly LoweredVariable[];
   readonly sharedSize: number;
-  /** How many of the shared variables are the algorithm's. */
+  /** The number of shared variables that belong to the algorithm. */
   readonly ownSharedSize: number;
   readonly declarations: readonly ModelDeclaration[];
   readonly procedures: readonly LoweredArchetype[];
   readonly mappingMacros: readonly LoweredMappingMacro[];
-  /** Whether the algorithm is one without processes. */
+  /** True if the algorithm has no processes. */
   readonly isSequential: boolean;
-  /** True if there is weak fairness of the next-state action. */
+  /** True if the next-state action is weakly fair. */
   readonly isFair: boolean;
-  /** True if the algorithm may go on without change when all processes have ended. */
+  /** True if the algorithm may stutter once all processes have ended. */
   readonly stuttersWhenDone: boolean;
-  /** Without an algorithm there is none. */
+  /** Undefined without an algorithm. */
   readonly pc: ModelVariable | undefined;
-  /** Without procedures there is none. */
+  /** Undefined without procedures. */
   readonly stack: ModelVariable | undefined;
   readonly bySymbol: ReadonlyMap<object, ModelVariable>;
 }
 
-/** Lays out the states of a spec: those of its algorithm, if there is one, with the variables that its modules declare. */
+/** Lays out the variables of a spec's modules and of its algorithm, if it has one. */
 export function modelLayout(
   algorithm: LoweredAlgorithm | undefined,
   variables: readonly VariableSymbol[] = [],
@@ -119,17 +119,17 @@ export function programCounter({ pc }: ModelLayout): ModelVariable {
   return pc;
 }
 
-/** Whether a slot of states belongs to a variable beside the algorithm. */
+/** True if the slot belongs to a variable declared outside the algorithm. */
 export function isSlotBeside({ ownSharedSize, sharedSize }: ModelLayout, slot: number): boolean {
   return slot >= ownSharedSize && slot < sharedSize;
 }
 
-/** The variables that are none of the algorithm's. */
+/** The variables declared outside the algorithm. */
 export function variablesBeside({ variables }: ModelLayout): readonly ModelVariable[] {
   return variables.filter(({ isBeside }) => isBeside);
 }
 
-/** A parameter as a variable with its initial value. */
+/** A procedure's parameters as variables with initial values. */
 export function parameterVariables(procedure: LoweredArchetype): readonly {
   readonly symbol: StateSymbol;
   readonly initial: LoweredVariable['initial'];
@@ -148,7 +148,7 @@ class LayoutBuilder {
   private readonly bySymbol = new Map<object, ModelVariable>();
   private readonly isSequential: boolean;
   private sharedSize = 0;
-  /** What every process has: pc, the stack, and the variables of procedures. */
+  /** The number of slots that every process has: pc, the stack and procedure variables. */
   private headSize = 0;
 
   constructor(algorithm: LoweredAlgorithm, beside: readonly VariableSymbol[]) {
@@ -194,7 +194,7 @@ class LayoutBuilder {
     };
   }
 
-  /** True if the algorithm has a variable of this name: `pc` is free where each process is one endless loop. */
+  /** True if the algorithm declares a variable of this name. `pc` is available when each process is one endless loop. */
   private isOwnName(name: string): boolean {
     const { globals, processes } = this.algorithm;
     return [...globals, ...processes.flatMap(({ variables }) => variables)].some(
@@ -219,7 +219,7 @@ class LayoutBuilder {
     ];
   }
 
-  /** The processes' own variables; answers how many places each declaration's processes have. */
+  /** Lays out process locals. Returns the number of slots per process for each declaration. */
   private ownVariables(bodies: readonly Omit<ModelDeclaration, 'size'>[]): readonly number[] {
     const sizes = bodies.map(() => this.headSize);
     const ownersOf = new Map<LoweredArchetype, number[]>();
@@ -295,15 +295,15 @@ class LayoutBuilder {
   }
 }
 
-/** True if an instance has a variable itself: a parameter by reference is one only where it is given an expression. */
+/** True if the instance owns the variable. A `ref` parameter is owned only if its argument is an expression. */
 function isGiven(symbol: StateSymbol, { params }: LoweredArchetype, instance?: LoweredInstance): boolean {
   if (symbol.kind !== 'archetypeParameter' || !symbol.ref) return true;
   return instance?.args[params.indexOf(symbol)]?.kind === 'value';
 }
 
 /**
- * Variables of a process, or of the instances of an archetype: besides its variables, the parameters given by value, and references that
- * some instance gives an expression, which then is a local of its own.
+ * The variables of a process or archetype: its locals, its value parameters, and the `ref` parameters to which some
+ * instance passes an expression.
  */
 function ownSymbols(body: LoweredArchetype, instances: readonly LoweredInstance[]): readonly StateSymbol[] {
   const params = body.params.filter(
@@ -330,15 +330,15 @@ export interface ModelSection {
   readonly section: Section;
 }
 
-/** The sections of a model: of each body once, then those of procedures. Their order is that of the emitted table. */
+/** A model's sections in the order of the emitted table: each body once, then the procedures. */
 export function modelSections(layout: ModelLayout): readonly ModelSection[] {
   const bodies = new Set([...layout.declarations.map(({ body }) => body), ...layout.procedures]);
   return [...bodies].flatMap((body) => body.sections.map((section) => ({ body, section })));
 }
 
 /**
- * The variable a symbol stands for, if a body has it itself: a shared one, or one of all processes that run the body. A procedure is run by the processes whose
- * own sections lead to it by calls.
+ * The variable for a symbol, if it is shared or belongs to every process that runs the body. A procedure is run by all
+ * processes that can reach it through calls.
  */
 export function ownVariable(
   layout: ModelLayout,
@@ -353,7 +353,7 @@ export function ownVariable(
     : undefined;
 }
 
-/** Whether processes of a declaration can come to a body. */
+/** True if the processes of a declaration can reach a body. */
 function runs({ declarations, procedures }: ModelLayout, number: number, body: LoweredArchetype): boolean {
   const own = declarations[number]?.body;
   if (own === undefined || !procedures.includes(body)) return own === body;

@@ -1,7 +1,7 @@
 import type { Declared } from '../../resolve/index.ts';
 import { toldApart } from '../../resolve/index.ts';
 
-/** Variables that are not global, in the order in which they give way to what comes later, as in pcal.trans. */
+/** The kinds of locals, lowest priority first. In a name clash the earlier kind is renamed, as in pcal.trans. */
 const kinds = ['process variable', 'procedure variable', 'parameter'] as const;
 
 export interface LocalName extends Declared {
@@ -9,8 +9,8 @@ export interface LocalName extends Declared {
 }
 
 /**
- * The names of TLA+ variables for locals, all different: what `toldApart` says, then `x_owner2` and so on. `globals` are names that stay as they
- * are. In the order of `locals`, which is that of the text.
+ * Gives locals distinct TLA+ names, using `toldApart` and then `x_owner2` and so on. `globals` keep their names. Both
+ * `locals` and the result are in source order.
  */
 export function distinctNames(globals: ReadonlySet<string>, locals: readonly LocalName[]): readonly string[] {
   const rankOf = ({ kind }: LocalName): number => kinds.indexOf(kind);

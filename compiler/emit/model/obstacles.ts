@@ -10,7 +10,7 @@ import { modelSections, ownVariable } from './layout.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { shortText } from '../site-table.ts';
 
-/** What makes it impossible to evaluate the expressions in a state or a step, each with its place. */
+/** Reports the constructs that cannot be evaluated in a state or a step. */
 export function modelObstacles(
   roots: readonly CoreArgument[],
   operators: readonly LoweredOperator[],
@@ -41,8 +41,8 @@ const temporalHint =
   'temporal formulas belong into properties, and cannot stand inside of what is evaluated in one state';
 
 /**
- * Initial values that depend on variables beside the algorithm: the algorithm's Init is found by itself, and who the processes are is known before
- * there are states.
+ * Reports initial values that read the module's own variables. The algorithm's Init is evaluated separately, and the
+ * set of processes must be known before any state exists.
  */
 export function initialReadsBeside(
   initial: readonly CoreArgument[],
@@ -72,7 +72,7 @@ function variablesOfModules(core: CoreArgument): readonly string[] {
   return coreChildren(core).flatMap(variablesOfModules);
 }
 
-/** Assignments to locals that not every process which can make them has. */
+/** Reports assignments to a local that some process running the assignment does not have. */
 export function foreignWrites(layout: ModelLayout): readonly Diagnostic[] {
   return modelSections(layout).flatMap(({ body, section }) =>
     stepsWithin(section.body).flatMap((step) =>

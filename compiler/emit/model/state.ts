@@ -14,13 +14,13 @@ import type { ChoiceRecording, Transition } from './transitions.ts';
 import { TransitionEmitter, next } from './transitions.ts';
 
 /**
- * Emits variables as places of the arrays `iface.state` and `iface.next`, and what is said of steps by means of both. A variable that each
- * process has is a function of processes (`iface.whole`), of which mostly one value is wanted (`iface.at`).
+ * Emits variables as slots of `iface.state` and `iface.next`, and actions in terms of both. A per-process variable is a
+ * function of processes (`iface.whole`), though usually only one element is needed (`iface.at`).
  */
 export class StateEmitter implements StateEmitting {
-  /** Whether a body is being emitted: there another process's variable means the one with the reader's own identity. */
+  /** True while a body is emitted. There, another process's variable is indexed with the reader's own `self`. */
   inBody = false;
-  /** True if what ENABLED is asked of is being emitted. */
+  /** True while the operand of ENABLED is emitted. */
   private isEnabling = false;
   private readonly layout: ModelLayout;
   private readonly emitter: ExpressionEmitting;
@@ -120,11 +120,11 @@ export class StateEmitter implements StateEmitting {
     return doc;
   }
 
-  // --- places ---
+  // --- variables ---
 
   /**
-   * What names a variable of an instance that stands for an expression, with the arguments of the instance. Under a prime within ENABLED it is a
-   * variable of its own: any next value will do.
+   * A key for an instance variable that was substituted by an expression: its name and the instance's arguments. Primed
+   * within ENABLED, it is an independent variable that may take any next value.
    */
   private ofInstance(core: Core | undefined): Core | undefined {
     if (!this.isEnabling || core?.kind !== 'apply' || core.operator.kind !== 'operator') return undefined;
@@ -141,7 +141,7 @@ export class StateEmitter implements StateEmitting {
     return symbol.name === 'stack' ? this.layout.stack : undefined;
   }
 
-  /** The variable that an expression just names, unless it is a local of the function around. */
+  /** The variable that a bare name refers to, unless the enclosing function holds it in a local. */
   private variableOf(core: Core | undefined, block: Block): ModelVariable | undefined {
     const isLocal =
       core?.kind === 'name' && core.symbol.kind !== 'translation' && block.lookup(core.symbol) !== undefined;
@@ -215,7 +215,7 @@ export class StateEmitter implements StateEmitting {
     return callOf(`${block.use('iface')}.${method}`, [this.emitter.closure([], operand, block)]);
   }
 
-  /** The body of the definition without parameters that an expression just names. */
+  /** The body of the parameterless definition that a bare name refers to. */
   private definitionOf(core: Core, block: Block): Core | undefined {
     if (core.kind !== 'apply' || core.args.length > 0 || core.operator.kind !== 'operator') return undefined;
     const definition = this.emitter.module.definitions.get(core.operator);

@@ -2,7 +2,7 @@ import { analyze } from '../../../compiler/analyze/index.ts';
 import type { Diagnostic } from '../../../compiler/diagnostics/index.ts';
 import { mpcal, pluscal, resolve } from '../resolve/helpers.ts';
 
-/** What parsing, resolution and the rules say about a text. */
+/** The diagnostics from parsing, resolving and analysing a text. */
 export function problemsOf(text: string, multipleWrites = true): readonly Diagnostic[] {
   const resolved = resolve(text);
   return [...resolved.diagnostics, ...analyze(resolved.spec, { multipleWrites })];

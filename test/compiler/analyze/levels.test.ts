@@ -34,7 +34,7 @@ function diagnosticsOf(units: string) {
   return [...diagnostics, ...analyze(spec, { multipleWrites: true })];
 }
 
-describe('a formula keeps its level', () => {
+describe('level checking', () => {
   it.each([
     "A == 3' = 3",
     "A == N' = 2 /\\ (N + 1)'' = 3",
@@ -80,7 +80,7 @@ describe('a formula keeps its level', () => {
     'A == []([Next]_x)',
     'A == PrimeOf(LAMBDA b : b + x, 1) = 2',
     "A == LET d(a) == a' IN d(x) = d(N)",
-  ])('in %s', (units) => {
+  ])('levels are valid in %s', (units) => {
     expect(listed(diagnosticsOf(units), ['MP9'])).toEqual([]);
   });
 
@@ -183,11 +183,11 @@ describe('a formula keeps its level', () => {
       "x'",
       "What R is given for a must be about one state, but x' is about a step.",
     ],
-  ])('which %s does not', (units, place, message) => {
+  ])('a level error is reported for %s', (units, place, message) => {
     expect(listed(diagnosticsOf(units), ['MP9'])).toEqual([`MP213 «${place}»: ${message}`]);
   });
 
-  it('and is told where its level comes from and what to write instead', () => {
+  it('a level error shows its cause and a fix', () => {
     const [problem] = diagnosticsOf('A == []Next');
     expect(problem?.hint).toBe('Write [][A]_v, where v is what the action is about.');
     expect(problem?.related.map(({ span, message }) => [spanText(span), message])).toEqual([
@@ -195,19 +195,19 @@ describe('a formula keeps its level', () => {
     ]);
   });
 
-  it('once, however many instances of its module there are', () => {
+  it('a level error is reported once for all instances of its module', () => {
     const units =
       "---- MODULE Wrong ----\nVARIABLE v\nA == v''\n====\nI == INSTANCE Wrong WITH v <- x\nJ == INSTANCE Wrong WITH v <- y";
     expect(diagnosticsOf(units)).toHaveLength(1);
   });
 
-  it('in a chain of five thousand operands', () => {
+  it('levels are checked in a chain of 5,000 operands', () => {
     expect(diagnosticsOf(`A == ${Array(5_000).fill('x').join(' + ')}`)).toEqual([]);
   });
 });
 
 describe('CASE', () => {
-  it('has an arm besides OTHER', () => {
+  it('a CASE needs an arm besides OTHER', () => {
     expect(listed(diagnosticsOf('A == CASE OTHER -> 1'))).toEqual([
       'MP103 «OTHER»: OTHER is what holds in no arm of the CASE, but there is none',
     ]);

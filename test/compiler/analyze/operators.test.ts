@@ -17,35 +17,35 @@ const warning = (name: string): string =>
   `MP906 «${name}»: ${name} reads x as it was before this step, which has assigned it.`;
 
 describe('an operator that reads a variable', () => {
-  it('is warned of after an assignment in the same step', () => {
+  it('an operator that reads a variable assigned in the same step gets a warning', () => {
     expect(inProcess('a: x := 1; y := Seen;')).toEqual([warning('Seen')]);
   });
 
-  it('is warned of when another operator stands between', () => {
+  it('a stale read through a second operator gets a warning', () => {
     expect(inProcess('a: x := 1; await y = Behind;')).toEqual([warning('Behind')]);
   });
 
-  it('is warned of when only one path assigns', () => {
+  it('a stale read gets a warning even if only one path assigns', () => {
     expect(inProcess('a: if (y = 0) { x := 1 }; print Seen;')).toEqual([warning('Seen')]);
   });
 
-  it('is warned of inside a branch, once', () => {
+  it('a stale read inside a branch gets one warning', () => {
     expect(inProcess('a: x := 1; either { y := Seen } or { skip };')).toEqual([warning('Seen')]);
   });
 
-  it('may stand before the assignment, in it, and behind the next label', () => {
+  it('an operator can be used before an assignment, in it, and after the next label', () => {
     expect(inProcess('a: y := Seen; x := Seen + y; b: y := Seen;')).toEqual([]);
   });
 
-  it('may read what the step has not assigned', () => {
+  it('an operator can read variables that the step has not assigned', () => {
     expect(inProcess('a: y := 1; print Seen;')).toEqual([]);
   });
 
-  it('may be given what the step has assigned', () => {
+  it('an assigned variable can be passed as an argument', () => {
     expect(inProcess('a: x := 1; y := Plus(x); print Plus(y);')).toEqual([]);
   });
 
-  it('may stand at the head of a loop that assigns', () => {
+  it('a loop condition can use an operator whose variable the body assigns', () => {
     expect(inProcess('a: while (Seen < 3) { x := x + 1 }; y := 1;')).toEqual([]);
   });
 });
@@ -56,17 +56,17 @@ describe('an operator that reads a global variable', () => {
   const message = (name: string): string =>
     `MP209 «${name}»: ${name} reads g, which archetypes, procedures and mapping macros cannot see.`;
 
-  it('cannot be used by an archetype', () => {
+  it('an archetype cannot read a global through an operator', () => {
     expect(inBlock(block('archetype A(ref r) { a: r := Behind; }'))).toEqual([message('Behind')]);
   });
 
-  it('cannot be used by the initial value of a local', () => {
+  it('a local initialiser cannot read a global through an operator', () => {
     expect(inBlock(block('archetype A(ref r) variables v = Seen; { a: r := v; }'))).toEqual([
       message('Seen'),
     ]);
   });
 
-  it('cannot be used by a procedure', () => {
+  it('a procedure cannot read a global through an operator', () => {
     expect(
       inBlock(
         block('procedure Q(ref r) { q: r := Seen; return; }\narchetype A(ref r) { a: call Q(ref r); }'),
@@ -74,7 +74,7 @@ describe('an operator that reads a global variable', () => {
     ).toEqual([message('Seen')]);
   });
 
-  it('cannot be used by a mapping macro', () => {
+  it('a mapping macro cannot read a global through an operator', () => {
     expect(
       inBlock(
         block(
@@ -85,7 +85,7 @@ describe('an operator that reads a global variable', () => {
     ).toEqual([message('Seen')]);
   });
 
-  it('can be used by a process and in what instances are given', () => {
+  it('processes and instance arguments can read globals through operators', () => {
     const text = mpcal(
       'variables g = 0;\ndefine { Seen == g }\narchetype A(n) { a: print n; }\nprocess (P = 1) == instance A(Seen);\nprocess (Q = 2) { q: print Seen; }',
     );

@@ -8,7 +8,7 @@ const folder = (name: string): URL => new URL(`../../oracle/${name}/`, import.me
 describe.each(['mpcal', 'pluscal'])('the oracle corpus in %s', (name) => {
   const specs = readdirSync(folder(name)).filter((file) => file.endsWith('.tla'));
 
-  it('is there', () => {
+  it('the corpus is present', () => {
     expect(specs.length).toBeGreaterThan(0);
   });
 

@@ -7,11 +7,11 @@ describe('accesses to references', () => {
     ['a: f := 1;', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
     ['a: u := Len(f);', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
     ['a: u := f[f];', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
-  ])('have enough indices: %s', (body, problem) => {
+  ])('a reference with too few indices is reported: %s', (body, problem) => {
     expect(inArchetype(body)).toEqual([problem]);
   });
 
-  it('of arity 2 need two index groups', () => {
+  it('a reference of arity 2 needs two index groups', () => {
     expect(inBlock('archetype A(ref g[_][_]) { a: g[1] := 1; await g[1, 2] = 1; }')).toEqual([
       'MP601 «g[1]»: g is a reference with 2 indices, but 1 is given.',
       'MP601 «g»: g is a reference with 2 indices, but 1 is given.',
@@ -23,19 +23,19 @@ describe('accesses to references', () => {
     ['a: x.g := 1;', 'MP602 «x.g»: An assignment to x cannot change a part of its value.'],
     ['a: f[1][2] := 1;', 'MP602 «f[1][2]»: An assignment to f[_] cannot change a part of its value.'],
     ['a: f[1].g := 1;', 'MP602 «f[1].g»: An assignment to f[_] cannot change a part of its value.'],
-  ])('do not write parts of values: %s', (body, problem) => {
+  ])('writing part of a referenced value is reported: %s', (body, problem) => {
     expect(inArchetype(body)).toEqual([problem]);
   });
 
-  it('may have fields as indices', () => {
+  it('a field can index a reference', () => {
     expect(inArchetype('a: f.g := f.h + f.h.k;')).toEqual([]);
   });
 
-  it('may read parts of values', () => {
+  it('part of a referenced value can be read', () => {
     expect(inArchetype('a: u := x[1].g + f[1][2].h; f[1] := x; x := f[(f[1])];')).toEqual([]);
   });
 
-  it('are found in the arguments of macros', () => {
+  it('references in macro arguments are checked', () => {
     expect(inBlock('macro m(e) { e[1] := e[2] }\narchetype A(ref f[_]) { a: m(f) }')).toEqual([]);
   });
 });
@@ -56,17 +56,17 @@ describe('calls', () => {
       'a: call Q(ref x, 1);',
       'MP603 «ref x»: Parameter r of procedure Q is a reference with 1 index, but one with no index is given.',
     ],
-  ])('fit the procedure: %s', (body, problem) => {
+  ])('a call that does not match its procedure is reported: %s', (body, problem) => {
     expect(inArchetype(body)).toEqual([problem]);
   });
 
-  it('pass on references, locals and values', () => {
+  it('a call can pass references, locals and values', () => {
     expect(
       inArchetype('a: call R(ref x); b: call R(ref u); c: call Q(ref f[_], n); d: call P(x + u);'),
     ).toEqual([]);
   });
 
-  it('suggest the procedure that was meant', () => {
+  it('a misspelt procedure name gets a suggestion', () => {
     expect(inBlock('procedure Send() { a: return }\narchetype A() { a: call Sent() }')).toEqual([
       'MP703 «Sent»: There is no procedure Sent.',
     ]);
@@ -95,11 +95,11 @@ describe('instances', () => {
       'process (P = 1) == instance A(ref g, ref h, 1);',
       'MP603 «ref h»: Parameter f of archetype A is a reference with 1 index, but one with no index is given.',
     ],
-  ])('fit the archetype: %s', (text, problem) => {
+  ])('an instance that does not match its archetype is reported: %s', (text, problem) => {
     expect(instance(text)).toEqual([problem]);
   });
 
-  it('may give an expression for a reference', () => {
+  it('an instance can pass an expression to a ref parameter', () => {
     expect(
       instance(
         'process (P \\in {1}) == instance A(P + 1, [i \\in {1} |-> 2], 1) mapping @1 via M mapping @2[_] via M;',
@@ -120,11 +120,11 @@ describe('instances', () => {
       'mapping @1[_] via M',
       'MP607 «@1»: Parameter x of archetype A has no index, but the mapping has 1 index.',
     ],
-  ])('have mappings that fit: %s', (mappings, problem) => {
+  ])('an invalid mapping clause is reported: %s', (mappings, problem) => {
     expect(instance(`process (P = 1) == instance A(ref g, ref h[_], 1) ${mappings};`)).toEqual([problem]);
   });
 
-  it('may map a variable that is passed twice', () => {
+  it('a variable that is passed twice can be mapped', () => {
     expect(
       inBlock(
         'mapping macro M { read { yield $variable } write { yield $value } }\narchetype A(ref x, ref y) { a: x := y }\nvariables g = 1;\nprocess (P = 1) == instance A(ref g, ref g) mapping g via M;',
@@ -142,7 +142,7 @@ describe('mapping macros', () => {
     ['if (TRUE) { yield 1 }', 'The read body of M has a path that does not yield.'],
     ['either { yield 1 } or { skip }', 'The read body of M has a path that does not yield.'],
     ['with (i \\in {1}) { skip }', 'The read body of M has a path that does not yield.'],
-  ])('yield on every path: %s', (body, message) => {
+  ])('a read body must yield on every path: %s', (body, message) => {
     expect(read(body).map((problem) => problem.replace(/«.*»/s, '«»'))).toEqual([`MP608 «»: ${message}`]);
   });
 
@@ -151,11 +151,11 @@ describe('mapping macros', () => {
     ['if (TRUE) { yield 1 }; yield 2', 'yield 2'],
     ['either { yield 1 } or { yield 2; yield 3 }', 'yield 3'],
     ['yield 1; with (i \\in {1}) { yield i }', 'yield i'],
-  ])('yield only once: %s', (body, marked) => {
+  ])('a mapping macro cannot yield twice: %s', (body, marked) => {
     expect(read(body)).toEqual([`MP608 «${marked}»: The read body of M has a path that yields twice.`]);
   });
 
-  it('may yield in branches, in with and before other statements', () => {
+  it('a yield can appear in a branch, in a with, or before other statements', () => {
     expect(
       read(
         'await $variable = 1; either { yield 1 } or { with (i \\in {1}) { yield i; $variable := 2 } }; skip',
@@ -163,7 +163,7 @@ describe('mapping macros', () => {
     ).toEqual([]);
   });
 
-  it('may yield through a macro', () => {
+  it('a mapping macro can yield through a macro', () => {
     expect(
       inBlock('macro out(e) { yield e }\nmapping macro M { read { out(1) } write { out($value) } }'),
     ).toEqual([]);
@@ -176,7 +176,7 @@ describe('mapping macros', () => {
     },
   );
 
-  it('may store nothing on a write path, but never yield twice', () => {
+  it('a write path can omit its yield, but cannot yield twice', () => {
     const write = (body: string): readonly string[] =>
       inBlock(`mapping macro M { read { yield 1 } write { ${body} } }`);
     expect(write('skip')).toEqual([]);
@@ -200,29 +200,29 @@ describe('mapped reads', () => {
     ['a: u := LET g(k) == f[k] IN g(1);', 'f[k]', 'k'],
     ['a: u := {i \\in {1} : LET j == i IN f[j] = 1};', 'f[j]', 'i'],
     ['a: u := [u EXCEPT ![1] = f[@]];', 'f[@]', '@'],
-  ])('have no indices that depend on bound names: %s', (body, marked, name) => {
+  ])('a mapped index cannot depend on a bound name: %s', (body, marked, name) => {
     expect(mapped(body)).toEqual([
       `MP609 «${marked}»: f is mapped, so its index cannot depend on ${name}, which is bound inside the expression.`,
     ]);
   });
 
-  it('are found in procedures the reference is passed to', () => {
+  it('mapped reads are checked in procedures that receive the reference', () => {
     expect(mapped('a: call Q(ref f[_]);')[0]).toMatch(/^MP609 «r\[i\]»/);
   });
 
-  it('may have indices that depend on with', () => {
+  it('a mapped index can use a name bound by with', () => {
     expect(mapped('a: with (i \\in {1}) { u := f[i] };')).toEqual([]);
   });
 
-  it('may stand under a quantifier whose names they do not use', () => {
+  it('a mapped read can appear under a quantifier whose names it does not use', () => {
     expect(mapped('a: await \\A i \\in {1} : f[u] = i;')).toEqual([]);
   });
 
-  it('may use names that the index itself binds', () => {
+  it('a mapped index can use names that it binds itself', () => {
     expect(mapped('a: u := f[CHOOSE i \\in {1} : i = 1];')).toEqual([]);
   });
 
-  it('are free where nothing is mapped', () => {
+  it('the indices of unmapped references are unrestricted', () => {
     expect(mapped('a: await \\A i \\in {1} : f[i] = 1;', '')).toEqual([]);
   });
 });

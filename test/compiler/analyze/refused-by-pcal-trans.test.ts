@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { moduleOf } from '../resolve/helpers.ts';
 import { listed, problemsOf } from './helpers.ts';
 
-/** The places that pcal.trans refuses, by the text there. */
+/** The source text of each construct that pcal.trans rejects. */
 const refused = (algorithm: string, after = '', before = ''): readonly string[] =>
   listed(
     problemsOf(moduleOf(`${before}\n(* --algorithm A ${algorithm} *)\n${after}`)).filter(
@@ -10,7 +10,7 @@ const refused = (algorithm: string, after = '', before = ''): readonly string[] 
     ),
   ).map((line) => /«(.*)»/s.exec(line)?.[1] ?? line);
 
-describe('pcal.trans refuses', () => {
+describe('syntax that pcal.trans rejects', () => {
   it.each([
     ['variables behind define', '{ define { Two == 2 } variables n = 0; { a: n := Two } }', 'variables'],
     ['variables in two sections', '{ variable m = 0; variable n = m; { a: n := m } }', 'variable'],
@@ -74,7 +74,7 @@ describe('pcal.trans refuses', () => {
   });
 });
 
-describe('pcal.trans accepts', () => {
+describe('syntax that pcal.trans accepts', () => {
   it.each([
     [
       'all sections in order',
@@ -99,7 +99,7 @@ describe('pcal.trans accepts', () => {
   });
 });
 
-it('parentheses are asked for, or taken out, in the words of the spec', () => {
+it('hints to add or remove parentheses quote the spec', () => {
   const hints = (algorithm: string): readonly (string | undefined)[] =>
     problemsOf(moduleOf(`(* --algorithm A ${algorithm} *)`)).map(({ hint }) => hint);
   expect(hints('{ process P \\in 1..2 { a: with x = 1, y = x { await y = 1 } } }')).toEqual([
@@ -111,11 +111,11 @@ it('parentheses are asked for, or taken out, in the words of the spec', () => {
   ]);
 });
 
-it('a broken section is no reason to ask for a body', () => {
+it('a malformed section does not also report a missing body', () => {
   expect(refused('{ define { Two == 2; } { a: skip } }')).toEqual([';']);
 });
 
-describe('SANY refuses', () => {
+describe('translations that SANY rejects', () => {
   const algorithm = '{ process (P \\in {1}) { a: skip } }';
 
   it.each([
@@ -127,16 +127,16 @@ describe('SANY refuses', () => {
     expect(refused(algorithm, after)).toEqual([place]);
   });
 
-  it('a name that a step binds below a label of the same name', () => {
+  it('binding the name of an earlier label is reported', () => {
     expect(refused('{ { a: skip; b: with (a \\in {1}) { skip } } }')).toEqual(['a']);
     expect(refused('{ { b: with (a \\in {1}) { skip }; a: skip } }')).toEqual([]);
   });
 
-  it('ProcSet in a define section', () => {
+  it('ProcSet in a define section is reported', () => {
     expect(refused('{ define { All == ProcSet } process (P = 1) { a: skip } }')).toEqual(['ProcSet']);
   });
 
-  it('a set of initial values that depends on the process', () => {
+  it('an initial set that depends on the process is reported', () => {
     const choosing = (set: string): string =>
       `{ process (P \\in 1..2) variables m = self, n \\in ${set}; { a: skip } }`;
     expect(refused(choosing('{self}'))).toEqual(['n \\in {self}']);
@@ -144,19 +144,19 @@ describe('SANY refuses', () => {
     expect(refused(choosing('{1}'))).toEqual([]);
   });
 
-  it('no label of an algorithm that needs none', () => {
+  it('a label does not clash if the translation omits labels', () => {
     expect(refused('{ { a: while (TRUE) { skip } } }', 'a == 1', 'b == 2')).toEqual([]);
   });
 
-  it('no formula that reads pc, though an endless loop has none in TLA+', () => {
+  it('a formula can read pc even if the translation omits it', () => {
     expect(refused('{ { a: while (TRUE) { skip } } }', 'Inv == pc = "a"')).toEqual([]);
   });
 
-  it('a label that is called like a definition above', () => {
+  it('a label named after an earlier definition is reported', () => {
     expect(refused(algorithm, '', 'a == 1')).toEqual(['a']);
   });
 
-  it('no definition of what the translation leaves out', () => {
+  it('a name that the translation omits can be defined', () => {
     const endless = '{ { a: while (TRUE) { skip } } }';
     expect(refused(endless, 'Termination == TRUE\nTerminating == TRUE\nProcSet == 1\nstack == 2')).toEqual(
       [],

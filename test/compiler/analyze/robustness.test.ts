@@ -13,7 +13,7 @@ const texts = ['mpcal', 'pluscal'].flatMap((name) => {
 });
 
 describe('a broken specification', () => {
-  it('gives diagnostics, never an exception', () => {
+  it('a broken spec produces diagnostics, never an exception', () => {
     for (let seed = 1; seed <= 100; seed++) {
       const random = seededRandom(seed);
       const text = mutated(oneOf(texts, random), oneOf(texts, random), random);

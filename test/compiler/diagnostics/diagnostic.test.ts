@@ -17,17 +17,17 @@ const messages = (diagnostics: readonly Diagnostic[]): readonly string[] =>
   diagnostics.map((diagnostic) => diagnostic.message);
 
 describe('diagnostics in source order', () => {
-  it('are sorted by where they start', () => {
+  it('diagnostics are sorted by start offset', () => {
     const sorted = inSourceOrder([errorAt('MP201', at(5), 'second'), errorAt('MP103', at(0), 'first')]);
     expect(messages(sorted)).toEqual(['first', 'second']);
   });
 
-  it('keep their order where they start at the same place', () => {
+  it('diagnostics at the same offset keep their order', () => {
     const sorted = inSourceOrder([errorAt('MP201', at(5), 'first'), errorAt('MP103', at(5), 'second')]);
     expect(messages(sorted)).toEqual(['first', 'second']);
   });
 
-  it('are sorted by the name of the source first', () => {
+  it('diagnostics are sorted by file name first', () => {
     const other = new Source('a.tla', 'x == y');
     const sorted = inSourceOrder([
       errorAt('MP201', at(0), 'second'),
@@ -36,12 +36,12 @@ describe('diagnostics in source order', () => {
     expect(messages(sorted)).toEqual(['first', 'second']);
   });
 
-  it('leave out exact repetitions', () => {
+  it('exact duplicates are removed', () => {
     const twice = errorAt('MP201', at(5), 'unknown');
     expect(inSourceOrder([twice, errorAt('MP201', at(5), 'unknown')])).toEqual([twice]);
   });
 
-  it('keep what differs in code or message', () => {
+  it('diagnostics that differ in code or message are kept', () => {
     const sorted = inSourceOrder([
       errorAt('MP201', at(5), 'unknown'),
       errorAt('MP209', at(5), 'unknown'),
@@ -52,7 +52,7 @@ describe('diagnostics in source order', () => {
 });
 
 describe('errors', () => {
-  it('are told from warnings', () => {
+  it('errors are distinguished from warnings', () => {
     expect(hasErrors([warningAt('MP901', at(0), 'unused')])).toBe(false);
     expect(hasErrors([warningAt('MP901', at(0), 'unused'), errorAt('MP201', at(0), 'unknown')])).toBe(true);
     expect(hasErrors([])).toBe(false);
@@ -60,7 +60,7 @@ describe('errors', () => {
 });
 
 describe('the table of codes', () => {
-  it('has a title for every code', () => {
+  it('every code has a title', () => {
     for (const [code, title] of Object.entries(diagnosticTitles)) {
       expect(code).toMatch(/^MP[1-9]\d\d$/);
       expect(title).not.toBe('');
@@ -68,35 +68,35 @@ describe('the table of codes', () => {
   });
 });
 
-describe('the closest word', () => {
+describe('spelling suggestions', () => {
   it.each([
     ['Cardinalty', 'a letter left out', 'Cardinality'],
     ['Cardinallity', 'a letter too many', 'Cardinality'],
     ['Cardimality', 'a wrong letter', 'Cardinality'],
     ['Cadrinality', 'two letters swapped', 'Cardinality'],
     ['Lem', 'one letter of three', 'Len'],
-  ])('of %s (%s) is found', (word, _, meant) => {
+  ])('%s (%s) gets a suggestion', (word, _, meant) => {
     expect(closest(word, ['Append', 'Len', 'Cardinality'])).toBe(meant);
   });
 
-  it('is none where more than a third of the letters differs', () => {
+  it('nothing is suggested if more than a third of the letters differ', () => {
     expect(closest('Ln', ['Len'])).toBeUndefined();
     expect(closest('Lxy', ['Len'])).toBeUndefined();
   });
 
-  it('is none where more than two letters differ', () => {
+  it('nothing is suggested if more than two letters differ', () => {
     expect(closest('Cardinalityxyz', ['Cardinality'])).toBeUndefined();
   });
 
-  it('is never the word itself', () => {
+  it('a word is never suggested for itself', () => {
     expect(closest('Append', ['Append'])).toBeUndefined();
   });
 
-  it('is the one with the fewest edits, the first of equals', () => {
+  it('the first candidate with the fewest edits wins', () => {
     expect(closest('counter', ['cuonters', 'counters', 'counted'])).toBe('counters');
   });
 
-  it('is none of no candidates', () => {
+  it('nothing is suggested without candidates', () => {
     expect(closest('counter', [])).toBeUndefined();
   });
 });

@@ -12,7 +12,7 @@ const withExamples = codes.flatMap((code) => {
 
 type WithExamples = (typeof withExamples)[number];
 
-/** What compiling an example gives. */
+/** The diagnostics from compiling an example. */
 function problemsOf(text: string, { examples, modules }: WithExamples): readonly Diagnostic[] {
   const source = new Source('Example.tla', completeSpec({ kind: examples.kind, text }));
   const { diagnostics } = compile(source, {
@@ -22,21 +22,21 @@ function problemsOf(text: string, { examples, modules }: WithExamples): readonly
       return module === undefined ? undefined : new Source(`${name}.tla`, module);
     },
   });
-  // That PlusCal does not compile is not what the examples are about.
+  // Ignore the error that plain PlusCal cannot be compiled, which is not the point of the example.
   return diagnostics.filter(({ code }) => examples.kind !== 'pluscal' || code !== 'MP801');
 }
 
-/** The codes, each once. */
+/** The distinct codes that an example produces. */
 function codesOf(text: string, explanation: WithExamples): readonly DiagnosticCode[] {
   return [...new Set(problemsOf(text, explanation).map(({ code }) => code))];
 }
 
 describe('the explanation of a diagnostic', () => {
-  it.each(codes)('of %s says what it means', (code) => {
+  it.each(codes)('%s has an explanation', (code) => {
     expect(explanations[code].meaning).toMatch(/^[A-Z].*\.$/s);
   });
 
-  it.each(withExamples)('of $code has an example that gives it', (explanation) => {
+  it.each(withExamples)('the wrong example of $code triggers it', (explanation) => {
     const found = codesOf(explanation.examples.wrong, explanation);
     expect(found.filter((code) => !code.startsWith('MP9') || code === explanation.code)).toEqual([
       explanation.code,
@@ -55,11 +55,11 @@ describe('the explanation of a diagnostic', () => {
     },
   );
 
-  it.each(withExamples)('of $code has an example without problems', (explanation) => {
+  it.each(withExamples)('the right example of $code has no diagnostics', (explanation) => {
     expect(codesOf(explanation.examples.right, explanation)).toEqual([]);
   });
 
-  it('has no examples only where compiling a spec does not tell', () => {
+  it('only codes that compiling cannot trigger lack examples', () => {
     expect(codes.filter((code) => explanations[code].examples === undefined)).toEqual([
       'MP110',
       'MP210',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { compile, parseModule, Source } from '../../../compiler/index.ts';
 
-/** What is told of a text, with the part that each problem is about. */
+/** The diagnostics of a text, each with its source excerpt. */
 function problems(text: string): readonly string[] {
   const source = new Source('Spec.tla', text);
   const { diagnostics } = compile(source, { fileName: 'Spec.ts', findModule: () => undefined });
@@ -31,7 +31,7 @@ const places: Readonly<Record<string, (condition: string) => string>> = {
     module(`Test(x, y, b, q) ==\n  /\\ y = 1\n  /\\ ${condition}`),
 };
 
-describe('habits of other languages are told with what TLA+ has instead', () => {
+describe('syntax from other languages gets a hint with the TLA+ equivalent', () => {
   describe.each(Object.entries(places))('in %s', (_, around) => {
     it.each([
       ['x=0 /\\ y!=1', '«!=» Write `#` or `/=` for "not equal".'],
@@ -62,7 +62,7 @@ describe('habits of other languages are told with what TLA+ has instead', () => 
     expect(problems(module(`(* --algorithm A { ${variables} { a: ${statement} } } *)`))).toEqual([expected]);
   });
 
-  it('a comparison below the name of its definition is not taken for a definition', () => {
+  it('a comparison on the line below a definition head is not parsed as a definition', () => {
     expect(problems(module('Test(x) ==\n  x == 1'))).toEqual(['«==» `==` defines, `=` compares']);
   });
 });
@@ -73,7 +73,7 @@ it.each([
   ['capitals', '(* --Algorithm A begin skip; end algorithm *)', '--Algorithm'],
   ['a line comment', '\\* --mpcal A {', '--mpcal'],
   ['no comment around it', '--algorithm A { skip }', '--algorithm'],
-])('an algorithm that is not recognised for %s is told at its place', (_, text, expected) => {
+])('an algorithm that is unrecognised because of %s is reported at its position', (_, text, expected) => {
   const whole = module(text);
   const { diagnostics } = parseModule(new Source('Spec.tla', whole));
   const [warning] = diagnostics.filter(({ severity }) => severity === 'warning');

@@ -11,11 +11,11 @@ c == 1 + % 2
 ====
 `;
 
-describe('the JSON of the problems of a spec', () => {
+describe('JSON diagnostics of a spec', () => {
   const { diagnostics } = check(new Source('Broken.tla', broken), { findModule: () => undefined });
   const problems = diagnosticsToJson(diagnostics) as readonly object[] as readonly Record<string, unknown>[];
 
-  it('holds every problem', () => {
+  it('the JSON output includes every problem', () => {
     expect(problems).toHaveLength(diagnostics.length);
     expect(problems.length).toBeGreaterThan(0);
   });

@@ -23,7 +23,7 @@ const plain = (...diagnostics: readonly Diagnostic[]): readonly string[] =>
 const counter = new Source('counter.tla', '---- MODULE counter ----\nNext ==\n  count + missing\n====\n');
 
 describe('a rendered diagnostic', () => {
-  it('shows place, severity, code, message and the marked text', () => {
+  it('a diagnostic shows its position, severity, code, message and excerpt', () => {
     expect(plain(errorAt('MP201', excerpt(counter, 'missing'), '`missing` is not defined'))).toEqual([
       'counter.tla:3:11: error MP201: `missing` is not defined',
       '3 |   count + missing',
@@ -32,7 +32,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('shows what to do about it last', () => {
+  it('the hint comes last', () => {
     const hint = 'did you mean `count`?';
     expect(plain(errorAt('MP201', excerpt(counter, 'missing'), 'unknown', { hint }))).toEqual([
       'counter.tla:3:11: error MP201: unknown',
@@ -43,7 +43,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('shows related places with frames of their own, in the order given', () => {
+  it('related spans get their own excerpts, in order', () => {
     const related = [
       { span: excerpt(counter, 'Next'), message: 'the definition begins here' },
       { span: excerpt(counter, 'MODULE'), message: 'in this module' },
@@ -64,13 +64,13 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('calls a warning a warning', () => {
+  it('a warning is labelled as a warning', () => {
     expect(plain(warningAt('MP901', excerpt(counter, 'count +'), 'unused'))[0]).toBe(
       'counter.tla:3:3: warning MP901: unused',
     );
   });
 
-  it('marks the first line only of what has several, without the blanks at its end', () => {
+  it('a multi-line span underlines only its first line, without trailing spaces', () => {
     const source = new Source('long.tla', 'a == x +   \n     y\n');
     expect(plain(errorAt('MP103', { source, start: 5, end: 18 }, 'message'))).toEqual([
       'long.tla:1:6: error MP103: message',
@@ -80,7 +80,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('marks one column where the span is empty, also at the end of the text', () => {
+  it('an empty span underlines one column, even at the end of the text', () => {
     const source = new Source('end.tla', 'a ==');
     expect(plain(errorAt('MP103', { source, start: 4, end: 4 }, 'the text ends here'))).toEqual([
       'end.tla:1:5: error MP103: the text ends here',
@@ -90,7 +90,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('has a frame for an empty text', () => {
+  it('an empty text still gets an excerpt', () => {
     const source = new Source('empty.tla', '');
     expect(plain(errorAt('MP106', { source, start: 0, end: 0 }, 'no module'))).toEqual([
       'empty.tla:1:1: error MP106: no module',
@@ -100,7 +100,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('keeps tabs before the mark, so that it stands below its text', () => {
+  it('tabs are kept so that the underline is aligned', () => {
     const source = new Source('tabs.tla', '\ta\t== b');
     expect(plain(errorAt('MP201', excerpt(source, 'b'), 'message'))).toEqual([
       'tabs.tla:1:7: error MP201: message',
@@ -110,7 +110,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('makes the gutter as wide as the line number', () => {
+  it('the gutter is as wide as the line number', () => {
     const source = new Source('deep.tla', `${'\n'.repeat(99)}here`);
     expect(plain(errorAt('MP201', excerpt(source, 'here'), 'message'))).toEqual([
       'deep.tla:100:1: error MP201: message',
@@ -120,7 +120,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('shows a long line around the marked text only', () => {
+  it('a long line is cropped around the span', () => {
     const source = new Source('wide.tla', `${'a'.repeat(500)}HERE${'b'.repeat(500)}`);
     expect(plain(errorAt('MP201', excerpt(source, 'HERE'), 'message'))).toEqual([
       'wide.tla:1:501: error MP201: message',
@@ -130,7 +130,7 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('shows the whole end of a long line', () => {
+  it('the end of a long line is shown in full', () => {
     const source = new Source('wide.tla', `${'a'.repeat(500)}HERE`);
     expect(plain(errorAt('MP201', excerpt(source, 'HERE'), 'message')).slice(1, 3)).toEqual([
       `1 | …${'a'.repeat(60)}HERE`,
@@ -138,18 +138,18 @@ describe('a rendered diagnostic', () => {
     ]);
   });
 
-  it('marks no more of a long line than it shows', () => {
+  it('the underline stops where a long line is cropped', () => {
     const source = new Source('wide.tla', 'a'.repeat(1000));
     const [, line, mark] = plain(errorAt('MP201', { source, start: 0, end: 1000 }, 'message'));
     expect(mark?.length).toBe(line?.length);
   });
 
-  it('shows no carriage return of the line it quotes', () => {
+  it('an excerpt omits the carriage return', () => {
     const source = new Source('dos.tla', 'a == b\r\nc == d\r\n');
     expect(plain(errorAt('MP201', excerpt(source, 'b'), 'message')).join('\n')).not.toContain('\r');
   });
 
-  it('quotes related places from their own sources', () => {
+  it('related spans are quoted from their own files', () => {
     const other = new Source('other.tla', 'Known == 1');
     const related = [{ span: excerpt(other, 'Known'), message: 'defined here' }];
     expect(plain(errorAt('MP203', excerpt(counter, 'missing'), 'twice', { related })).slice(3, 6)).toEqual([
@@ -161,7 +161,7 @@ describe('a rendered diagnostic', () => {
 });
 
 describe('several rendered diagnostics', () => {
-  it('stand in the order given, with an empty line between', () => {
+  it('diagnostics are rendered in order, separated by blank lines', () => {
     const first = errorAt('MP201', excerpt(counter, 'missing'), 'first');
     const second = warningAt('MP901', excerpt(counter, 'Next'), 'second');
     expect(plain(first, second)).toEqual([
@@ -176,7 +176,7 @@ describe('several rendered diagnostics', () => {
     ]);
   });
 
-  it('are nothing where there are none', () => {
+  it('an empty list renders as nothing', () => {
     expect(renderDiagnostics([], { color: false })).toBe('');
   });
 });
@@ -188,22 +188,22 @@ describe('colours', () => {
     hint: 'define it',
   });
 
-  it('are there when asked for', () => {
+  it('output is coloured on request', () => {
     expect(renderDiagnostics([diagnostic], { color: true })).toMatch(ansi);
   });
 
-  it('are absent otherwise', () => {
+  it('output is plain unless colour is requested', () => {
     expect(renderDiagnostics([diagnostic], { color: false })).not.toMatch(ansi);
   });
 
-  it('change nothing but the colours', () => {
+  it('colouring does not change the text', () => {
     const colored = renderDiagnostics([diagnostic], { color: true });
     expect(colored.replace(ansi, '')).toBe(renderDiagnostics([diagnostic], { color: false }));
   });
 });
 
 describe('diagnostics as JSON', () => {
-  it('hold lines and columns from 1, with an exclusive end', () => {
+  it('JSON positions count from 1 and have an exclusive end', () => {
     const related = [{ span: excerpt(counter, 'Next'), message: 'here' }];
     expect(
       diagnosticsToJson([
@@ -223,11 +223,11 @@ describe('diagnostics as JSON', () => {
     ]);
   });
 
-  it('hold null where there is no hint', () => {
+  it('a missing hint is null in JSON', () => {
     expect(diagnosticsToJson([warningAt('MP901', excerpt(counter, 'Next'), 'unused')])[0]?.hint).toBeNull();
   });
 
-  it('are plain data', () => {
+  it('JSON diagnostics are plain data', () => {
     const json = diagnosticsToJson([errorAt('MP201', excerpt(counter, 'missing'), 'unknown')]);
     expect(JSON.parse(JSON.stringify(json))).toEqual(json);
   });

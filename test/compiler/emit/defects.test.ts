@@ -3,7 +3,7 @@ import type { Chooser } from '../../../runtime/kernel/index.ts';
 import { FairChooser } from '../../../runtime/kernel/index.ts';
 import { evaluate, load, loweredSpec, outcome, archetypeOf, run, show, spec } from './harness.ts';
 
-/** Defects known from the reference implementation: each stays away. */
+/** Regression tests for known defects of the reference implementation. */
 describe('values', () => {
   it.each([
     ['Cardinality(SUBSET {1,2,3})', '8'],
@@ -34,7 +34,7 @@ describe('assignments', () => {
     expect(refs).toEqual({ x: 2, y: 1 });
   });
 
-  it('evaluates indices of simultaneous assignments before any of them', async () => {
+  it('a simultaneous assignment evaluates all indices before writing', async () => {
     const block = `archetype A(ref out) variables i = 1; f = <<10, 20>>;
       { l: i := 2 || f[i] := i + 5; out := <<i, f>>; }`;
     expect(show(await outcome(block))).toBe('<<2, <<6, 20>>>>');
@@ -91,7 +91,7 @@ describe('instances', () => {
     ]);
   });
 
-  it('a process given by = can be passed to its archetype', () => {
+  it('a process declared with = can pass its identity to its archetype', () => {
     const { algorithm } = loweredSpec(
       spec('archetype A(me) { l: print me; } process (P = 3) == instance A(P);'),
     );
@@ -148,7 +148,7 @@ describe('choices', () => {
     expect(label).toBe('A.l');
   });
 
-  it('takes the alternative that is possible', async () => {
+  it('a choice takes the enabled alternative', async () => {
     const block = `archetype A(ref out)
       { l: either { await FALSE; out := 1; } or { with (x \\in 1..9) { await x = 7; out := x; } } }`;
     expect(await outcome(block)).toBe(7);
@@ -164,31 +164,31 @@ describe('names that mean something in TypeScript', () => {
   const sum = names.join(' + ');
   const ones = Object.fromEntries(names.map((name) => [name, 1]));
 
-  it('name variables', async () => {
+  it('TypeScript names work as variables', async () => {
     const block = `archetype A(ref out, ${names.join(', ')})
       { l: ${names.map((name) => `${name} := ${name} + 1;`).join(' ')} m: out := ${sum}; }`;
     expect(await outcome(block, { values: ones })).toBe(2 * names.length);
   });
 
-  it('name references', async () => {
+  it('TypeScript names work as references', async () => {
     const block = `archetype A(ref out, ${names.map((name) => `ref ${name}`).join(', ')})
       { l: ${names.map((name) => `${name} := ${name} + 1;`).join(' ')} out := ${sum}; }`;
     expect(await outcome(block, { refs: ones })).toBe(2 * names.length);
   });
 
-  it('name constants', async () => {
+  it('TypeScript names work as constants', async () => {
     const block = `archetype A(ref out) { l: out := ${sum}; }`;
     const before = `CONSTANTS ${names.join(', ')}`;
     expect(await outcome(block, { before, constants: ones })).toBe(names.length);
   });
 
-  it('name operators', async () => {
+  it('TypeScript names work as operators', async () => {
     const before = names.map((name) => `${name}(x) == x + 1`).join('\n');
     const block = `archetype A(ref out) { l: out := ${names.map((name) => `${name}(0)`).join(' + ')}; }`;
     expect(await outcome(block, { before })).toBe(names.length);
   });
 
-  it('name parameters, bound names and definitions in LET', async () => {
+  it('TypeScript names work as parameters, bound names and LET definitions', async () => {
     const before = names
       .map(
         (name) =>
@@ -211,7 +211,7 @@ describe('names that mean something in TypeScript', () => {
     },
   );
 
-  it('names that differ only in their first letter stay apart', async () => {
+  it('names that differ only in the case of their first letter stay distinct', async () => {
     const before = 'Limit == 1 limit == 2 LIMIT == 3';
     const block = 'archetype A(ref out) { l: out := <<Limit, limit, LIMIT>>; }';
     expect(show(await outcome(block, { before }))).toBe('<<1, 2, 3>>');

@@ -5,7 +5,7 @@ import { compile, Source } from '../../../compiler/index.ts';
 
 const folder = new URL('../../golden/', import.meta.url);
 const path = (file: string): string => fileURLToPath(new URL(file, folder));
-/** Set to write the expected files anew: see test/golden/README.md. */
+/** Set this to regenerate the expected files. See test/golden/README.md. */
 const rewrites = process.env['MPCAL_REWRITE_GOLDEN'] !== undefined;
 
 function compiled(name: string): string {
@@ -15,7 +15,7 @@ function compiled(name: string): string {
   return value?.typescript ?? '';
 }
 
-describe('specs and what they compile to', () => {
+describe('golden output of the compiler', () => {
   const names = readdirSync(folder)
     .filter((file) => file.endsWith('.tla'))
     .map((file) => file.replace(/\.tla$/, ''));

@@ -39,7 +39,7 @@ export function compileText(text: string): ReturnType<typeof compile> {
   return compile(new Source('Spec.tla', text), { fileName: 'Spec.ts', findModule: () => undefined });
 }
 
-/** The TypeScript of a spec that must be right. */
+/** Compiles a valid spec to TypeScript. */
 export function typescriptOf(text: string): string {
   const { value, diagnostics } = compileText(text);
   if (value === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
@@ -50,7 +50,7 @@ export function errorsOf(text: string): readonly Diagnostic[] {
   return compileText(text).diagnostics.filter(({ severity }) => severity === 'error');
 }
 
-/** The critical sections of a spec that must be right. */
+/** Lowers a valid spec. */
 export function loweredSpec(text: string): LoweredSpec {
   const { value, diagnostics } = check(new Source('Spec.tla', text), { findModule: () => undefined });
   if (value === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
@@ -59,7 +59,7 @@ export function loweredSpec(text: string): LoweredSpec {
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** What the compiled module exports. */
+/** Compiles and loads a spec, and returns its exports. */
 export function load(text: string): Exports {
   const { outputText } = ts.transpileModule(typescriptOf(text), {
     compilerOptions: { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 },
@@ -89,7 +89,7 @@ export interface RunOptions {
 }
 
 export interface RunResult {
-  /** Where the context is; undefined when it has ended. */
+  /** The context's current label, or undefined once it has ended. */
   readonly label: string | undefined;
   /** Values of the variables made for `refs`. */
   readonly refs: Readonly<Record<string, Value>>;
@@ -97,7 +97,7 @@ export interface RunResult {
   readonly error: unknown;
 }
 
-/** Runs an archetype by the kernel until it ends or waits. */
+/** Runs an archetype on the kernel until it ends or blocks. */
 export async function run(exports: Exports, name: string, options: RunOptions = {}): Promise<RunResult> {
   const { environment, scheduler } = makeWorld();
   const variables = new Map<string, LocalSharedVariable>();
@@ -137,7 +137,7 @@ export async function run(exports: Exports, name: string, options: RunOptions = 
   };
 }
 
-/** Runs the only archetype of a block that takes `ref out`, and answers what it has written there. */
+/** Runs a block's only archetype, and returns the value that it wrote to `ref out`. */
 export async function outcome(
   block: string,
   parts: Parameters<typeof spec>[1] & RunOptions = {},
@@ -150,7 +150,7 @@ export async function outcome(
   return refs['out'] as Value;
 }
 
-/** An interface for operators alone: constants and nothing else. */
+/** A minimal interface for operators, which provides only constants. */
 export function interfaceWith(constants: readonly Value[] = [], memoSize = 100): ArchetypeInterface {
   return {
     constants,
@@ -165,7 +165,7 @@ export function operatorOf(exports: Exports, name: string): Operator {
   return exports[name] as Operator;
 }
 
-/** Compiles and evaluates a constant expression. Throws what its evaluation throws; `!parse` if it does not get that far. */
+/** Compiles and evaluates a constant expression. Evaluation errors are thrown, and compile errors give `!parse`. */
 export function evaluate(
   text: string,
   modules: readonly string[] = ['Integers', 'Sequences', 'FiniteSets', 'TLC'],

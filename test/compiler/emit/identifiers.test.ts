@@ -23,7 +23,7 @@ const words = (
   'Reflect Set String Symbol WeakMap BigInt console process exports nil error toString valueOf hasOwnProperty isPrototypeOf __proto__ ' +
   'prototype name length caller callee apply call bind'
 ).split(' ');
-/** What generated code itself calls something. */
+/** The identifiers that generated code uses itself. */
 const own =
   'iface frame runtime mpcalModule jumpTable procTable key old range result label site memo Frame self1'.split(
     ' ',
@@ -32,7 +32,7 @@ const names = [...new Set([...words, ...own, ...Object.keys(tla), ...Object.keys
   /^[A-Za-z_]\w*$/.test(name),
 );
 
-/** Words that TLA+ or PlusCal keep for themselves, and names that Integers defines. */
+/** The reserved words of TLA+ and PlusCal, and the names that Integers defines. */
 const pluscal = new Set(
   (
     'assert await begin call define do either else elsif end goto if macro or print procedure process read ref return skip then ' +
@@ -47,8 +47,8 @@ const numbers = (list: readonly string[]): string => `<<${list.map((_, i) => i +
 
 const skip = 'archetype A() { l: skip; }';
 
-describe('any name may be that of', () => {
-  it('an operator without parameters', () => {
+describe('identifiers in generated code', () => {
+  it('a parameterless operator can have any name', () => {
     const before = `${numbered(definable)
       .map(([name, n]) => `${name} == ${n} + 0`)
       .join('\n')}\nAllOfThem == <<${definable.join(', ')}>>`;
@@ -56,7 +56,7 @@ describe('any name may be that of', () => {
     expect(show(operatorOf(exports, 'allOfThem')(interfaceWith([], 2000)))).toBe(numbers(definable));
   });
 
-  it('an operator with parameters, and of its parameter', () => {
+  it('an operator and its parameter can have any name', () => {
     const before = `${numbered(definable)
       .map(
         ([name, n], i) =>
@@ -67,20 +67,20 @@ describe('any name may be that of', () => {
     expect(show(operatorOf(exports, 'allOfThem')(interfaceWith([], 2000)))).toBe(numbers(definable));
   });
 
-  it('a constant', () => {
+  it('a constant can have any name', () => {
     const before = `CONSTANTS ${definable.join(', ')}\nAllOfThem == <<${definable.join(', ')}>>`;
     const exports = load(spec(skip, { extends: 'Integers', before }));
     const constants = definable.map((_, i) => i + 1);
     expect(show(operatorOf(exports, 'allOfThem')(interfaceWith(constants)))).toBe(numbers(definable));
   });
 
-  it.each(definable)('a bound name, a definition in LET, a parameter and a field: %s', (name) => {
+  it.each(definable)('a bound name, LET definition, parameter or field can be called %s', (name) => {
     const text = `<<{${name} \\in {1, 2} : ${name} > 1}, LET ${name} == 3 IN ${name}, LET Use(Op(_)) == Op(4) IN Use(LAMBDA ${name} : ${name}), [${name} |-> 5].${name}, [[${name} |-> 5] EXCEPT !.${name} = @ + 1]["${name}"]>>`;
     const value = evaluate(text, ['Integers']);
     expect(value === '!parse' ? value : show(value)).toBe('<<{2}, 3, 4, 5, 6>>');
   });
 
-  it('a variable of an archetype', async () => {
+  it('an archetype variable can have any name', async () => {
     const variables = numbered(usable).map(([name, n]) => `${name} = ${n}`);
     const block = `archetype A(ref output) variables ${variables.join(', ')}; {
       l: ${usable[0] ?? ''} := ${usable[0] ?? ''} + 0; output := <<${usable.join(', ')}>>; }`;
@@ -91,7 +91,7 @@ describe('any name may be that of', () => {
     expect(show(refs['output'] ?? 0)).toBe(numbers(usable));
   });
 
-  it('a name bound by with, one inside the other', async () => {
+  it('nested with statements can bind any name', async () => {
     const some = usable.slice(0, 120);
     const block = `archetype A(ref output) { l: with (${numbered(some)
       .map(([name, n]) => `${name}w = ${n}, ${name} = ${n}`)
@@ -103,7 +103,7 @@ describe('any name may be that of', () => {
     expect(show(refs['output'] ?? 0)).toBe(numbers(some));
   });
 
-  it('a label', async () => {
+  it('a label can have any name', async () => {
     const block = `archetype A(ref output) variables n = 0; { ${usable.map((name) => `${name}: n := n + 1;`).join(' ')} theEnd: output := n; }`;
     const { refs, error } = await run(load(spec(block, { extends: 'Integers' })), 'A', {
       refs: { output: 0 },
@@ -112,7 +112,7 @@ describe('any name may be that of', () => {
     expect(refs['output']).toBe(usable.length);
   });
 
-  it('a value parameter of an archetype, and of a procedure', async () => {
+  it('a value parameter of an archetype or procedure can have any name', async () => {
     const some = usable.slice(0, 150);
     const values = Object.fromEntries(numbered(some));
     const block = `
@@ -126,7 +126,7 @@ describe('any name may be that of', () => {
     expect(show(refs['output'] ?? 0)).toBe(numbers(some));
   });
 
-  it('an archetype or a procedure', async () => {
+  it('an archetype or procedure can have any name', async () => {
     const some = usable.filter((name) => name !== 'A');
     const block = [
       ...some.map((name, i) =>
@@ -143,8 +143,8 @@ describe('any name may be that of', () => {
   });
 });
 
-describe('the TypeScript of a spec with such names has no type errors', () => {
-  /** Every third name, so that one module can have all of them, each in another part. */
+describe('generated TypeScript type-checks with awkward names', () => {
+  /** Every third name, so that one module can use all the names, each in a different role. */
   const third = (offset: number): readonly string[] => usable.filter((_, i) => i % 3 === offset);
 
   it.each([0, 1, 2])(
@@ -178,13 +178,13 @@ describe('the TypeScript of a spec with such names has no type errors', () => {
     60_000,
   );
 
-  it('nor names without use, where nothing reads what a with binds', () => {
+  it('an unused with binding leaves no unused variable', () => {
     const block = 'archetype A(ref x) { a: with (u = [N |-> Len(x.f) + 1]) { x := 1; } }';
     const text = typescriptOf(spec(block, { extends: 'Integers, Sequences', before: 'CONSTANT N' }));
     expect(typeErrorsOf(text)).toEqual([]);
   }, 60_000);
 
-  it('which would be told if there were any', () => {
+  it('the type check detects errors', () => {
     expect(typeErrorsOf("export const wrong: number = 'text';\n")).toEqual([
       expect.stringContaining("Type 'string' is not assignable to type 'number'"),
     ]);

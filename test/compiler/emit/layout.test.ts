@@ -33,43 +33,43 @@ function rendered(doc: Doc): string {
 const word = (length: number): string => 'x'.repeat(length);
 
 describe('layout', () => {
-  it('keeps a group on one line if it fits', () => {
+  it('a group that fits stays on one line', () => {
     expect(rendered(callOf('add', ['a', 'b']))).toBe('add(a, b)');
   });
 
-  it('puts one item per line if it does not', () => {
+  it('a group that does not fit puts one item on each line', () => {
     expect(rendered(callOf('add', [word(60), word(60)]))).toBe(`add(\n  ${word(60)},\n  ${word(60)}\n)`);
   });
 
-  it('breaks outer groups before inner ones', () => {
+  it('outer groups break before inner ones', () => {
     const inner = callOf('f', ['a', 'b']);
     expect(rendered(list('[', [inner, word(100)], ']'))).toBe(`[\n  f(a, b),\n  ${word(100)}\n]`);
   });
 
-  it('never puts a block on one line', () => {
+  it('a block is never put on one line', () => {
     expect(rendered(['if (a) ', blockOf(['b();'])])).toBe('if (a) {\n  b();\n}');
   });
 
-  it('breaks a group around a block', () => {
+  it('a block breaks its enclosing group', () => {
     expect(rendered(callOf('f', [['() => ', blockOf(['return 1;'])]]))).toBe(
       'f(\n  () => {\n    return 1;\n  }\n)',
     );
   });
 
-  it('goes back to the indentation before', () => {
+  it('indentation is restored after nested text', () => {
     expect(rendered([blockOf([blockOf(['a;'])]), group(['b', indent([line, 'c'])])])).toBe(
       '{\n  {\n    a;\n  }\n}b c',
     );
   });
 
-  it('marks where marked text begins', () => {
+  it('a mark records where its text starts', () => {
     const sink = new TextSink();
     const span = { source: new Source('x', ''), start: 0, end: 0 };
     render(['a', mark(span, 'b')], sink);
     expect(sink.marked).toEqual(['a']);
   });
 
-  it('takes documents nested without end', () => {
+  it('very deeply nested documents can be laid out', () => {
     let doc: Doc = 'x';
     for (let depth = 0; depth < 20_000; depth += 1)
       doc = mark({ source: new Source('x', ''), start: 0, end: 0 }, [doc]);

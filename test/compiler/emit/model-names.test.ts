@@ -9,16 +9,16 @@ const local = (written: string, owner: string, kind: LocalName['kind'] = 'proces
 });
 
 describe('the TLA+ variables of locals', () => {
-  it('keep names that nothing else has', () => {
+  it('a local with a unique name keeps it', () => {
     expect(distinctNames(new Set(['x']), [local('y', 'P'), local('z', 'Q')])).toEqual(['y', 'z']);
   });
 
-  it('are told apart by letters of their owners; the last keeps its name', () => {
+  it('clashing locals get letters of their owners, and the last keeps its name', () => {
     const locals = [local('i', 'Server'), local('i', 'Sender'), local('i', 'Server2'), local('i', 'Client')];
     expect(distinctNames(new Set(), locals)).toEqual(['i_', 'i_S', 'i_Se', 'i']);
   });
 
-  it('give way to globals, to variables of procedures and to parameters, in this order', () => {
+  it('globals, procedure variables and parameters take priority over process locals', () => {
     const locals = [
       local('n', 'Step', 'parameter'),
       local('n', 'Turn', 'procedure variable'),
@@ -28,7 +28,7 @@ describe('the TLA+ variables of locals', () => {
     expect(distinctNames(new Set(['g', 'g_']), locals)).toEqual(['n', 'n_T', 'n_', 'g_P']);
   });
 
-  it('are numbered where letters do not suffice', () => {
+  it('clashing locals are numbered when the letters run out', () => {
     expect(distinctNames(new Set(['a', 'a_', 'a_P']), [local('a', 'P')])).toEqual(['a_P2']);
   });
 });

@@ -36,7 +36,7 @@ describe('names', () => {
     },
   );
 
-  it('fields are called as in the spec otherwise', () => {
+  it('other fields keep their names from the spec', () => {
     expect(fieldNameFor('net')).toBe('net');
   });
 
@@ -49,8 +49,11 @@ describe('names', () => {
     ]);
   });
 
-  it.each(["it's", 'a\\b', 'line\nbreak', '"quoted"', '\u2028', '</script>'])('quotes %j', (text) => {
-    const evaluated: unknown = new Function(`return ${quote(text)}`)();
-    expect(evaluated).toBe(text);
-  });
+  it.each(["it's", 'a\\b', 'line\nbreak', '"quoted"', '\u2028', '</script>'])(
+    '%j is quoted correctly',
+    (text) => {
+      const evaluated: unknown = new Function(`return ${quote(text)}`)();
+      expect(evaluated).toBe(text);
+    },
+  );
 });

@@ -9,7 +9,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import { evaluate } from './harness.ts';
 
-/** Where we differ from the oracle, and on purpose: what we answer instead. */
+/** Our results where we deliberately differ from the oracle. */
 const deviations: ReadonlyMap<string, string> = new Map([
   // Integers are exact up to 2^53 - 1, not 2^31 - 1.
   ['2147483647 + 1', '2147483648'],
@@ -21,7 +21,7 @@ const deviations: ReadonlyMap<string, string> = new Map([
   ['CHOOSE x \\in {"zeta", "alpha"} : TRUE', '"alpha"'],
 ]);
 
-/** Fail only when their elements are asked for, which the oracle does by printing them. */
+/** These fail only when enumerated, which the oracle does by printing them. */
 const lazySets: ReadonlySet<string> = new Set(['{x \\in Nat : x < 3}']);
 
 function cases(): readonly (readonly [expression: string, expected: string, modules: readonly string[]])[] {
@@ -36,7 +36,7 @@ function cases(): readonly (readonly [expression: string, expected: string, modu
   });
 }
 
-/** What evaluation gives, in the oracle's notation; the expected text itself if it is the same value. */
+/** The result in the oracle's notation. Returns `expected` itself if the values are equal. */
 function answer(expression: string, expected: string, modules: readonly string[]): string {
   try {
     const value = evaluate(expression.replaceAll('␤', '\n'), modules);
@@ -51,13 +51,13 @@ function answer(expression: string, expected: string, modules: readonly string[]
   }
 }
 
-describe('compiled expressions have the values of the oracle', () => {
+describe('compiled expressions agree with the oracle', () => {
   it.each(cases())('%s', (expression, oracle, modules) => {
     const expected = deviations.get(expression) ?? oracle;
     expect(answer(expression, expected, modules)).toBe(expected);
   });
 
-  it('deviates only on expressions that the oracle has', () => {
+  it('every listed deviation is an oracle expression', () => {
     const known = new Set(cases().map(([expression]) => expression));
     expect([...deviations.keys(), ...lazySets].filter((expression) => !known.has(expression))).toEqual([]);
   });

@@ -10,7 +10,7 @@ function oracleSpec(name: string): string {
   return readFileSync(new URL(`${name}.tla`, folder), 'utf8');
 }
 
-/** A mailbox per index: reads wait until something is there. */
+/** One mailbox per index. A read blocks until there is a message. */
 class Mailboxes extends Resource {
   private readonly boxes = new Map<string, Mailbox>();
 

@@ -2,12 +2,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
-/** The files of the runtime and of the language, which are read once. */
+/** A cache of the runtime's sources and TypeScript's library files. */
 const sources = new Map<string, ts.SourceFile | undefined>();
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** What the TypeScript compiler has against a generated module, with the settings of the project. */
+/** Type-checks a generated module with the project's settings. */
 export function typeErrorsOf(typescript: string): readonly string[] {
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), (path) => ts.sys.readFile(path)) as {
     readonly config: object;

@@ -8,7 +8,7 @@ function errors(block: string, before = ''): readonly string[] {
   return errorsOf(spec(block, { before })).map(({ code, span }) => `${code} ${spanText(span)}`);
 }
 
-describe('what an archetype cannot do is reported at its place', () => {
+describe('unsupported constructs in an archetype are reported at their position', () => {
   it.each([
     ['a prime', "x' = 1", "x'"],
     ['a temporal operator', '[](x = 1)', '[](x = 1)'],
@@ -24,7 +24,7 @@ describe('what an archetype cannot do is reported at its place', () => {
     ]);
   });
 
-  it('an operator about the state', () => {
+  it('an archetype cannot use a state-level operator', () => {
     const found = errorsOf(
       spec('archetype A() { l: await Even; }', { before: 'VARIABLE v\nEven == v % 2 = 0' }),
     );
@@ -33,18 +33,18 @@ describe('what an archetype cannot do is reported at its place', () => {
     ]);
   });
 
-  it('an operator that depends on one about behaviours, however far', () => {
+  it('an archetype cannot use a temporal operator, however indirectly', () => {
     const before = "VARIABLE v\nNext == v' = v\nUses == Next\nMore(x) == Uses /\\ x";
     expect(errors('archetype A() { l: await More(TRUE); }', before)).toEqual(['MP801 More(TRUE)']);
   });
 
-  it('in procedures and initial values too, all reported together', () => {
+  it('unsupported constructs in procedures and initialisers are reported together', () => {
     const block = `procedure P() variables k = CHOOSE n : n > 0; { p: await ENABLED TRUE; return; }
       archetype A() variables x = CHOOSE n : n > 1; { l: call P(); }`;
     expect(errors(block)).toEqual(['MP801 CHOOSE n : n > 0', 'MP801 ENABLED TRUE', 'MP801 CHOOSE n : n > 1']);
   });
 
-  it('a PlusCal procedure that uses a variable of all processes', () => {
+  it('a PlusCal procedure that uses a global cannot be compiled', () => {
     const text =
       '---- MODULE P ----\n(* --algorithm P { variables out = 0; procedure Q() { p: out := 1; return; } } *)\n====\n';
     expect(errorsOf(text).map(({ code, message }) => `${code} ${message}`)).toEqual([
@@ -52,24 +52,24 @@ describe('what an archetype cannot do is reported at its place', () => {
     ]);
   });
 
-  it('a PlusCal process', () => {
+  it('a PlusCal process cannot be compiled', () => {
     const text = '---- MODULE P ----\n(* --algorithm P { process (W = 1) { a: skip; } } *)\n====\n';
     expect(errorsOf(text).map(({ code, span }) => `${code} ${spanText(span)}`)).toEqual(['MP801 W']);
   });
 
-  it('but not PlusCal processes beside archetypes, which stand for the world in a model', () => {
+  it('PlusCal processes beside archetypes are allowed, to model the environment', () => {
     const block =
       'archetype A(ref out) { l: out := 1; } variables x = 0; process (P = 1) == instance A(ref x); process (W = 2) { w: await x = CHOOSE n : TRUE; }';
     expect(errors(block)).toEqual([]);
   });
 
-  it('says what to do', () => {
+  it('an unsupported construct gets a hint', () => {
     const [error] = errorsOf(spec('archetype A() { l: await \\E n : n = 1; }'));
     expect(error?.hint).toContain('x \\in S');
   });
 });
 
-describe('expressions nested beyond any use', () => {
+describe('extremely deep expressions', () => {
   const compiledWith = (expression: string): readonly string[] =>
     errors(`archetype A(ref out) { l: out := ${expression}; }`).map((text) => text.slice(0, 5));
 
@@ -77,7 +77,7 @@ describe('expressions nested beyond any use', () => {
     ['brackets', '('.repeat(5000) + '1' + ')'.repeat(5000)],
     ['a chain of operators', Array(2000).fill('1').join(' + ')],
     ['tuples', '<<'.repeat(2000) + '1' + '>>'.repeat(2000)],
-  ])('%s are reported, not a crash', (_, expression) => {
+  ])('%s are reported without a crash', (_, expression) => {
     expect(compiledWith(expression)).toEqual(['MP109']);
   });
 
@@ -91,7 +91,7 @@ describe('expressions nested beyond any use', () => {
     expect(compiledWith(expression)).toEqual([]);
   });
 
-  it('do not stand so deep in each other in generated code, which parsers need much stack for', () => {
+  it('generated code nests shallowly enough for JavaScript parsers', () => {
     const source = new Source(
       'M.tla',
       spec(`archetype A(ref out) { l: out := ${'{'.repeat(380)}1${'}'.repeat(380)}; }`),
@@ -108,7 +108,7 @@ describe('expressions nested beyond any use', () => {
   });
 });
 
-describe('what only fails when evaluated', () => {
+describe('constructs that fail only when evaluated', () => {
   it('an operator with an unbounded CHOOSE is compiled', () => {
     expect(errors('archetype A() { l: skip; }', 'Unused == CHOOSE n : n \\notin Nat')).toEqual([]);
   });

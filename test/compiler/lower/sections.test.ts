@@ -6,7 +6,7 @@ function sectionsOf(block: string): readonly Section[] {
   return loweredSpec(spec(block)).algorithm?.archetypes[0]?.sections ?? [];
 }
 
-/** The kinds of steps, with those inside them. */
+/** The kinds of the steps, including nested ones. */
 function shape(steps: readonly Step[]): string {
   return steps
     .map((step) => {
@@ -35,51 +35,51 @@ function shapes(block: string): readonly string[] {
 }
 
 describe('sections', () => {
-  it('end in a jump to the next label, the last one in done', () => {
+  it('each section jumps to the next label, and the last to Done', () => {
     expect(shapes('archetype A() variables x = 0; { a: x := 1; b: x := 2; }')).toEqual([
       'a: set -> b',
       'b: set done',
     ]);
   });
 
-  it('stand in the order of the text', () => {
+  it('sections are in source order', () => {
     const block =
       'archetype A() variables x = 0; { a: if (x = 0) { b: x := 1; } else { c: x := 2; }; d: x := 3; }';
     expect(shapes(block)).toEqual(['a: if(-> b | -> c)', 'b: set -> d', 'c: set -> d', 'd: set done']);
   });
 
-  it('of a loop go back to its label, and on with what follows it', () => {
+  it('a loop jumps back to its label, or continues with the next statement', () => {
     expect(shapes('archetype A() variables x = 0; { a: while (x < 3) { x := x + 1; }; x := 0; }')).toEqual([
       'a: if(set -> a | ) set done',
     ]);
   });
 
-  it('of an endless loop have no way out', () => {
+  it('an endless loop has no exit', () => {
     expect(shapes('archetype A() variables x = 0; { a: while (TRUE) { x := x + 1; b: skip; } }')).toEqual([
       'a: set -> b',
       'b: -> a',
     ]);
   });
 
-  it('of a branch without labels go on where its alternatives meet', () => {
+  it('branches without labels rejoin in the same section', () => {
     expect(shapes('archetype A() variables x = 0; { a: if (x = 0) { x := 1; }; x := 2; }')).toEqual([
       'a: if(set | ) set done',
     ]);
   });
 
-  it('of a branch with a goto send the other paths on explicitly', () => {
+  it('a goto in one branch gives the others explicit jumps', () => {
     expect(
       shapes('archetype A() variables x = 0; { a: either { goto b; } or { x := 1; }; b: skip; }'),
     ).toEqual(['a: either(-> b | set -> b)', 'b: done']);
   });
 
-  it('carry the fairness of their label', () => {
+  it('a section has the fairness of its label', () => {
     expect(
       sectionsOf('archetype A() { a:+ skip; b:- skip; c: skip; }').map(({ fairness }) => fairness),
     ).toEqual(['strong', 'unfair', 'none']);
   });
 
-  it('number their choices from 0, in the order of the text', () => {
+  it('choices are numbered from 0 in source order', () => {
     const [section] = sectionsOf(
       'archetype A() variables x = 0; { a: with (y \\in {1}) { either { skip; } or { x := y; }; }; with (z \\in {2}) { x := z; } }',
     );
@@ -92,13 +92,13 @@ describe('sections', () => {
     expect(numbers).toEqual([0, 1, 2]);
   });
 
-  it('carry the label of a macro call', () => {
+  it('a labelled macro call starts a section', () => {
     expect(
       shapes('macro m() { x := 1; x := 2; } archetype A() variables x = 0; { a: m(); b: m(); }'),
     ).toEqual(['a: set set -> b', 'b: set set done']);
   });
 
-  it('of an empty macro exist', () => {
+  it('a labelled call to an empty macro still has a section', () => {
     expect(shapes('macro m() { skip; } archetype A() { a: m(); b: skip; }')).toEqual(['a: -> b', 'b: done']);
   });
 });
@@ -106,20 +106,20 @@ describe('sections', () => {
 describe('calls', () => {
   const procedure = 'procedure P(ref r, k) { p: r := k; return; }';
 
-  it('directly followed by return are tail calls', () => {
+  it('a call directly followed by return is a tail call', () => {
     const block = 'procedure Q() { q: call Q(); return; } archetype A() { a: call Q(); b: skip; }';
     const [q] = loweredSpec(spec(block)).algorithm?.procedures ?? [];
     expect(q?.sections.map(({ body }) => shape(body))).toEqual(['call Q (tail)']);
   });
 
-  it('know what they return to', () => {
+  it('a call records its return target', () => {
     const [section] = sectionsOf(
       `${procedure} archetype A(ref x) { a: call P(ref x, 1); goto c; b: skip; c: skip; }`,
     );
     expect(section?.body[0]).toMatchObject({ kind: 'call', returnTo: { kind: 'section', label: 'c' } });
   });
 
-  it('pass references and variables by reference, values by value', () => {
+  it('a call distinguishes reference, variable and value arguments', () => {
     const block = `${procedure} archetype A(ref x) variables y = 0; { a: call P(ref x, 1); b: call P(ref y, y); c: skip; }`;
     const args = sectionsOf(block).flatMap(({ body }) => (body[0]?.kind === 'call' ? [body[0].args] : []));
     expect(args.map((list) => list.map(({ kind }) => kind))).toEqual([
@@ -144,7 +144,7 @@ describe('the rest of an algorithm', () => {
     ]);
   });
 
-  it('instances know their arguments and mappings by position', () => {
+  it('an instance lists its arguments and mappings by position', () => {
     const { algorithm } = loweredSpec(
       spec(`mapping macro M { read { yield $variable; } write { yield $value; } }
         archetype A(ref x[_], y) { l: x[self] := y; }
@@ -161,7 +161,7 @@ describe('the rest of an algorithm', () => {
     });
   });
 
-  it('operators know whether they depend on a state', () => {
+  it('an operator records whether it depends on the state', () => {
     const { operators } = loweredSpec(
       spec('archetype A() { l: skip; }', {
         after: 'Free == 1\nUses(x) == x\nBound == Uses(Free)',
@@ -179,7 +179,7 @@ describe('the rest of an algorithm', () => {
 });
 
 describe('a plain PlusCal algorithm', () => {
-  it('is lowered to processes', async () => {
+  it('plain PlusCal is lowered to processes', async () => {
     const { check, Source } = await import('../../../compiler/index.ts');
     const { lower } = await import('../../../compiler/lower/index.ts');
     const text = `---- MODULE P ----

@@ -31,7 +31,7 @@ export function moduleWith(algorithm: string, units = ''): string {
   return `---- MODULE Test ----\nEXTENDS Naturals, Sequences, TLC\n(*\n${algorithm}\n*)\n${units}\n====\n`;
 }
 
-/** What checking a spec finds. */
+/** Checks a spec, and returns the result and state counts. */
 export async function found(
   text: string,
   config: string | undefined,
@@ -55,7 +55,7 @@ export async function found(
   return { distinct, depth, initial, result };
 }
 
-/** What keeps a spec from being checked, as `CODE marked text: message`. */
+/** The errors that prevent checking a spec, as `CODE marked text: message`. */
 export function modelProblemsOf(text: string): readonly string[] {
   const { diagnostics } = prepareModel({
     source: new Source('Test.tla', text),
@@ -67,7 +67,7 @@ export function modelProblemsOf(text: string): readonly string[] {
     .map(({ code, span, message }) => `${code} ${span.source.text.slice(span.start, span.end)}: ${message}`);
 }
 
-/** What checking an algorithm finds; its PlusCal form has to have the same. */
+/** Checks an algorithm, and asserts that its PlusCal form gives the same result. */
 export async function foundInBoth(
   algorithm: string,
   units = '',

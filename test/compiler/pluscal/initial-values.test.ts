@@ -9,7 +9,7 @@ const macros = `
     }`;
 
 describe('initial values that choose or wait through a mapping macro', () => {
-  test('are chosen from a set', () => {
+  test('a choosing initialiser becomes a choice from a set', () => {
     const text = formOfAlgorithm(`--mpcal Test { ${macros}
     archetype A(ref p, ref q) variables a = p + 1, b = a + q; { l: p := a + b; }
     variables x = 2; y = 2;
@@ -19,7 +19,7 @@ describe('initial values that choose or wait through a mapping macro', () => {
     expect(text).toContain('b \\in UNION {IF i >= y THEN {a + i} ELSE {} : i \\in {1, 2, 3}};');
   });
 
-  test('have the states of the Modular PlusCal', async () => {
+  test('choosing initialisers give the same states in both forms', async () => {
     const states = await foundInBoth(`--mpcal Test { ${macros}
     archetype A(ref p, ref q) variables a = p + 1, b = a + q, c \\in {a, q}; { l: p := a + b; m: p := c; }
     variables x = 2; y = 2;
@@ -28,7 +28,7 @@ describe('initial values that choose or wait through a mapping macro', () => {
     expect(states).toMatchObject({ result: 'ok', initial: 10 });
   });
 
-  test('of a set of processes are functions of them', async () => {
+  test('per-process initial choices become global functions', async () => {
     const states = await foundInBoth(`--mpcal Test { ${macros}
     procedure Inc(ref p) { s: p := p + 1; return; }
     archetype A(ref p, n) variables c \\in 1..self, d = p + n, e \\in {c, d}, f; {
@@ -42,7 +42,7 @@ describe('initial values that choose or wait through a mapping macro', () => {
     expect(states).toMatchObject({ result: 'ok', initial: 32 });
   });
 
-  test('of which there are none leave no initial state', async () => {
+  test('a blocked initialiser leaves no initial state', async () => {
     const algorithm = `--mpcal Test {
     mapping macro Never { read { await FALSE; yield $variable; } write { yield $value; } }
     archetype A(ref p) variables a = p; { l: p := a; }
@@ -53,7 +53,7 @@ describe('initial values that choose or wait through a mapping macro', () => {
   });
 });
 
-test('sets that do not depend on the process stay declarations of the process', () => {
+test('a choice that does not depend on the process stays a local declaration', () => {
   const text = formOfAlgorithm(`--mpcal Test { ${macros}
     archetype A(ref p) variables a = p, b \\in 1..2; { l: p := a + b; }
     variables x = 2;

@@ -3,13 +3,13 @@ import { pluscalOf } from '../../../compiler/pluscal/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import { formOfAlgorithm, found, foundInBoth, moduleWith } from './forms.ts';
 
-/** The words of a text that are names like the given ones, in order, each once. */
+/** The distinct words of a text that have one of the given stems, in order. */
 function namesIn(text: string, stems: readonly string[]): readonly string[] {
   const words = text.match(/\w+/g) ?? [];
   return [...new Set(words.filter((word) => stems.includes(word.split('_')[0] ?? word)))];
 }
 
-/** What is told of names that mean something else in the PlusCal form. */
+/** The warnings about names whose meaning changes in the PlusCal form. */
 function warningsOf(algorithm: string, units: string): readonly string[] {
   const source = new Source('Test.tla', moduleWith(algorithm, units));
   return pluscalOf(source, { findModule: () => undefined })
@@ -17,8 +17,8 @@ function warningsOf(algorithm: string, units: string): readonly string[] {
     .map(({ span, message }) => `${source.text.slice(span.start, span.end)}: ${message}`);
 }
 
-describe('names that clash are told apart as pcal.trans does it', () => {
-  test('global variables keep theirs', () => {
+describe('clashing names are disambiguated as in pcal.trans', () => {
+  test('a global variable keeps its name', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     archetype A(ref p) variables x = 1; { l: p := x; }
     variables x = 2;
@@ -36,7 +36,7 @@ describe('names that clash are told apart as pcal.trans does it', () => {
     expect(namesIn(text, ['Terminating'])).toEqual(['Terminating_']);
   });
 
-  test('of several processes the last one keeps it, the others get letters of theirs', () => {
+  test('the last process keeps a shared name, and the others get suffixes', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     archetype A() variables a = 1; { l: a := 2; }
     process (Pat = 1) == instance A();
@@ -47,7 +47,7 @@ describe('names that clash are told apart as pcal.trans does it', () => {
     expect(namesIn(text, ['l'])).toEqual(['l_', 'l_P', 'l']);
   });
 
-  test('parameters come before variables of procedures, and those before variables of processes', () => {
+  test('parameters win over procedure variables, and those over process variables', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     procedure One(v) variables w = 1; { o: v := w; return; }
     procedure Two(w) { t: w := 1; return; }
@@ -59,7 +59,7 @@ describe('names that clash are told apart as pcal.trans does it', () => {
     expect(text).toContain('v_ = 1;\n        w_ = 2;');
   });
 
-  test('labels keep theirs, which are values of pc, and variables give way', () => {
+  test('a label wins over a variable, because it is a value of pc', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     archetype A() variables l = 1; { l: l := 2; }
     process (P = 1) == instance A();
@@ -77,8 +77,8 @@ describe('units after the algorithm', () => {
     process (Q = 2) == instance B(7);
 }`;
 
-  test('mean the same variables in both forms', async () => {
-    // The variables of procedures are functions of processes, those of A and B are not.
+  test('later units refer to the same variables in both forms', async () => {
+    // Procedure variables are functions of processes, but the variables of A and B are not.
     const states = await foundInBoth(
       clashing,
       'Inv == k[1] = 5 /\\ k[2] = 5 /\\ n[1] \\in {defaultInitValue, 2, 7} /\\ j \\in {7, 3}',
@@ -87,7 +87,7 @@ describe('units after the algorithm', () => {
     expect(states).toMatchObject({ result: 'ok', initial: 1 });
   });
 
-  test('mean the variables that they would mean if the algorithm were PlusCal', async () => {
+  test('later units resolve variables as they would for a PlusCal algorithm', async () => {
     const plain = `--algorithm Test {
     procedure Add(n) variables k = 5; { s: n := n + k; return; }
     process (P = 1) variables k = 1; { l: k := 2; call Add(k); }
@@ -106,24 +106,24 @@ describe('units after the algorithm', () => {
     process (Q \\in 2..3) == instance A();
 }`;
 
-  test('are told where a variable of theirs is several in the PlusCal form', () => {
+  test('mentioning a variable that is split in the PlusCal form gets a warning', () => {
     expect(warningsOf(twice, 'Inv == a[1] < 3 /\\ a[2] < 3')).toEqual([
       'a: In the PlusCal form the variable a of P is called a_.',
     ]);
   });
 
-  test('are told where a label of theirs is called something else in the PlusCal form', () => {
+  test('mentioning a label that is renamed in the PlusCal form gets a warning', () => {
     expect(warningsOf(twice, 'Inv == pc[1] # "l"')).toEqual([
       '"l": In the PlusCal form the label l of P is called l_.',
     ]);
   });
 
-  test('are not told of names that they do not mention', () => {
+  test('renaming an unmentioned name gets no warning', () => {
     expect(warningsOf(twice, 'Inv == pc[1] # "Done"')).toEqual([]);
   });
 });
 
-test('formulas speak of locals of one name, and of expressions given by reference, alike in both forms', async () => {
+test('formulas see same-named locals and ref expressions alike in both forms', async () => {
   const states = await foundInBoth(
     `--mpcal Test {
     archetype A(ref steps) variables n = 1; { a: while (steps < 2) { steps := steps + n; n := 1; } }

@@ -5,7 +5,7 @@ const processes = `
     process (P = 1) == instance A(ref x);
     process (Q \\in 2..3) == instance A(ref x);`;
 
-describe('calls that save what their step has changed', () => {
+describe('calls that save variables changed in the same step', () => {
   const algorithm = `--mpcal Test {
     procedure Down(n) variables k = 1, u; {
       s: n := n - 1;
@@ -19,11 +19,11 @@ describe('calls that save what their step has changed', () => {
     ${processes}
 }`;
 
-  test('have the states of the Modular PlusCal', async () => {
+  test('saving a changed variable gives the same states in both forms', async () => {
     expect(await foundInBoth(algorithm)).toMatchObject({ result: 'ok', distinct: 216, depth: 16 });
   });
 
-  test('keep parameters and locals in records of activations', () => {
+  test('parameters and locals move to activation records', () => {
     const text = formOfAlgorithm(algorithm);
     expect(text).toContain('activations = [one \\in {1} \\cup 2..3 |-> <<>>];');
     expect(text).toContain(
@@ -31,7 +31,7 @@ describe('calls that save what their step has changed', () => {
     );
   });
 
-  test('restore what a nested call has changed', async () => {
+  test('a return restores the variables that a nested call changed', async () => {
     const states = await foundInBoth(
       `--mpcal Test {
     procedure Fib(n, ref to) variables a = 0; {
@@ -52,7 +52,7 @@ describe('calls that save what their step has changed', () => {
 });
 
 describe('references to locals of procedures under recursion', () => {
-  test('have the states of the Modular PlusCal', async () => {
+  test('recursive references to locals give the same states in both forms', async () => {
     const states = await foundInBoth(`--mpcal Test {
     procedure Sum(ref to, n) variables k = 0; {
       s: if (n > 0) { call Sum(ref k, n - 1); } else { to := 1; return; };
@@ -70,7 +70,7 @@ describe('references to locals of procedures under recursion', () => {
     expect(states.distinct).toBeGreaterThan(100);
   });
 
-  test('are told apart however many activations lie between', async () => {
+  test('a reference finds its local across any number of activations', async () => {
     const states = await foundInBoth(
       `--mpcal Test {
     procedure Outer(ref r, n) variables mine = n; {
@@ -94,7 +94,7 @@ describe('references to locals of procedures under recursion', () => {
     expect(states).toMatchObject({ result: 'ok', initial: 1 });
   });
 
-  test('of indexed references work too', async () => {
+  test('indexed references to locals work under recursion', async () => {
     const states = await foundInBoth(`--mpcal Test {
     procedure Fill(ref f[_], n) variables g = [i \\in 0..1 |-> n]; {
       s: if (n > 0) { f[n % 2] := n; call Fill(ref g[_], n - 1); } else { f[0] := f[1] + 5; return; };
@@ -108,8 +108,8 @@ describe('references to locals of procedures under recursion', () => {
   });
 });
 
-describe('initial values of locals of procedures', () => {
-  test('that choose by a mapping macro are chosen in the step of the call', async () => {
+describe('initial values of procedure locals', () => {
+  test('an initialiser that chooses through a mapping macro runs in the calling step', async () => {
     const states = await foundInBoth(`--mpcal Test {
     mapping macro Coin { read { either { yield $variable; } or { yield 0; }; } write { yield $value; } }
     procedure Take(ref p) variables k = p; { s: p := k + 1; t: return; }
@@ -120,7 +120,7 @@ describe('initial values of locals of procedures', () => {
     expect(states).toMatchObject({ result: 'ok', distinct: 154, initial: 1 });
   });
 
-  test('that are chosen from a set are chosen in the step of the call', async () => {
+  test('an initialiser that chooses from a set runs in the calling step', async () => {
     const states = await foundInBoth(`--mpcal Test {
     procedure Pick(n) variables k \\in {n, n + 1}; { s: n := k; t: return; }
     archetype A(ref p) { l: call Pick(1); m: p := p + 1; }

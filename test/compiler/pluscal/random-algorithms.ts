@@ -47,7 +47,7 @@ const macros = `
 
 const macroNames = ['Saturate', 'Coin', 'Spend', 'Count', 'Late', 'Filter', 'Tally'];
 
-/** A Modular PlusCal module made up of a seed; all of its values are 0, 1 or 2, so its states are few. */
+/** Generates a Modular PlusCal module from a seed. All values are 0, 1 or 2, which keeps the state space small. */
 export function randomModule(seed: number): string {
   return new AlgorithmWriter(seed).module();
 }
@@ -124,7 +124,7 @@ ${instance('Q \\in {2}', 'y', this.pick(['y', 'x']))}
     return `l${this.labels}`;
   }
 
-  /** `mayJump`: labels and jumps may stand in the last statement. */
+  /** With `mayJump`, the last statement may contain labels and jumps. */
   private statements(depth: number, bound: readonly string[], mayJump: boolean): string {
     const count = 1 + this.below(depth);
     const list = Array.from({ length: count }, (_, index) =>

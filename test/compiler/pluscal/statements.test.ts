@@ -14,7 +14,7 @@ function bodyOf(body: string, declarations = '', instance = ''): string {
   return text.slice(text.indexOf('process (P = 1)')).split('\n').slice(4).join('\n');
 }
 
-/** What is wrong with an algorithm. */
+/** The errors from translating an algorithm. */
 function problemsOf(algorithm: string, units = ''): readonly string[] {
   const { value, diagnostics } = pluscalOf(new Source('Test.tla', moduleWith(algorithm, units)), {
     findModule: () => undefined,
@@ -26,7 +26,7 @@ function problemsOf(algorithm: string, units = ''): readonly string[] {
 }
 
 describe('several assignments in a step', () => {
-  test('all but the last are names that with binds', () => {
+  test('all assignments but the last become with bindings', () => {
     expect(bodyOf('l: a := a + 1; b := a; a := a + 2;')).toBe(`    {
     l:
         with (a1 = a + 1) {
@@ -45,7 +45,7 @@ describe('several assignments in a step', () => {
 }`);
   });
 
-  test('a condition that the branches change is kept', () => {
+  test('a condition is saved if its branches change it', () => {
     expect(bodyOf('l: if (b = 1) { a := 1; b := 2; }; a := a + 1;')).toBe(`    {
     l:
         with (condition = b = 1) {
@@ -56,7 +56,7 @@ describe('several assignments in a step', () => {
 }`);
   });
 
-  test('a branch without assignment keeps what was computed before', () => {
+  test('a branch without an assignment stores the pending value', () => {
     expect(bodyOf('l: a := 5; if (b = 1) { a := a + 1; };')).toBe(`    {
     l:
         if (b = 1) {
@@ -68,7 +68,7 @@ describe('several assignments in a step', () => {
 }`);
   });
 
-  test('what follows a choice stands in its branches', () => {
+  test('statements after an either are copied into its branches', () => {
     expect(bodyOf('l: either { a := 1; } or { a := 2; }; a := a + b;')).toBe(`    {
     l:
         either { a := 1 + b; } or { a := 2 + b; };
@@ -76,7 +76,7 @@ describe('several assignments in a step', () => {
 }`);
   });
 
-  test('assignments made at once see the state before', () => {
+  test('simultaneous assignments read the old values', () => {
     expect(bodyOf('l: a := b || b := a; a := a + 1;')).toBe(`    {
     l:
         with (a1 = b) {
@@ -89,7 +89,7 @@ describe('several assignments in a step', () => {
 });
 
 describe('labels', () => {
-  test('gotos lead out of with where a label stood in what it has to hold', () => {
+  test('a label that would end up inside a with is reached by goto', () => {
     const text = bodyOf('l: a := b; a := a + 1; if (a = 1) { a := 0; m: b := 2; }; n: skip;');
     expect(text).toBe(`    {
     l:
@@ -130,7 +130,7 @@ describe('labels', () => {
 }`);
   });
 
-  test('fairness modifiers stay', () => {
+  test('label fairness is preserved', () => {
     expect(bodyOf('l:+ a := 1; m:- a := 2;')).toContain('l:+');
     expect(bodyOf('l:+ a := 1; m:- a := 2;')).toContain('m:-');
   });
@@ -155,7 +155,7 @@ describe('names', () => {
     expect(bodyOf('l: p := Len([f \\in 1..2 |-> q[0]]);')).toContain('x := Len([f1 \\in 1..2 |-> f[0]]);');
   });
 
-  test('a local is not called what a later unit binds, unless units speak about it', () => {
+  test('a local is renamed if a later unit binds its name and none refers to it', () => {
     const algorithm = `--mpcal Test {
     archetype A() variables i = 0, j = 0; { l: i := 1; j := 2; }
     process (P = 1) == instance A();
@@ -165,13 +165,13 @@ describe('names', () => {
     expect(text).toContain('j := 2;');
   });
 
-  test('self is the identity itself in a process that has just one', () => {
+  test('self is replaced by the identity in a single process', () => {
     expect(bodyOf('l: a := self;')).toContain('a := 1;');
   });
 });
 
 describe('procedures', () => {
-  test('are made once for each choice of references, and a tail call stays one', () => {
+  test('a procedure is specialised per set of references, and keeps its tail calls', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     procedure Add(ref to, n) { s: to := to + n; return; }
     procedure Twice(ref to) { t: call Add(ref to, 1); u: call Add(ref to, 1); return; }
@@ -198,7 +198,7 @@ describe('procedures', () => {
     expect(text).toContain('with (k1 = k + 1) {\n            x := k1;\n            return;\n        };');
   });
 
-  test('a tail call does not save what its step has changed', () => {
+  test('a tail call does not save variables changed in its step', () => {
     const text = formOfAlgorithm(`--mpcal Test {
     procedure Down(n) { s: n := n - 1; if (n > 0) { call Down(n); return; } else { return; }; }
     archetype A() { l: call Down(3); }
@@ -208,14 +208,14 @@ describe('procedures', () => {
   });
 });
 
-describe('what has no PlusCal form', () => {
-  test('an algorithm without processes', () => {
+describe('algorithms without a PlusCal form', () => {
+  test('an algorithm without processes is rejected', () => {
     expect(problemsOf('--mpcal Test { archetype A() { l: skip; } }')).toEqual([
       'MP801 Test has no process, so it has no PlusCal form.',
     ]);
   });
 
-  test('an initial value whose reading changes a variable', () => {
+  test('an initialiser whose read changes a variable is rejected', () => {
     expect(
       problemsOf(`--mpcal Test {
     mapping macro Spend { read { $variable := $variable - 1; yield $variable; } write { yield $value; } }
@@ -228,7 +228,7 @@ describe('what has no PlusCal form', () => {
     ]);
   });
 
-  test('a reference to a local of an activation that a tail call leaves, under recursion', () => {
+  test('a recursive tail call cannot pass a reference to its own local', () => {
     expect(
       problemsOf(`--mpcal Test {
     procedure Down(ref to) variables k = 0; { s: call Down(ref k); return; }
@@ -239,7 +239,7 @@ describe('what has no PlusCal form', () => {
     ).toEqual(['MP801 The call leaves the activation that has k.']);
   });
 
-  test('what is kept in activations and spoken of after the algorithm', () => {
+  test('later units cannot mention a variable kept in activation records', () => {
     expect(
       problemsOf(
         `--mpcal Test {
@@ -254,7 +254,7 @@ describe('what has no PlusCal form', () => {
     ]);
   });
 
-  test('an algorithm that is PlusCal already', () => {
+  test('an algorithm that is already PlusCal is rejected', () => {
     expect(problemsOf('--algorithm Test { { l: skip; } }')).toEqual([
       'MP801 there is no Modular PlusCal in this module',
     ]);
@@ -272,13 +272,13 @@ test.each([
   ['EXTENDS Naturals, Sequences', 'EXTENDS Naturals, Sequences, TLC'],
   ['EXTENDS FiniteSets', 'EXTENDS FiniteSets, TLC, Sequences'],
   ['CONSTANT N', 'EXTENDS TLC, Sequences\nCONSTANT N'],
-])('a module that begins with %s extends what the translation needs', (written, expected) => {
+])('a module that begins with %s gets the EXTENDS that the translation needs', (written, expected) => {
   const { spec, standalone } = formOf(needy.replace('EXTENDS Naturals, Sequences, TLC', written));
   for (const text of [spec, standalone])
     expect(text.startsWith(`---- MODULE Test ----\n${expected}\n(*`)).toBe(true);
 });
 
-test('a module is named that the translation needs and the spec cannot extend', () => {
+test('a needed module that the spec cannot extend is reported', () => {
   const text = needy.replace('Sequences, TLC\n', 'Sequences\nAssert(a, b) == a\n');
   const { value, diagnostics } = pluscalOf(new Source('Test.tla', text), { findModule: () => undefined });
   expect(value?.spec).toContain('EXTENDS Naturals, Sequences\n');
@@ -287,14 +287,14 @@ test('a module is named that the translation needs and the spec cannot extend', 
   ]);
 });
 
-test('a define section in error is not left out of the form', () => {
+test('a faulty define section is not dropped from the PlusCal form', () => {
   const text = needy.replace('--mpcal Test {', '--mpcal Test { define { Bad == nothing }');
   const { value, diagnostics } = pluscalOf(new Source('Test.tla', text), { findModule: () => undefined });
   expect(value).toBeUndefined();
   expect(diagnostics.map(({ code }) => code)).toEqual(['MP201']);
 });
 
-// raftkvs has nested macros, and one reply behind many handlers, which the form has to copy into each.
+// raftkvs has nested macros, and one reply after many handlers, which the form must copy into each.
 test.each([
   ['raftkvs1', 2],
   ['raftkvs', 5],

@@ -50,7 +50,7 @@ describe('the PlusCal form has the states of the Modular PlusCal', () => {
   });
 });
 
-test('an operator speaks of the state before the step in the Modular PlusCal and in the PlusCal form', async () => {
+test('an operator reads the state before the step in both forms', async () => {
   const text = moduleWith(
     `--mpcal Test {
     variables x = 1; y = 0; z = 0;
@@ -68,7 +68,7 @@ test('an operator speaks of the state before the step in the Modular PlusCal and
 const marked = (text: string): string =>
   text.replace('\n*)', '\n*)\n\\* BEGIN TRANSLATION\n\\* END TRANSLATION');
 
-test('a write path without yield stores what it assigned to the variable, and else nothing', async () => {
+test('a write path without yield stores only its explicit assignments', async () => {
   const text = marked(
     moduleWith(
       `--mpcal Test {
@@ -129,7 +129,7 @@ describe('a procedure that changes a local of its caller', () => {
 }`),
     );
 
-  test('by its name changes that of the process which runs it', async () => {
+  test('a procedure that assigns a local by name changes that of the calling process', async () => {
     const asLocal = algorithm('', ' variables k = self;', 'k', 'x := x + 1');
     const asFunction = algorithm(', k = [p \\in 1..2 |-> p]', '', 'k[self]', 'x := x + 1');
     const states = await found(asFunction, undefined);
@@ -138,14 +138,14 @@ describe('a procedure that changes a local of its caller', () => {
     expect(await found(asLocal, undefined)).toEqual(states);
   });
 
-  test('is reported if a process that has no such local calls it', () => {
+  test('a call from a process that lacks the local is reported', () => {
     const text = algorithm('', ' variables k = self;', 'k', 'call Add(1)');
     expect(modelProblemsOf(text)).toEqual([
       'MP801 k := k + n: k is a local of another process, so it cannot be assigned here.',
     ]);
   });
 
-  test('is a plain variable for all if there is one such process', async () => {
+  test('the local of a single process is a plain variable for all callers', async () => {
     const text = marked(
       moduleWith(
         `--algorithm Test {

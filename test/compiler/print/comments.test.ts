@@ -6,7 +6,7 @@ import { seededRandom } from '../../seeded-random.ts';
 import { algorithmOf } from '../syntax/print.ts';
 import { specPaths, specText } from './specs.ts';
 
-/** A spec with some comments more at places of a seed, between any two tokens of its algorithm; undefined if that moves bullets out of their lists. */
+/** Inserts comments between random tokens of a spec's algorithm. Returns undefined if that misaligns a junction list. */
 function withComments(text: string, seed: number): string | undefined {
   const source = new Source('Test.tla', text);
   const algorithm = algorithmOf(parseModule(source).value);
@@ -26,7 +26,7 @@ function withComments(text: string, seed: number): string | undefined {
 
 const paths = specPaths.filter((path) => /^(test\/oracle\/(?!tla\/)|specs\/locksvc)/.test(path));
 
-describe('comments anywhere in an algorithm are kept, and have their places the second time', () => {
+describe('formatting keeps comments anywhere in an algorithm, and is idempotent', () => {
   test.each(paths)('%s', (path) => {
     let tried = 0;
     for (let seed = 1; seed <= 4; seed++) {

@@ -6,7 +6,7 @@ import { parseExpression } from '../../../compiler/syntax/index.ts';
 import { expressions } from './expressions.ts';
 import { shapeOf } from './trees.ts';
 
-test('any expression reads back as it was, but for brackets', () => {
+test('any printed expression parses back to the same tree, ignoring parentheses', () => {
   fc.assert(
     fc.property(expressions, (tree) => {
       const text = print(tree);

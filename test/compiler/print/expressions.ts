@@ -34,7 +34,7 @@ const leaves: fc.Arbitrary<Expression> = fc.oneof(
   names.map((text): Expression => ({ kind: 'application', steps: [], name: text, args: [], span })),
 );
 
-/** `a M(args)!+ b` and its like. */
+/** `a M(args)!+ b` and similar forms. */
 function throughInstance(
   fixity: 'infix' | 'prefix' | 'postfix',
   operator: string,
@@ -46,7 +46,10 @@ function throughInstance(
   return { kind: 'application', fixity, steps, name: name(operator), args, span };
 }
 
-/** Trees of every kind of expression the parser makes in a module (no brackets: the printer has to put them), within EXCEPT values `@` too. */
+/**
+ * Arbitrary trees of every kind of module expression, including `@` in EXCEPT values. They have no parentheses, so the
+ * printer must add them.
+ */
 export const expressions: fc.Arbitrary<Expression> = fc.letrec<{
   tree: Expression;
   argument: Argument;

@@ -9,7 +9,7 @@ function format(text: string): string {
   return value ?? '';
 }
 
-/** An algorithm in a module, laid out; what stands around it is taken away again. */
+/** Formats an algorithm inside a module, and returns only the algorithm. */
 function formatAlgorithm(algorithm: string): string {
   const before = '---- MODULE Test ----\nEXTENDS Naturals\n(*\n';
   const after = '\n*)\n====\n';
@@ -18,7 +18,7 @@ function formatAlgorithm(algorithm: string): string {
   return result.slice(before.length, -after.length);
 }
 
-/** The statements of a body in C syntax, laid out. */
+/** Formats the statements of a body in C-syntax. */
 function formatStatements(statements: string): string {
   const lines = formatAlgorithm(`--algorithm A { variables x = 0; { ${statements} } }`).split('\n');
   return lines
@@ -28,14 +28,14 @@ function formatStatements(statements: string): string {
 }
 
 describe('specs of the repository', () => {
-  test.each(specPaths)('%s keeps its tree and its comments, and is left alone the second time', (path) => {
+  test.each(specPaths)('formatting %s keeps its tree and comments, and is idempotent', (path) => {
     const once = format(specText(path));
     expect(format(once)).toEqual(once);
   });
 });
 
 describe('comments at the ends of lines', () => {
-  test('that begin in one column still do', () => {
+  test('aligned trailing comments stay aligned', () => {
     expect(
       formatAlgorithm(`--algorithm A {
     variables x = 0,        \\* one
@@ -60,7 +60,7 @@ describe('comments at the ends of lines', () => {
 }`);
   });
 
-  test('that begin in different columns stand behind their lines', () => {
+  test('unaligned trailing comments directly follow their code', () => {
     expect(formatStatements('a: x := 1; \\* one\n x := 2 + x; \\* two\n')).toBe(`a:
     x := 1;  \\* one
     x := 2 + x;  \\* two`);
@@ -71,14 +71,14 @@ describe('lines that would be too long', () => {
   const name = 'x'.repeat(40);
   const argument = 'y'.repeat(50);
 
-  test('are indented instead of aligned', () => {
+  test('overlong lines are indented instead of aligned', () => {
     expect(formatStatements(`a: ${name} := [${name} EXCEPT ![1] = F(${argument}, ${argument})];`)).toBe(`a:
     ${name} := [${name} EXCEPT
               ![1] = F(${argument},
                        ${argument})];`);
   });
 
-  test('keep the bullets of a list in one column', () => {
+  test('bullets stay aligned on overlong lines', () => {
     const items = [`/\\ ${argument} = 1`, `/\\ ${argument} = 2`];
     const column = ' '.repeat(`    ${name} := [${name} EXCEPT `.length);
     const text = formatStatements(
@@ -91,7 +91,7 @@ describe('lines that would be too long', () => {
 });
 
 describe('layout', () => {
-  test('statements stand a step right of their labels', () => {
+  test('statements are indented one level from their labels', () => {
     expect(formatStatements('a: x := 1; if (x = 1) { b: x := 2; x := x + 1 } else x := 3; c: skip')).toBe(`a:
     x := 1;
     if (x = 1) {
@@ -105,7 +105,7 @@ c:
     skip;`);
   });
 
-  test('short branches stand on one line', () => {
+  test('short branches go on one line', () => {
     expect(formatStatements('a: if (x = 1) x := 2; either skip; or { x := 3 }; with (y \\in {1}) x := y;'))
       .toBe(`a:
     if (x = 1) { x := 2; };
@@ -124,7 +124,7 @@ c:
     };`);
   });
 
-  test('bindings that do not fit on a line stand below each other', () => {
+  test('bindings that do not fit on a line are stacked', () => {
     const long = 'x + 1000000000000 + 2000000000000 + 3000000000000';
     expect(formatStatements(`a: with (y = ${long}, z = ${long}) { x := y; x := z; }`)).toBe(`a:
     with (
@@ -136,7 +136,7 @@ c:
     };`);
   });
 
-  test('an algorithm in P syntax keeps its words', () => {
+  test('an algorithm in P-syntax stays in P-syntax', () => {
     expect(
       formatAlgorithm(`--fair algorithm A
 variable x=0
@@ -173,7 +173,7 @@ end process;
 end algorithm;`);
   });
 
-  test('numerals and operators stay spelled as they are', () => {
+  test('numerals and operators keep their spelling', () => {
     expect(formatStatements('a: x := \\hFF \\geq x \\land x =< \\b101')).toBe(
       'a:\n    x := \\hFF \\geq x \\land x =< \\b101;',
     );
@@ -181,7 +181,7 @@ end algorithm;`);
 });
 
 describe('comments', () => {
-  test('stay above, behind and below what they stand at', () => {
+  test('comments stay above, beside or below their code', () => {
     expect(
       formatStatements(`
 (* first *)
@@ -213,7 +213,7 @@ a:  \\* at the label
     \\* the end`);
   });
 
-  test('in an expression keep it as it is written', () => {
+  test('an expression that contains a comment is kept verbatim', () => {
     expect(formatStatements('\na: x:=1; await /\\ x=1 \\* one\n               /\\ x<2;   x:=2;')).toBe(`a:
     x := 1;
     await /\\ x=1 \\* one
@@ -221,7 +221,7 @@ a:  \\* at the label
     x := 2;`);
   });
 
-  test('stand between bindings, declarations and definitions', () => {
+  test('comments stay between bindings, declarations and definitions', () => {
     expect(
       formatAlgorithm(`--algorithm A {
 variables x=0; \\* a number
@@ -258,7 +258,7 @@ define { \\* operators
 }`);
   });
 
-  test('of several lines are moved as a whole', () => {
+  test('a multi-line comment moves as a whole', () => {
     expect(formatStatements('a: x := 1;\n      (* one\n           two\n       three *)\n      x := 2;'))
       .toBe(`a:
     x := 1;

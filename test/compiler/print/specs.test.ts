@@ -5,7 +5,7 @@ import { parseModule } from '../../../compiler/syntax/index.ts';
 import { shapeOf } from './trees.ts';
 import { specPaths, specText } from './specs.ts';
 
-test.each(specPaths)('%s, printed, is read as the same tree', (path) => {
+test.each(specPaths)('%s parses to the same tree after printing', (path) => {
   const { value, diagnostics } = parseModule(new Source(path, specText(path)));
   expect(diagnostics).toEqual([]);
   const text = print(value);

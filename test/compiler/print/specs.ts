@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** The paths of all specs of the repository that are in order, from its root. */
+/** The paths of all valid specs, relative to the repository root. */
 export const specPaths: readonly string[] = [
   'specs',
   'test/oracle',

@@ -1,6 +1,6 @@
 import { shown } from '../syntax/print.ts';
 
-/** A tree as text, without the places where its parts stand; `brackets: false` leaves parentheses out as well. */
+/** A tree as text, without spans. `brackets: false` omits parentheses too. */
 export function shapeOf(tree: unknown, options: { readonly brackets: boolean } = { brackets: true }): string {
   return JSON.stringify(shown(options.brackets ? tree : withoutBrackets(tree)));
 }

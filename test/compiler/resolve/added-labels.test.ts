@@ -5,7 +5,7 @@ import type { Statement } from '../../../compiler/syntax/index.ts';
 import { codes, moduleOf, resolve } from './helpers.ts';
 import { problemsOf } from '../analyze/helpers.ts';
 
-/** The added labels of an algorithm, each with the word it stands before. */
+/** The labels added to an algorithm, each with the word that follows it. */
 function added(algorithm: string, before = ''): readonly string[] {
   const text = moduleOf(`${before}(* --algorithm A\n${algorithm}\nend algorithm *)`);
   const { spec } = resolve(text);
@@ -64,7 +64,7 @@ describe('labels are added to a single process without labels', () => {
     expect(added(algorithm)).toEqual(expected);
   });
 
-  it('after a call, but not between a call and a return', () => {
+  it('a label is added after a call, but not between a call and a return', () => {
     const procedure =
       'procedure P() begin call Q(); return; end procedure; procedure Q() begin return; end procedure;';
     expect(added(`${procedure} begin call P(); skip;`)).toEqual([
@@ -100,14 +100,14 @@ describe('labels are added to a single process without labels', () => {
     expect(added(`variable x = 0; ${algorithm}`)).toEqual(expected);
   });
 
-  it('under the name that the options give', () => {
+  it('added labels use the prefix from the options', () => {
     expect(added('begin skip; L_1: skip', '\\* PlusCal options (-label, -labelRoot L_)\n')).toEqual([
       'L_2 skip',
       'L_1',
     ]);
   });
 
-  it('in what a macro expands to', () => {
+  it('labels are added inside macro expansions', () => {
     expect(added('variables x = 0; macro m() begin x := 1; x := 2; end macro; begin m();')).toEqual([
       'Lbl_1 x',
       'Lbl_2 x',
@@ -116,19 +116,19 @@ describe('labels are added to a single process without labels', () => {
 });
 
 describe('labels are left to the user', () => {
-  it('once there is one', () => {
+  it('no labels are added if the user wrote one', () => {
     const text = moduleOf(
       '(* --algorithm A\nvariables x = 0;\nbegin a: x := 1; while x < 3 do skip; end while;\nend algorithm *)',
     );
     expect(codes(problemsOf(text))).toEqual(['MP301 «while x < 3 do skip; end while»']);
   });
 
-  it('in an algorithm of several processes', () => {
+  it('no labels are added to a multi-process algorithm', () => {
     const text = moduleOf('(* --algorithm A\nprocess p = 1 begin skip; end process\nend algorithm *)');
     expect(codes(problemsOf(text))).toEqual(['MP301 «skip»']);
   });
 
-  it('unless the options ask for them', () => {
+  it('an option forces labels to be added', () => {
     expect(
       added(
         'process p \\in {1} begin a: skip; goto a; skip; end process',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { codes, meanings, mpcal, pluscal, resolve, shown } from './helpers.ts';
 
 describe('archetypes', () => {
-  it('see constants, operators and define', () => {
+  it('an archetype sees constants, operators and the define section', () => {
     const resolved = resolve(
       mpcal(
         'define { Two == 2 }\narchetype A(ref x) { a: x := ‹N› + ‹One› + ‹Two› }',
@@ -13,7 +13,7 @@ describe('archetypes', () => {
     expect(meanings(resolved)).toEqual(['constant N 3:10', 'operator One 4:7', 'operator Two 7:10']);
   });
 
-  it('do not see global variables', () => {
+  it('an archetype cannot see global variables', () => {
     const { diagnostics } = resolve(mpcal('variables g = 1;\narchetype A(ref x) { a: x := g }'));
     expect(shown(diagnostics)).toEqual([
       'MP209 «g»: g is a global variable, which archetypes, procedures and mapping macros cannot see.',
@@ -21,13 +21,13 @@ describe('archetypes', () => {
     expect(diagnostics[0]?.hint).toContain('Pass it as a parameter: ref g');
   });
 
-  it('do not see global variables that are declared after them', () => {
+  it('an archetype cannot see globals declared after it', () => {
     expect(codes(resolve(mpcal('archetype A() { a: g := 1 }\nvariables g = 1;')).diagnostics)).toEqual([
       'MP209 «g»',
     ]);
   });
 
-  it('may use operators of define that mention global variables', () => {
+  it('define operators that mention globals resolve in an archetype', () => {
     const resolved = resolve(
       mpcal('variables g = 1;\ndefine { Twice == ‹g› + g }\narchetype A(ref x) { a: x := Twice }'),
     );
@@ -35,7 +35,7 @@ describe('archetypes', () => {
     expect(meanings(resolved)).toEqual(['variable g 6:11']);
   });
 
-  it('may have parameters and locals with the names of globals and operators', () => {
+  it('archetype parameters and locals can shadow globals and operators', () => {
     const resolved = resolve(
       mpcal('variables g = 1;\narchetype A(ref g, One) { a: g := ‹One› }', 'One == 1'),
     );
@@ -43,7 +43,7 @@ describe('archetypes', () => {
     expect(meanings(resolved)).toEqual(['archetypeParameter One 7:20']);
   });
 
-  it('keep the locals of one from the other', () => {
+  it('an archetype cannot see the locals of another', () => {
     expect(
       codes(
         resolve(mpcal('archetype A() variables n = 1; { a: n := 1 }\narchetype B() { b: await n = 1 }'))
@@ -52,32 +52,32 @@ describe('archetypes', () => {
     ).toEqual(['MP201 «n»']);
   });
 
-  it('leave their locals out of define, which is told why', () => {
+  it('using an archetype local in define gets an explanation', () => {
     const { diagnostics } = resolve(
       mpcal('define { Low == n < 3 }\narchetype A() variables n = 1; { a: n := 1 }'),
     );
     expect(shown(diagnostics)).toEqual(['MP209 «n»: n is a local of archetype A, which is not known here.']);
   });
 
-  it('know self', () => {
+  it('self is defined in an archetype', () => {
     const resolved = resolve(mpcal('archetype A(ref x[_]) { a: x[‹self›] := 1 }'));
     expect(resolved.diagnostics).toEqual([]);
     expect(meanings(resolved)).toEqual(['self self']);
   });
 
-  it('initialise locals with parameters and earlier locals', () => {
+  it('a local initialiser can use parameters and earlier locals', () => {
     const resolved = resolve(mpcal('archetype A(n) variables a = ‹n›, b = ‹a›; { l: a := b }'));
     expect(resolved.diagnostics).toEqual([]);
     expect(meanings(resolved)).toEqual(['archetypeParameter n 6:13', 'variable a 6:26']);
   });
 
-  it('do not initialise locals with later ones', () => {
+  it('a local initialiser cannot use later locals', () => {
     expect(shown(resolve(mpcal('archetype A() variables a = b, b = 1; { l: a := b }')).diagnostics)).toEqual([
       'MP209 «b»: b is declared later.',
     ]);
   });
 
-  it('bind the names of with one after the other', () => {
+  it('with binds its names in order', () => {
     const resolved = resolve(
       mpcal('archetype A(ref x) { a: with (i = 1, j \\in {‹i›}, i = ‹j›) { x := ‹i› } }'),
     );
@@ -85,13 +85,13 @@ describe('archetypes', () => {
     expect(meanings(resolved)).toEqual(['bound i 6:31', 'bound j 6:38', 'bound i 6:49']);
   });
 
-  it('report two parameters or locals of one name', () => {
+  it('duplicate parameters and locals are reported', () => {
     expect(
       shown(resolve(mpcal('archetype A(x, x) variables x = 1, y = 1, y = 2; { a: skip }')).diagnostics),
     ).toContain('MP203 «x»: Name x is already declared.');
   });
 
-  it('of one name are reported', () => {
+  it('duplicate archetypes are reported', () => {
     expect(codes(resolve(mpcal('archetype A() { a: skip }\narchetype A() { a: skip }')).diagnostics)).toEqual(
       ['MP203 «A»'],
     );
@@ -99,20 +99,20 @@ describe('archetypes', () => {
 });
 
 describe('global variables', () => {
-  it('have initial values that may use earlier variables and the operators of define', () => {
+  it('a global initialiser can use earlier globals and define operators', () => {
     const resolved = resolve(mpcal('define { Two == 2 + b }\nvariables a = ‹Two›, b = ‹a›;'));
     expect(resolved.diagnostics).toEqual([]);
     expect(meanings(resolved)).toEqual(['operator Two 6:10', 'variable a 7:11']);
   });
 
-  it('have initial values that may not use later variables or themselves', () => {
+  it('a global initialiser cannot use itself or later globals', () => {
     expect(shown(resolve(pluscal('variables a = b + a, b = 1;\n{ l: a := b }')).diagnostics)).toEqual([
       'MP209 «b»: b is declared later.',
       'MP209 «a»: a is declared later.',
     ]);
   });
 
-  it('of one name are reported', () => {
+  it('duplicate globals are reported', () => {
     expect(codes(resolve(pluscal('variables a = 1, a = 2;\n{ l: a := 1 }')).diagnostics)).toEqual([
       'MP203 «a»',
     ]);
@@ -123,24 +123,24 @@ describe('mapping macros', () => {
   const macro = (read: string, write: string): string =>
     mpcal(`variables g = 1;\nmapping macro M { read { ${read} } write { ${write} } }`);
 
-  it('know $variable in both bodies and $value in the write body', () => {
+  it('$variable is defined in both bodies, and $value in the write body', () => {
     expect(
       resolve(macro('$variable := 1; yield $variable', 'await $value = 1; yield $variable + $value'))
         .diagnostics,
     ).toEqual([]);
   });
 
-  it('do not know $value in the read body', () => {
+  it('$value is undefined in a read body', () => {
     expect(shown(resolve(macro('yield $value', 'yield $value')).diagnostics)).toEqual([
       'MP209 «$value»: $value is the value being written: a read body has none.',
     ]);
   });
 
-  it('do not see global variables', () => {
+  it('a mapping macro cannot see global variables', () => {
     expect(codes(resolve(macro('yield g', 'yield $value')).diagnostics)).toEqual(['MP209 «g»']);
   });
 
-  it('alone have $variable', () => {
+  it('$variable is undefined outside mapping macros', () => {
     expect(codes(resolve(mpcal('archetype A(ref x) { a: x := $variable }')).diagnostics)).toEqual([
       'MP209 «$variable»',
     ]);
@@ -151,24 +151,24 @@ describe('instances', () => {
   const block = (instance: string): string =>
     mpcal(`archetype A(ref x[_], me) { a: x[self] := me }\nvariables f = 1, W = 2;\n${instance}`);
 
-  it('let the process name denote self in their arguments', () => {
+  it('the process name means self in instance arguments', () => {
     const resolved = resolve(block('process (P \\in {1, 2}) == instance A(ref f[_], ‹P› + ‹self›);'));
     expect(resolved.diagnostics).toEqual([]);
     expect(meanings(resolved)).toEqual(['self P', 'self self']);
   });
 
-  it('prefer the process name to a global of that name', () => {
+  it('the process name shadows a global in instance arguments', () => {
     const resolved = resolve(block('process (W \\in {1, 2}) == instance A(ref f[_], ‹W›);'));
     expect(meanings(resolved)).toEqual(['self W']);
   });
 
-  it('do not know the process name in its own identities', () => {
+  it('the process name is undefined in its own identity set', () => {
     expect(codes(resolve(block('process (P \\in {P}) == instance A(ref f[_], 1);')).diagnostics)).toEqual([
       'MP201 «P»',
     ]);
   });
 
-  it('refer to global variables', () => {
+  it('instance arguments can refer to globals', () => {
     const resolved = resolve(block('process (P = 1) == instance A(ref ‹f›[_], ‹f›);'));
     expect(resolved.diagnostics).toEqual([]);
     expect(meanings(resolved)).toEqual(['variable f 7:11', 'variable f 7:11']);
@@ -246,26 +246,26 @@ describe('PlusCal', () => {
   });
 });
 
-describe('units between an algorithm and the place of its translation', () => {
+describe('units between an algorithm and its translation markers', () => {
   const module = (units: string): string =>
     `---- MODULE Test ----\nEXTENDS Naturals\n(*\n--algorithm Test { variables x = Two; { a: x := Two } }\n*)\n${units}\n====\n`;
   const markers = '\\* BEGIN TRANSLATION\n\\* END TRANSLATION';
 
-  it('are seen by the algorithm', () => {
+  it('the algorithm sees units above its translation markers', () => {
     expect(resolve(module(`Two == 2\n${markers}\nInv == x = Two`)).diagnostics).toEqual([]);
   });
 
-  it('do not see the algorithm', () => {
+  it('units above the translation markers cannot see the algorithm', () => {
     expect(codes(resolve(module(`Two == 2\nInv == x = Two\n${markers}`)).diagnostics)).toEqual(['MP201 «x»']);
   });
 
-  it('are behind an algorithm without such a place', () => {
+  it('without markers, later units come after the algorithm', () => {
     expect(codes(resolve(module('Two == 2')).diagnostics)).toEqual(['MP201 «Two»', 'MP201 «Two»']);
   });
 });
 
 describe('units after the algorithm', () => {
-  it('see its variables and what the translation defines', () => {
+  it('later units see the variables and the names of the translation', () => {
     const resolved = resolve(
       pluscal(
         'variables g = 1;\nprocess (p \\in {1}) variables n = 1; { a: g := n }',
@@ -285,13 +285,13 @@ describe('units after the algorithm', () => {
     ]);
   });
 
-  it('see the operators of define', () => {
+  it('later units see define operators', () => {
     const resolved = resolve(mpcal('define { Cap == 3 }\narchetype A() { a: skip }', '', 'Inv == ‹Cap› = 3'));
     expect(resolved.diagnostics).toEqual([]);
     expect(meanings(resolved)).toEqual(['operator Cap 6:10']);
   });
 
-  it('must not bind the name of a variable again', () => {
+  it('later units cannot rebind a variable name', () => {
     expect(
       codes(
         resolve(pluscal('variables g = 1;\n{ a: g := 2 }', '', 'Inv == \\E g \\in {1} : TRUE')).diagnostics,
@@ -299,7 +299,7 @@ describe('units after the algorithm', () => {
     ).toEqual(['MP203 «g»']);
   });
 
-  it('may bind the names of labels and of the locals of archetypes', () => {
+  it('later units can bind the names of labels and archetype locals', () => {
     expect(
       resolve(
         mpcal(
@@ -311,23 +311,23 @@ describe('units after the algorithm', () => {
     ).toEqual([]);
   });
 
-  it('must not define what the translation defines', () => {
+  it('later units cannot redefine the names of the translation', () => {
     expect(codes(resolve(pluscal('{ a: skip }', '', 'Init == TRUE')).diagnostics)).toEqual(['MP203 «Init»']);
   });
 
-  it('may define these names where there is no algorithm', () => {
+  it('a module without an algorithm can define the names of the translation', () => {
     expect(
       resolve("---- MODULE Test ----\nVARIABLE x\nInit == x = 1\nNext == x' = x\n====\n").diagnostics,
     ).toEqual([]);
   });
 
-  it('check the number of arguments of label actions', () => {
+  it('the argument count of a label action is checked', () => {
     expect(codes(resolve(pluscal('process (p \\in {1}) { a: skip }', '', 'Inv == a')).diagnostics)).toEqual([
       'MP202 «a»',
     ]);
   });
 
-  it('see an algorithm of an extended module', () => {
+  it('a module sees the algorithm of a module that it extends', () => {
     const resolved = resolve('---- MODULE Test ----\nEXTENDS Base\nInv == ‹g› = 1\n====\n', {
       Base: pluscal('variables g = 1;\n{ a: g := 2 }').replace('MODULE Test', 'MODULE Base'),
     });
@@ -340,7 +340,7 @@ describe('units after the algorithm', () => {
 describe('procedures', () => {
   const instance = 'process (P = 1) == instance A();';
 
-  it('behind the instances see global variables and the locals of processes', () => {
+  it('a procedure after the instances sees globals and process locals', () => {
     const resolved = resolve(
       mpcal(`archetype A() { a: skip }
 variables g = 1;
@@ -355,13 +355,13 @@ process (Q \\in 2..3) variables n = 1; { q: call Late() }`),
     ]);
   });
 
-  it('before the instances do not', () => {
+  it('a procedure before the instances cannot see globals', () => {
     const block = `archetype A() { a: skip }\nvariables g = 1;\nprocedure Early() { l: g := 1; return }\n${instance}`;
     expect(codes(resolve(mpcal(block)).diagnostics)).toEqual(['MP209 «g»']);
   });
 });
 
-describe('formulas behind Modular PlusCal', () => {
+describe('formulas after Modular PlusCal', () => {
   const block = `archetype A(ref r, ref q) variables n = 1; { a: n := 1; r := 1; q := 1 }
 archetype B(m) variables n = 1, g = 2; { b: n := m + g }
 archetype Unused() variables u = 1; { c: u := 1 }
@@ -369,7 +369,7 @@ variables g = 1;
 process (P \\in 1..2) == instance A(ref g, 7);
 process (Q = 3) == instance B(4);`;
 
-  it('see locals by the names that traces show, and the first one by its own', () => {
+  it('formulas see locals by their trace names, and the first by its own name', () => {
     const resolved = resolve(mpcal(block, '', 'Inv == <<‹n›, ‹n_›, ‹q›, ‹m›, ‹g›, ‹g_›>>'));
     expect(codes(resolved.diagnostics)).toEqual([]);
     expect(meanings(resolved)).toEqual([
@@ -382,7 +382,7 @@ process (Q = 3) == instance B(4);`;
     ]);
   });
 
-  it('are told what is no variable', () => {
+  it('a formula that names a non-variable gets an explanation', () => {
     expect(shown(resolve(mpcal(block, '', 'Inv == r = u')).diagnostics)).toEqual([
       'MP209 «r»: r is a parameter by reference, which formulas do not know.',
       'MP209 «u»: u is a local of an archetype that has no instance.',

@@ -8,9 +8,9 @@ import { parseModule } from '../../../compiler/syntax/index.ts';
 export interface Resolved {
   readonly source: Source;
   readonly spec: ResolvedSpec;
-  /** Problems of parsing first, then those of resolution. */
+  /** The parser's diagnostics, then the resolver's. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Offsets of the places marked `‹name›` in the text, in order. */
+  /** The offsets of the `‹name›` marks, in order. */
   readonly marks: readonly number[];
 }
 
@@ -68,7 +68,7 @@ export function codes(diagnostics: readonly Diagnostic[]): readonly string[] {
   return diagnostics.map(({ code, span }) => `${code} «${spanText(span)}»`);
 }
 
-/** What the name at the n-th mark refers to, once for every copy of the place: `kind name line:column of the declaration`. */
+/** The symbol at the n-th mark as `kind name line:column`, once for each copy of the marked node. */
 export function meaningsAt(resolved: Resolved, mark = 0): readonly string[] {
   const offset = resolved.marks[mark];
   const found: string[] = [];
@@ -80,7 +80,7 @@ export function meaningsAt(resolved: Resolved, mark = 0): readonly string[] {
   return found;
 }
 
-/** What all marked names refer to. */
+/** The symbols of all marked names. */
 export function meanings(resolved: Resolved): readonly string[] {
   return resolved.marks.flatMap((_, mark) => meaningsAt(resolved, mark));
 }

@@ -8,7 +8,7 @@ const library =
   '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT Base\nAdd(x) == x + Base\nLOCAL Hidden == 1\n====\n';
 
 describe('EXTENDS', () => {
-  it('brings in definitions, constants and what the module extends itself', () => {
+  it('EXTENDS imports definitions, constants and extended modules', () => {
     const resolved = resolve('---- MODULE Test ----\nEXTENDS Lib\nA == ‹Add›(1) + ‹Base›\n====\n', {
       Lib: library,
     });
@@ -18,18 +18,18 @@ describe('EXTENDS', () => {
     expect(resolved.spec.operators.map(({ name }) => name)).toEqual(['Add', 'Hidden', 'A']);
   });
 
-  it('leaves LOCAL definitions out', () => {
+  it('EXTENDS omits LOCAL definitions', () => {
     const { diagnostics } = resolve('---- MODULE Test ----\nEXTENDS Lib\nA == Hidden\n====\n', {
       Lib: library,
     });
     expect(codes(diagnostics)).toEqual(['MP201 «Hidden»']);
   });
 
-  it('lets the module itself use its LOCAL definitions', () => {
+  it('a module can use its own LOCAL definitions', () => {
     expect(resolve(moduleOf('LOCAL Own == 1\nA == Own')).diagnostics).toEqual([]);
   });
 
-  it('takes a module that is extended on two ways once', () => {
+  it('a module extended along two paths is included once', () => {
     const resolved = resolve('---- MODULE Test ----\nEXTENDS Left, Right\nA == Top\n====\n', {
       Left: '---- MODULE Left ----\nEXTENDS Top\n====\n',
       Right: '---- MODULE Right ----\nEXTENDS Top\n====\n',
@@ -39,18 +39,18 @@ describe('EXTENDS', () => {
     expect(resolved.spec.operators.map(({ name }) => name)).toEqual(['Top', 'A']);
   });
 
-  it('reports a module that does not exist, and no name that may come from it', () => {
+  it('a missing module is reported without follow-on name errors', () => {
     expect(shown(resolve(moduleOf('A == Mystery(1)', 'Naturals, Libary')).diagnostics)).toEqual([
       'MP204 «Libary»: There is no module Libary.',
     ]);
   });
 
-  it('suggests the standard module that was meant', () => {
+  it('a misspelt standard module gets a suggestion', () => {
     const { diagnostics } = resolve(moduleOf('A == 1', 'Sequence'));
     expect(diagnostics[0]?.hint).toBe('Did you mean Sequences?');
   });
 
-  it('reports modules that extend each other', () => {
+  it('modules that extend each other are reported', () => {
     const { diagnostics } = resolve('---- MODULE Test ----\nEXTENDS One\n====\n', {
       One: '---- MODULE One ----\nEXTENDS Two\n====\n',
       Two: '---- MODULE Two ----\nEXTENDS One\n====\n',
@@ -60,13 +60,13 @@ describe('EXTENDS', () => {
     expect(diagnostics[0]?.hint).toBe('The way round is One -> Two -> One.');
   });
 
-  it('reports a module that extends itself', () => {
+  it('a module that extends itself is reported', () => {
     expect(codes(resolve('---- MODULE Test ----\nEXTENDS Test\n====\n').diagnostics)).toEqual([
       'MP205 «Test»',
     ]);
   });
 
-  it('reports a module inside another that instantiates itself, or another that instantiates it', () => {
+  it('circular instances of nested modules are reported', () => {
     const inner = (name: string, instance: string): string =>
       `---- MODULE ${name} ----\nI == INSTANCE ${instance}\n====\n`;
     const text = `---- MODULE Test ----\n${inner('A', 'A')}J == INSTANCE A\n====\n`;
@@ -77,31 +77,31 @@ describe('EXTENDS', () => {
     expect(diagnostics[0]?.hint).toBe('The way round is B -> C -> B.');
   });
 
-  it('reports a module that depends on itself under the name of its file', () => {
+  it('a module that depends on itself through its file name is reported', () => {
     const { diagnostics } = resolve('---- MODULE Test ----\nEXTENDS M\n====\n', {
       M: '---- MODULE Other ----\nEXTENDS M\n====\n',
     });
     expect(codes(diagnostics)).toEqual(['MP205 «M»', 'MP204 «M»']);
   });
 
-  it('reports an operator in the place of a value in an instance with parameters', () => {
+  it('an operator used as a value in a parameterised instance is reported', () => {
     const inner = '---- MODULE Inner ----\nVARIABLE q\nPut(d) == q\nAll == {Put}\n====\n';
     const { diagnostics } = resolve(`---- MODULE Test ----\n${inner}I(q) == INSTANCE Inner\n====\n`);
     expect(codes(diagnostics)).toEqual(['MP207 «Put»']);
   });
 
-  it('reports problems of the extended module in its own file', () => {
+  it('errors in an extended module point to its own file', () => {
     const { diagnostics } = resolve('---- MODULE Test ----\nEXTENDS Bad\n====\n', {
       Bad: '---- MODULE Bad ----\nA == missing\n====\n',
     });
     expect(diagnostics.map(({ code, span }) => `${code} ${span.source.name}`)).toEqual(['MP201 Bad.tla']);
   });
 
-  it('accepts two standard modules that define the same name', () => {
+  it('two standard modules can define the same name', () => {
     expect(resolve(moduleOf('A == Range(<<1>>)', 'SequencesExt, Functions')).diagnostics).toEqual([]);
   });
 
-  it('collects the assumptions of all modules', () => {
+  it('assumptions are collected from all modules', () => {
     const resolved = resolve('---- MODULE Test ----\nEXTENDS Lib\nASSUME Base = 1\n====\n', {
       Lib: '---- MODULE Lib ----\nCONSTANT Base\nASSUME Base # 2\n====\n',
     });
@@ -109,10 +109,10 @@ describe('EXTENDS', () => {
   });
 });
 
-describe('a module inside of another', () => {
+describe('nested modules', () => {
   const inner = '---- MODULE Inner ----\nCONSTANT K\nPlus(x) == <<x, K, Own>>\n====\n';
 
-  it('may extend one that stands before it', () => {
+  it('a nested module can extend an earlier one', () => {
     const outer = `Own == 1\n${inner}---- MODULE Outer ----\nEXTENDS Inner\nTwice(x) == Plus(Plus(x))\n====\n`;
     const { diagnostics } = resolve(
       moduleOf(
@@ -122,12 +122,12 @@ describe('a module inside of another', () => {
     expect(diagnostics).toEqual([]);
   });
 
-  it('cannot extend itself', () => {
+  it('a nested module cannot extend itself', () => {
     const units = '---- MODULE Inner ----\nEXTENDS Inner\n====\nI == INSTANCE Inner';
     expect(codes(resolve(moduleOf(units)).diagnostics)).toEqual(['MP205 «Inner»']);
   });
 
-  it('is known to those who extend the module around it', () => {
+  it('extending a module makes its nested modules visible', () => {
     const { diagnostics } = resolve(
       '---- MODULE Test ----\nEXTENDS Lib\nI == INSTANCE Inner WITH K <- 2\nA == I!Plus(1)\n====\n',
       {
@@ -142,7 +142,7 @@ describe('INSTANCE', () => {
   const counter =
     '---- MODULE Counter ----\nEXTENDS Naturals\nCONSTANT Start, Step(_)\nFirst == Step(Start)\nNext(n) == Step(n) + First\n====\n';
 
-  it('substitutes names directly', () => {
+  it('a bare name is substituted directly', () => {
     const resolved = resolve(
       moduleOf(
         'CONSTANT Zero\nTwice(x) == 2 * x\nI == INSTANCE Counter WITH Start <- Zero, Step <- Twice\nA == ‹I!Next›(1)',
@@ -153,7 +153,7 @@ describe('INSTANCE', () => {
     expect(resolved.spec.operators.map(({ name }) => name)).toEqual(['Twice', 'I!First', 'I!Next', 'A']);
   });
 
-  it('resolves M!Op to the copy of its instance', () => {
+  it('M!Op resolves to the copy for that instance', () => {
     const resolved = resolve(
       moduleOf(
         'I == INSTANCE Lib WITH Base <- 1\nJ == INSTANCE Lib WITH Base <- 2\nA == I!Add(0) + J!Add(0)',
@@ -166,7 +166,7 @@ describe('INSTANCE', () => {
     expect(new Set(added).size).toBe(2);
   });
 
-  it('keeps a substituted expression in the scope of the instance', () => {
+  it('a substituted expression resolves at the INSTANCE statement', () => {
     const resolved = resolve(moduleOf('Own == 5\nI == INSTANCE Lib WITH Base <- ‹Own› + 1\nA == I!Add(0)'), {
       Lib: '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT Base\nOwn == 7\nAdd(x) == x + Base + Own\n====\n',
     });
@@ -175,13 +175,13 @@ describe('INSTANCE', () => {
     expect(resolved.spec.operators.map(({ name }) => name)).toEqual(['Own', 'I!Base', 'I!Own', 'I!Add', 'A']);
   });
 
-  it('takes what is not substituted from the scope of the instance', () => {
+  it('an omitted substitution uses the same name from the outer scope', () => {
     const resolved = resolve(moduleOf('Base == 3\nINSTANCE Lib\nA == Add(0)'), { Lib: library });
     expect(resolved.diagnostics).toEqual([]);
     expect(resolved.spec.constants).toEqual([]);
   });
 
-  it('reports a constant that has no meaning', () => {
+  it('a constant without a substitute is reported', () => {
     const { diagnostics } = resolve(moduleOf('I == INSTANCE Lib\nA == I!Add(0)'), { Lib: library });
     expect(shown(diagnostics)).toEqual([
       'MP201 «Lib»: Module Lib needs a meaning for Base, which is not defined here.',
@@ -189,7 +189,7 @@ describe('INSTANCE', () => {
     expect(diagnostics[0]?.hint).toBe('Say WITH Base <- ... .');
   });
 
-  it('reports a substitution for nothing', () => {
+  it('a substitution for an undeclared name is reported', () => {
     expect(
       shown(resolve(moduleOf('I == INSTANCE Lib WITH Base <- 1, Bass <- 2'), { Lib: library }).diagnostics),
     ).toEqual(['MP201 «Bass»: Module Lib has no constant or variable Bass.']);
@@ -208,7 +208,7 @@ describe('INSTANCE', () => {
     },
   );
 
-  it('reports a name the instance does not have', () => {
+  it('an unknown member of an instance is reported', () => {
     expect(
       shown(
         resolve(moduleOf('I == INSTANCE Lib WITH Base <- 1\nA == I!Sub(1)'), { Lib: library }).diagnostics,
@@ -216,7 +216,7 @@ describe('INSTANCE', () => {
     ).toEqual(['MP201 «Sub»: Instance I has no Sub.']);
   });
 
-  it('hides LOCAL definitions', () => {
+  it('an instance hides LOCAL definitions', () => {
     expect(
       codes(
         resolve(moduleOf('I == INSTANCE Lib WITH Base <- 1\nA == I!Hidden'), { Lib: library }).diagnostics,
@@ -224,19 +224,19 @@ describe('INSTANCE', () => {
     ).toEqual(['MP201 «Hidden»']);
   });
 
-  it('of a standard module gives its operators a prefix', () => {
+  it('a named instance of a standard module prefixes its operators', () => {
     const resolved = resolve('---- MODULE Test ----\nS == INSTANCE Sequences\nA == S!Len(<<1>>)\n====\n');
     expect(resolved.diagnostics).toEqual([]);
   });
 
-  it('LOCAL is not passed on to those who extend the module', () => {
+  it('a LOCAL INSTANCE is not exported', () => {
     const { diagnostics } = resolve('---- MODULE Test ----\nEXTENDS Mid\nA == 1 + 2\n====\n', {
       Mid: '---- MODULE Mid ----\nLOCAL INSTANCE Naturals\nB == 1 + 1\n====\n',
     });
     expect(codes(diagnostics)).toEqual(['MP201 «+»']);
   });
 
-  it('with parameters gives every definition the parameters first, and passes them on inside', () => {
+  it('instance parameters are prepended to every definition and passed on', () => {
     const resolved = resolve(
       moduleOf('I(b) == INSTANCE Lib WITH Base <- b + 1\nA == \\A i \\in {1} : I(i)!Twice(0) = 1'),
       {
@@ -253,7 +253,7 @@ describe('INSTANCE', () => {
     ).toEqual(['I!Base(b)', 'I!Add(b,x)', 'I!Twice(b,x)', 'A()']);
   });
 
-  it('with parameters checks their number', () => {
+  it('the number of instance arguments is checked', () => {
     expect(
       shown(
         resolve(moduleOf('I(b) == INSTANCE Lib WITH Base <- b\nA == I!Add(1)'), { Lib: library }).diagnostics,
@@ -261,14 +261,14 @@ describe('INSTANCE', () => {
     ).toBe('MP202 «I»: Instance I takes 1 argument, but none is given.');
   });
 
-  it('with parameters passes operators and functions of the module on', () => {
+  it('operators and functions can be passed as arguments in a parameterised instance', () => {
     const resolved = resolve(moduleOf('I(b) == INSTANCE Lib WITH Base <- b\nA == I(2)!Both'), {
       Lib: '---- MODULE Lib ----\nEXTENDS Naturals, Sequences\nCONSTANT Base\nBig(x) == x > Base\nf[n \\in Nat] == IF n = 0 THEN Base ELSE f[n - 1]\nx ## y == x + y + Base\nAp(Op(_, _)) == Op(1, 2)\nBoth == <<SelectSeq(<<1>>, Big), f[1], 1 ## 2, Ap(##)>>\n====\n',
     });
     expect(resolved.diagnostics).toEqual([]);
   });
 
-  it('with parameters passes them on to the definitions of an unnamed instance inside', () => {
+  it('instance parameters reach the definitions of an inner unnamed instance', () => {
     const resolved = resolve(moduleOf('I(b) == INSTANCE Mid WITH Top <- b\nA == I(2)!Both(3)'), {
       Lib: '---- MODULE Lib ----\nEXTENDS Naturals\nCONSTANT Base\nAdd(x) == x + Base\nf[n \\in Nat] == n + Base\n====\n',
       Mid: '---- MODULE Mid ----\nCONSTANT Top\nLOCAL INSTANCE Lib WITH Base <- Top\nRECURSIVE Both(_)\nOne == Add(1)\nBoth(x) == IF x = One THEN 0 ELSE Both(f[x])\n====\n',
@@ -276,7 +276,7 @@ describe('INSTANCE', () => {
     expect(resolved.diagnostics).toEqual([]);
   });
 
-  it('with parameters passes them on where RECURSIVE stands above the unnamed instance', () => {
+  it('instance parameters are passed on when RECURSIVE precedes the unnamed instance', () => {
     const resolved = resolve(
       moduleOf('I(b) == INSTANCE Mid WITH Top <- b\nA == <<I(2)!Both(3), I(2)!Each[3]>>'),
       {
@@ -287,7 +287,7 @@ describe('INSTANCE', () => {
     expect(resolved.diagnostics).toEqual([]);
   });
 
-  it('with parameters lets what is substituted by a name mean just that', () => {
+  it('a bare name is substituted directly in a parameterised instance', () => {
     const resolved = resolve(
       moduleOf('VARIABLES n, b\nI(b1) == INSTANCE Lib WITH k <- b1, v <- n\nA == I(2)!Up /\\ I(3)!Stays'),
       {
@@ -298,7 +298,7 @@ describe('INSTANCE', () => {
     expect(resolved.spec.operators.map(({ name }) => name)).toEqual(['I!k', 'I!Up', 'I!Stays', 'A']);
   });
 
-  it('works for a module inside the module', () => {
+  it('a nested module can be instantiated', () => {
     const resolved = resolve(
       moduleOf(
         'Outer == 1\n---- MODULE Inner ----\nCONSTANT C\nSum == Outer + C\n====\nI == INSTANCE Inner WITH C <- 2\nA == I!Sum',
@@ -308,7 +308,7 @@ describe('INSTANCE', () => {
     expect(resolved.spec.operators.map(({ name }) => name)).toEqual(['Outer', 'I!C', 'I!Sum', 'A']);
   });
 
-  it('of a module inside the module does not clash with what is defined below that', () => {
+  it('an instance of a nested module does not clash with later definitions', () => {
     const inner = '---- MODULE Inner ----\nCONSTANT C\nTake(n) == n + C\n====\n';
     expect(
       resolve(moduleOf(`${inner}VARIABLE n\nI == INSTANCE Inner WITH C <- 2\nA == I!Take(n)`)).diagnostics,
@@ -319,7 +319,7 @@ describe('INSTANCE', () => {
     ).toEqual(['MP201 «Below»']);
   });
 
-  it('of an instance of another module resolves through both', () => {
+  it('a name resolves through two levels of instances', () => {
     const resolved = resolve(moduleOf('I == INSTANCE Mid\nA == I!L!Add(1)'), {
       Lib: library,
       Mid: '---- MODULE Mid ----\nL == INSTANCE Lib WITH Base <- 4\n====\n',
@@ -333,7 +333,7 @@ describe('INSTANCE', () => {
     ]);
   });
 
-  it('is no value', () => {
+  it('an instance cannot be used as a value', () => {
     expect(
       shown(resolve(moduleOf('I == INSTANCE Lib WITH Base <- 1\nA == I'), { Lib: library }).diagnostics),
     ).toEqual(['MP207 «I»: I is an instance of a module, not a value.']);
@@ -341,7 +341,7 @@ describe('INSTANCE', () => {
 });
 
 describe('the units of a long module', () => {
-  it('are each looked at a few times, however many there are', () => {
+  it('each unit is visited a bounded number of times', () => {
     const count = 1000;
     const text = moduleOf(Array.from({ length: count }, (_, i) => `A${i} == ${i}`).join('\n'));
     const module = parseModule(new Source('Test.tla', text)).value;
@@ -384,7 +384,7 @@ THEOREM Wrong == unknown
     },
   );
 
-  it('is reported where the statement is no formula, or a wrong one', () => {
+  it('using a theorem that is not a valid formula is reported', () => {
     expect([codes('Proved'), codes('Wrong'), codes('Plain!3')]).toEqual([['MP209'], ['MP201'], ['MP212']]);
   });
 });

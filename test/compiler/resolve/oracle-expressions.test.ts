@@ -37,21 +37,21 @@ function problems({ text, modules }: Line): {
 const lines = oracleLines();
 
 describe('the expressions of the oracle', () => {
-  it('have no problems where they have a value or fail in evaluation', () => {
+  it('every expression that the oracle evaluates resolves', () => {
     const wrong = lines
       .filter(({ expected }) => expected !== '!parse')
       .flatMap((line) => problems(line).all.map((problem) => `${line.number}: ${problem}`));
     expect(wrong).toEqual([]);
   });
 
-  it('have a problem where the oracle rejects them', () => {
+  it('every expression that the oracle rejects has a diagnostic', () => {
     const accepted = lines
       .filter(({ expected }) => expected === '!parse')
       .filter((line) => problems(line).all.length === 0);
     expect(accepted).toEqual([]);
   });
 
-  it('that only resolution can reject are these', () => {
+  it('the list of expressions that only the resolver rejects is exact', () => {
     const rejected = lines
       .filter(({ expected }) => expected === '!parse')
       .map((line) => ({ line, ...problems(line) }))

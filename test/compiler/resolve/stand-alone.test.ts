@@ -9,20 +9,20 @@ function problems(text: string, modules: readonly string[]): readonly string[] {
   return codes([...parsed.diagnostics, ...resolveExpression(parsed.value, modules).diagnostics]);
 }
 
-describe('an expression that stands alone', () => {
-  it('uses the operators of the modules it is given', () => {
+describe('standalone expressions', () => {
+  it('an expression can use the given modules', () => {
     expect(problems('Len(<<1>>) + 1', ['Naturals', 'Sequences'])).toEqual([]);
   });
 
-  it('uses no others', () => {
+  it('an expression cannot use other modules', () => {
     expect(problems('Len(<<1>>)', ['Naturals'])).toEqual(['MP201 «Len»']);
   });
 
-  it('may define operators of its own', () => {
+  it('an expression can define its own operators', () => {
     expect(problems('LET f(x) == x + 1 IN f(f(3))', ['Naturals'])).toEqual([]);
   });
 
-  it('reports a module that does not exist', () => {
+  it('an unknown module is reported', () => {
     expect(problems('1', ['Naturalz'])[0]).toMatch(/^MP204/);
   });
 });

@@ -30,7 +30,7 @@ Infix(a, b) == a /\\ b /\\ a
 a ++ b == a + b
 `;
 
-/** The definition that stands for a name of a subexpression, as text; or what is wrong with the name. */
+/** The printed definition that a subexpression name denotes, or its diagnostics. */
 function part(name: string, units = definitions): string {
   const reordered = units.replace(/(Called[^\n]*\n)(f\(b\)[^\n]*\n)/, '$2$1').replace('Apply(+', 'Apply2(+');
   const text = moduleOf(
@@ -121,7 +121,7 @@ describe('the name of a subexpression', () => {
     ['Filter({1})!@', '(S, q) q > 2'],
     ['fact!@!3', '(n) n * fact[n - 1]'],
     ['Pick!@', '(m) m > 2'],
-  ])('without arguments is an operator where one is wanted: %s', (name, expected) => {
+  ])('a subexpression name can be passed as an operator: %s', (name, expected) => {
     const wanted = name.startsWith('Filter') ? 'Filter!@' : name;
     const call = wanted === 'Filter!@' ? `Apply2(${wanted}, 1)` : `Apply(${wanted}, 1)`;
     const { spec, diagnostics } = resolve(
@@ -179,16 +179,16 @@ describe('the name of a subexpression', () => {
       'Apply(List!3!@, 1)',
       'MP207 «List!3!@»: An operator with 1 argument is wanted here, but this subexpression takes 4.',
     ],
-  ])('that is wrong is reported: %s', (_, name, expected) => {
+  ])('an invalid subexpression name is reported: %s', (_, name, expected) => {
     expect(part(name)).toBe(expected);
   });
 
-  it('is not known within the definition itself', () => {
+  it('a definition cannot name its own subexpressions', () => {
     const { diagnostics } = resolve(moduleOf('RECURSIVE F(_)\nF(n) == IF n = 0 THEN F(1)!1 ELSE TRUE'));
     expect(shown(diagnostics)).toEqual(['MP212 «F»: F has no parts yet: its definition ends further down.']);
   });
 
-  it('of a label that leaves out bound names is reported', () => {
+  it('a label that omits bound names is reported', () => {
     const { diagnostics } = resolve(
       moduleOf('F == \\E x \\in {1} : \\E y \\in {2} : l(x) :: x = y\nG == F!l(1)'),
     );
@@ -197,12 +197,12 @@ describe('the name of a subexpression', () => {
     ]);
   });
 
-  it('of a label that stands twice is reported', () => {
+  it('a duplicate expression label is reported', () => {
     const { diagnostics } = resolve(moduleOf('F == /\\ l :: TRUE\n     /\\ l :: FALSE\nG == F!l'));
     expect(shown(diagnostics)).toEqual(['MP212 «l»: The label l stands in the definition twice.']);
   });
 
-  it('is resolved where the definition stands', () => {
+  it('a subexpression resolves in the scope of its definition', () => {
     const { diagnostics, spec } = resolve(
       moduleOf(
         'I(c) == INSTANCE Other WITH K <- c\nJ == INSTANCE Other WITH K <- 4\nA == I(1)!Sum(2)!2\nB == J!Sum(2)!2',
@@ -217,18 +217,18 @@ describe('the name of a subexpression', () => {
     expect(names).toEqual(['I!Sum!1', 'J!Sum!1', 'I!Sum!2', 'J!Sum!2']);
   });
 
-  it('reports what is wrong in the definition once', () => {
+  it('an error inside a selected subexpression is reported once', () => {
     const { diagnostics } = resolve(moduleOf('F == <<Missing, 1>>\nG == F!1\nH == <<F!1, F!2>>'));
     expect(shown(diagnostics)).toEqual(['MP201 «Missing»: Missing is not defined.']);
   });
 
-  it('makes one operator, however often it is used', () => {
+  it('repeated uses of a subexpression share one operator', () => {
     const { spec } = resolve(moduleOf('F == <<1, 2>>\nG == <<F!1, F!1, F!2>>\nH == F!1'));
     expect(spec.operators.map(({ name }) => name)).toEqual(['F', 'F!1', 'F!2', 'G', 'H']);
   });
 });
 
-it('a definition that names its own parts, and stands there twice, is reported', () => {
+it('a duplicate definition that names its own parts is reported', () => {
   const { diagnostics } = resolve(moduleOf('T(a) == T(1)!: + 1\nT(a) == T(1)!: + 1\nV == T(1)!:'));
   expect(diagnostics.map(({ code }) => code)).toEqual(['MP201', 'MP203']);
 });

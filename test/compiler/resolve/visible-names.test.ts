@@ -13,14 +13,14 @@ process g2 \\in {3} variables i = 0; begin c: i := 3; end process;
 end algorithm *)
 ${after}`);
 
-describe('names that stand in several PlusCal bodies', () => {
-  it('are told apart by the beginning of the name of their body; the last one keeps its name', () => {
+describe('names shared by several PlusCal bodies', () => {
+  it('clashing locals get a suffix from their body, and the last keeps its name', () => {
     const resolved = resolve(clashing('Inv == ‹i_›[1] = 0 /\\ ‹i_t›[2] = 0 /\\ ‹i›[3] = 0'));
     expect(codes(resolved.diagnostics)).toEqual([]);
     expect(meanings(resolved)).toEqual(['variable i_ 7:31', 'variable i_t 8:31', 'variable i 9:30']);
   });
 
-  it('are parameters and variables of procedures too', () => {
+  it('procedure parameters and variables are disambiguated too', () => {
     const resolved = resolve(clashing('Inv == ‹n_›[1] = 0 /\\ ‹n›[2] = ‹k_›[1] /\\ ‹k›[1] = 1'));
     expect(codes(resolved.diagnostics)).toEqual([]);
     expect(meanings(resolved)).toEqual([
@@ -31,14 +31,14 @@ describe('names that stand in several PlusCal bodies', () => {
     ]);
   });
 
-  it('leave a global variable its name', () => {
+  it('a global variable keeps its name', () => {
     const hiding = clashing('Inv == ‹g› = ‹g_›[3]').replace('i = 0; begin c', 'g = 1; begin c');
     const resolved = resolve(hiding.replace('c: i := 3', 'c: g := 3'));
     expect(codes(resolved.diagnostics)).toEqual(['MP908 «g»']);
     expect(meanings(resolved)).toEqual(['variable g 4:11', 'variable g_ 9:30']);
   });
 
-  it('are labels too, with the gotos that lead to them', () => {
+  it('clashing labels are renamed together with their gotos', () => {
     const { spec, diagnostics } = resolve(clashing('Steps == a_(1) \\/ a_o(1) \\/ a(2) \\/ b(1)'));
     expect(codes(diagnostics)).toEqual([]);
     const bodies = [...(spec.algorithm?.procedures ?? []), ...(spec.algorithm?.processes ?? [])];
@@ -55,7 +55,7 @@ describe('names that stand in several PlusCal bodies', () => {
     expect(gotos).toEqual(['a_o', 'a']);
   });
 
-  it('mean the own ones inside each body', () => {
+  it('each body still refers to its own locals', () => {
     const resolved = resolve(
       moduleOf(
         '(* --algorithm A\nprocess p \\in {1} variables i = 0; begin a: ‹i› := 1; end process;\nprocess q \\in {2} variables i = 0; begin b: ‹i› := ‹i_›; end process;\nend algorithm *)',

@@ -5,39 +5,39 @@ import { decodeText, encodeText, Source, spanning, spanText } from '../../../com
 describe('a source', () => {
   const source = new Source('Test.tla', 'one\ntwo\r\nthree\rfour');
 
-  it('counts lines and columns from 1', () => {
+  it('lines and columns count from 1', () => {
     expect(source.positionAt(0)).toEqual({ line: 1, column: 1 });
     expect(source.positionAt(2)).toEqual({ line: 1, column: 3 });
     expect(source.positionAt(4)).toEqual({ line: 2, column: 1 });
   });
 
-  it('ends lines at \\n, \\r\\n and \\r alike', () => {
+  it('\\n, \\r\\n and \\r each end a line', () => {
     expect(source.starts()).toEqual([0, 4, 9, 15]);
     expect([1, 2, 3, 4].map((line) => source.lineText(line))).toEqual(['one', 'two', 'three', 'four']);
   });
 
-  it('counts a line end to the line it ends', () => {
+  it('a line terminator belongs to the line that it ends', () => {
     expect(source.positionAt(3)).toEqual({ line: 1, column: 4 });
     expect(source.positionAt(8)).toEqual({ line: 2, column: 5 });
   });
 
-  it('has a position for its end', () => {
+  it('the end of the text has a position', () => {
     expect(source.positionAt(source.text.length)).toEqual({ line: 4, column: 5 });
     expect(new Source('Empty.tla', '').positionAt(0)).toEqual({ line: 1, column: 1 });
   });
 
-  it('has a last line that is empty where the text ends with a line end', () => {
+  it('a final newline starts an empty last line', () => {
     const ended = new Source('Test.tla', 'one\n');
     expect(ended.positionAt(4)).toEqual({ line: 2, column: 1 });
     expect(ended.lineText(2)).toBe('');
   });
 
-  it('has no text in lines it does not have', () => {
+  it('a line out of range has no text', () => {
     expect(source.lineText(0)).toBe('');
     expect(source.lineText(5)).toBe('');
   });
 
-  it('finds the position that counting characters one by one finds', () => {
+  it('positions agree with counting characters one by one', () => {
     const characters = fc.constantFrom('a', 'ß', '∧', '😀', ' ', '\t', '\n', '\r', '\r\n');
     const texts = fc.array(characters, { maxLength: 60 }).map((parts) => parts.join(''));
     fc.assert(
@@ -70,16 +70,16 @@ describe('spans', () => {
   const first = { source, start: 0, end: 5 };
   const last = { source, start: 13, end: 17 };
 
-  it('hold the text between start and end', () => {
+  it('a span covers the text from its start to its end', () => {
     expect([spanText(first), spanText(last)]).toEqual(['first', 'last']);
   });
 
-  it('are spanned by the smallest that covers both, in either order', () => {
+  it('spanning returns the smallest covering span, in either order', () => {
     expect(spanText(spanning(first, last))).toBe('first middle last');
     expect(spanText(spanning(last, first))).toBe('first middle last');
   });
 
-  it('are spanned by the outer one where one lies in the other', () => {
+  it('spanning nested spans returns the outer one', () => {
     const inner = { source, start: 1, end: 3 };
     expect(spanText(spanning(first, inner))).toBe('first');
   });
@@ -93,12 +93,12 @@ describe('the text of a file', () => {
     ['utf-16le', true],
     ['utf-16be', true],
     ['utf-16le', false],
-  ] as const)('is read and written in %s, with a byte-order mark: %s', (name, hasMark) => {
+  ] as const)('text round-trips in %s, with a byte-order mark: %s', (name, hasMark) => {
     const encoding = { name, hasMark };
     expect(decodeText(encodeText(text, encoding))).toEqual({ text, encoding });
   });
 
-  it('is not guessed where the bytes are in another encoding', () => {
+  it('an unsupported encoding is rejected, not guessed', () => {
     expect(decodeText(Uint8Array.of(0x41, 0x0a, 0x54, 0xfc, 0x72))).toEqual({
       problem: 'it is no text in UTF-8 (line 2 has the byte FC); save it as UTF-8',
     });

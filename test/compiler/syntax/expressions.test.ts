@@ -18,7 +18,7 @@ describe('literals', () => {
     expect(tree(text)).toBe(expected);
   });
 
-  it('are no names, but a name may begin with a digit', () => {
+  it('a name can begin with a digit, but a literal is not a name', () => {
     expect(tree('1a')).toBe('1a');
     expect(tree('x1 + 2')).toBe('(+ x1 2)');
   });
@@ -70,18 +70,18 @@ describe('expressions in brackets', () => {
     expect(tree(text)).toBe(expected);
   });
 
-  it('say which field is given twice', () => {
+  it('a duplicate record field is named in the error', () => {
     expect(problems('[a |-> 1, a |-> 2]')).toEqual(['1:11 MP203 the field `a` is given twice']);
   });
 
-  it('accept the words of PlusCal statements as fields', () => {
+  it('PlusCal keywords can be record fields', () => {
     expect(tree('[end |-> 1].end')).toBe(
       '(fieldAccess (field: end) (record: (record (fields: ((recordField (name: end) (value: 1)))))))',
     );
   });
 });
 
-describe('expressions that begin with a word', () => {
+describe('expressions that begin with a keyword', () => {
   it.each([
     ['\\A x, y : p', '(quantifier (body: p) (names: (x y)) (quantifier: "\\\\A"))'],
     ['\\EE x : p', '(quantifier (body: p) (names: (x)) (quantifier: "\\\\EE"))'],
@@ -145,13 +145,13 @@ describe('applications', () => {
 });
 
 describe('spans', () => {
-  it('of operators are where the source has them', () => {
+  it('operator spans match the source', () => {
     const value = expression('a \\union b');
     expect(value.kind === 'infix' && [value.operatorSpan.start, value.operatorSpan.end]).toEqual([2, 8]);
     expect([value.span.start, value.span.end]).toEqual([0, 10]);
   });
 
-  it('of junction lists run from the first bullet to the end of the last item', () => {
+  it('a junction list spans from its first bullet to the end of its last item', () => {
     const value = expression('/\\ a\n/\\ b c'.slice(0, 9));
     expect([value.span.start, value.span.end]).toEqual([0, 9]);
     expect(value.kind === 'junction' && value.bullets.map((bullet) => bullet.start)).toEqual([0, 5]);
@@ -192,13 +192,13 @@ describe('errors in expressions', () => {
 });
 
 describe('comments', () => {
-  it('stand anywhere and nest', () => {
+  it('comments can appear anywhere and nest', () => {
     expect(tree('a (* x (* y *) z *) + \\* to the end\n b')).toBe('(+ a b)');
   });
 });
 
 describe('a backslash without a space', () => {
-  it('is a set difference before a name', () => {
+  it('a backslash directly before a name is set difference', () => {
     expect(tree('S\\T')).toBe('(\\ S T)');
     expect(tree('S\\{1}')).toBe('(\\ S (setEnumeration (elements: (1))))');
   });

@@ -4,7 +4,7 @@ import { parseModule } from '../../../compiler/syntax/index.ts';
 import { oracleText } from './helpers.ts';
 import { printed } from './print.ts';
 
-/** One spec for every kind of text: MPCal, its PlusCal form, C syntax, P syntax, and one with much TLA+ around. */
+/** One spec of each kind: MPCal, its PlusCal form, C-syntax, P-syntax, and mostly TLA+. */
 const specs = [
   'mpcal/LockService',
   'mpcal/ProcRef',
@@ -15,7 +15,7 @@ const specs = [
 ];
 
 describe('the syntax tree', () => {
-  it.each(specs)('of %s is as recorded', async (spec) => {
+  it.each(specs)('the syntax tree of %s matches its golden file', async (spec) => {
     const { value } = parseModule(new Source(`${spec}.tla`, oracleText(`${spec}.tla`)));
     await expect(`${printed(value)}\n`).toMatchFileSnapshot(`golden/${spec.replace('/', '-')}.txt`);
   });

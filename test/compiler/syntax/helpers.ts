@@ -6,19 +6,19 @@ import { parseExpression, parseModule } from '../../../compiler/syntax/index.ts'
 import type { Algorithm, Expression, Module, Unit } from '../../../compiler/syntax/index.ts';
 import { algorithmOf, printed } from './print.ts';
 
-/** An expression that has to parse. */
+/** Parses a valid expression. */
 export function expression(text: string): Expression {
   const { value, diagnostics } = parseExpression(new Source('test.tla', text));
   expect(diagnostics.map(brief)).toEqual([]);
   return value;
 }
 
-/** An expression as an s-expression; it has to parse. */
+/** Parses a valid expression to an s-expression. */
 export function tree(text: string): string {
   return printed(expression(text), Infinity);
 }
 
-/** What is wrong with an expression, one line each. */
+/** The syntax errors of an expression, one line each. */
 export function problems(text: string): readonly string[] {
   return parseExpression(new Source('test.tla', text)).diagnostics.map(brief);
 }
@@ -29,7 +29,7 @@ export function brief(diagnostic: Diagnostic): string {
   return `${line}:${column} ${diagnostic.code} ${diagnostic.message}`;
 }
 
-/** A module whose units are the text; its first line is line 2. */
+/** Wraps units in a module. They start on line 2. */
 export function moduleText(units: string): string {
   return `---- MODULE Test ----\n${units}\n====\n`;
 }
@@ -52,14 +52,14 @@ export function moduleProblems(units: string): readonly string[] {
   return parseModule(new Source('Test.tla', moduleText(units))).diagnostics.map(brief);
 }
 
-/** An algorithm, from `--` on, that has to parse. */
+/** Parses a valid algorithm, given from `--` on. */
 export function algorithm(text: string): Algorithm {
   const found = algorithmOf(module(`(*\n${text}\n*)`));
   if (found === undefined) throw new Error('no algorithm');
   return found;
 }
 
-/** What is wrong with an algorithm; its first line is line 3. */
+/** The syntax errors of an algorithm, which starts on line 3. */
 export function algorithmProblems(text: string): readonly string[] {
   return moduleProblems(`(*\n${text}\n*)`);
 }

@@ -21,12 +21,12 @@ describe('junction lists', () => {
     else expect(tree(text)).toBe(expected);
   });
 
-  it('count a tab as the way to the next multiple of eight columns', () => {
+  it('a tab advances to the next multiple of eight columns', () => {
     expect(tree('\t/\\ a\n        /\\ b')).toBe('(list/\\ a b)');
     expect(tree('   \t/\\ a\n        /\\ b')).toBe('(list/\\ a b)');
   });
 
-  it('are not suspended by brackets', () => {
+  it('the column rule still applies inside brackets', () => {
     expect(problems('/\\ (1 +\n2) = 3\n/\\ TRUE')).toEqual([
       '2:1 MP105 expected an expression, but `2` stands left of or below the bullet of its list',
     ]);

@@ -36,11 +36,11 @@ describe('tokens', () => {
     ['x \\inSUBSET S', ['x', '\\in', 'SUBSET', 'S']],
     ['IF x \\inS THEN', ['IF', 'x', '\\in', 'S', 'THEN']],
     ['x \\o12', ['x', '\\o12']],
-  ])('of %s', (text, expected) => {
+  ])('%s is tokenised', (text, expected) => {
     expect(images(text)).toEqual(expected);
   });
 
-  it('know their offsets in the whole source', () => {
+  it('token offsets are relative to the whole source', () => {
     const { tokens } = read('first second\n third', 'module', 6);
     expect(
       tokens.map((token) => [token.startOffset, token.endOffset, token.column, token.firstOnLine]),
@@ -50,28 +50,28 @@ describe('tokens', () => {
     ]);
   });
 
-  it('count columns with tab stops of eight', () => {
+  it('columns use tab stops of eight', () => {
     expect(read('\ta\tb\n  \tc').tokens.map((token) => token.column)).toEqual([9, 17, 9]);
   });
 
-  it('are keywords of PlusCal inside algorithms only', () => {
+  it('PlusCal keywords are reserved only inside algorithms', () => {
     expect(types('await read', 'module')).toEqual(['Identifier', 'Identifier']);
     expect(types('await read', 'pluscal')).toEqual(['AwaitWord', 'Identifier']);
     expect(types('await read', 'mpcal')).toEqual(['AwaitWord', 'ReadWord']);
   });
 
-  it('are keywords as whole words only', () => {
+  it('keywords match only whole words', () => {
     expect(types('skipCount returned IFs inS', 'pluscal')).toEqual(Array(4).fill('Identifier'));
   });
 
-  it('of mapping macros are read in algorithms only', () => {
+  it('mapping macro tokens are recognised only in algorithms', () => {
     expect(types('$variable $value', 'mpcal')).toEqual(['SpecialVariable', 'SpecialVariable']);
     expect(images('a$variable')).toEqual(['a', '$', 'variable']);
   });
 });
 
 describe('comments', () => {
-  it('are kept apart, with their places', () => {
+  it('comments are collected separately, with their positions', () => {
     const { tokens, comments } = read('a \\* one (* two\n(* three (* four *) *) b');
     expect(tokens.map((token) => token.image)).toEqual(['a', 'b']);
     expect(comments.map(({ start, end, block }) => [start, end, block])).toEqual([
@@ -80,13 +80,13 @@ describe('comments', () => {
     ]);
   });
 
-  it('do not begin in strings', () => {
+  it('a comment cannot start inside a string', () => {
     expect(images('"(* no" "\\\\* no"')).toEqual(['"(* no"', '"\\\\* no"']);
   });
 });
 
-describe('what is no symbol', () => {
-  it('is reported and stays in its place', () => {
+describe('invalid text', () => {
+  it('invalid text is reported and stays in the token stream', () => {
     const { tokens, diagnostics } = read('a ?  ß b');
     expect(tokens.map((token) => token.tokenType.name)).toEqual([
       'Identifier',

@@ -7,7 +7,7 @@ import { printed } from './print.ts';
 const shape = (text: string): string => printed(unit(text), Infinity);
 
 describe('modules', () => {
-  it('have a name and extended modules; text before and behind is ignored', () => {
+  it('a module has a name and EXTENDS, and surrounding text is ignored', () => {
     const text =
       'prose with (* and " \n---- MODULE M1 ----\nEXTENDS Naturals, Sequences\n====\n(* never closed " `';
     const { value, diagnostics } = parseModule(new Source('M1.tla', text));
@@ -19,7 +19,7 @@ describe('modules', () => {
     ]);
   });
 
-  it('may define a prefix operator behind a name', () => {
+  it('a prefix operator definition can follow a name', () => {
     const { value, diagnostics } = parseModule(
       new Source('M1.tla', '---- MODULE M1 ----\nEXTENDS Naturals\n-. a == a\nVARIABLE v\n-. b == b\n===='),
     );
@@ -33,12 +33,12 @@ describe('modules', () => {
     ['a definition in a LET', (names: string) => `A == LET One == 1 Many(${names}) == n0 IN One`],
     ['a definition', (names: string) => `A == 1 Many(${names}) == n0`],
     ['a function', (names: string) => `A == 1 many[${names} \\in {1}] == n0`],
-  ])('may give %s behind another one any number of parameters', (_, write) => {
+  ])('%s can have any number of parameters after another definition', (_, write) => {
     const names = Array.from({ length: 300 }, (_unused, index) => `n${index}`).join(', ');
     expect(moduleProblems(write(names))).toEqual([]);
   });
 
-  it('may be nested', () => {
+  it('modules can be nested', () => {
     const { units } = module('---- MODULE Inner ----\nVARIABLE x\n====\nB == 1');
     expect(units.map((one) => one.kind)).toEqual(['nestedModule', 'operatorDefinition']);
   });
@@ -48,20 +48,20 @@ describe('modules', () => {
     'I == INSTANCE M WITH + <- -\na ++ b == a',
     'INSTANCE M WITH a <- 1, + <- \\cup\nVARIABLE x',
     'I == LET J == INSTANCE M WITH + <- \\o IN J!Op\nB == 1',
-  ])('may end a WITH with an operator: %j', (text) => {
+  ])('a WITH clause can end with an operator: %j', (text) => {
     expect(module(text).units).toHaveLength(2);
   });
 
-  it('may have separators between their units', () => {
+  it('separator lines are allowed between units', () => {
     expect(module('A == 1\n-----------\nB == 2').units).toHaveLength(2);
   });
 
-  it('are missed where there is none', () => {
+  it('a file without a module is reported', () => {
     const { diagnostics } = parseModule(new Source('empty.tla', ''));
     expect(diagnostics.map(brief)).toEqual(['1:1 MP106 there is no module in empty.tla']);
   });
 
-  it('end with equals signs', () => {
+  it('a module must end with equals signs', () => {
     const { diagnostics } = parseModule(new Source('open.tla', '---- MODULE M ----\nA == 1\n'));
     expect(diagnostics.map(brief)).toEqual([
       '2:6 MP103 expected `====` at the end of the module, but the text ends here',
@@ -109,7 +109,7 @@ describe('units', () => {
 });
 
 describe('theorems and proofs', () => {
-  it('are parsed over up to the next unit', () => {
+  it('theorems and proofs are skipped up to the next unit', () => {
     const { units } = module(`THEOREM Main ==
   ASSUME NEW x \\in S
   PROVE x = 1
@@ -143,7 +143,7 @@ describe('the comment before a definition', () => {
     ['a block comment', '(* What A is. *)\nA == 1', 'What A is.'],
     ['a box', '(*******)\n(* What *)\n(* A is *)\n(*******)\nA == 1', 'What\nA is'],
     ['a comment of a local definition', '\\* What A is.\nLOCAL A == 1', 'What A is.'],
-  ])('is kept: %s', (_, text, expected) => {
+  ])('a definition keeps its comment: %s', (_, text, expected) => {
     expect(commentOf(text)).toBe(expected);
   });
 
@@ -152,13 +152,13 @@ describe('the comment before a definition', () => {
     ['ends the line of something else', 'CONSTANT N \\* the number\nA == 1'],
     ['is an algorithm', '(* --algorithm X { { skip } } *)\nA == 1'],
     ['is a marker', '\\* BEGIN TRANSLATION\n\\* END TRANSLATION\nA == 1'],
-  ])('is not one that %s', (_, text) => {
+  ])('a comment is not attached if it %s', (_, text) => {
     expect(commentOf(text)).toBeUndefined();
   });
 });
 
 describe('translation markers', () => {
-  it('enclose text that is skipped, whatever it is', () => {
+  it('any text between translation markers is skipped', () => {
     const { units, translation } = module(
       '(* --algorithm A { { skip } } *)\n\\* BEGIN TRANSLATION (chksum)\n(* " open\nX == \n\\* END TRANSLATION\nA == 1',
     );
@@ -166,14 +166,14 @@ describe('translation markers', () => {
     expect(translation && spanText(translation)).toBe('(* " open\nX == \n');
   });
 
-  it('leave it to be said that an algorithm is not recognised', () => {
+  it('an unrecognised algorithm is reported despite translation markers', () => {
     const text =
       '---- MODULE A ----\n(* —algorithm A { { skip } } *)\n\\* BEGIN TRANSLATION\nX == 1\n\\* END TRANSLATION\n====';
     const { value, diagnostics } = parseModule(new Source('A.tla', text));
     expect([value.units.length, diagnostics.map(({ code }) => code)]).toEqual([1, ['MP103']]);
   });
 
-  it('leave it to be said that the word algorithm is misspelt, and prose alone', () => {
+  it('a misspelt algorithm keyword is reported, but prose is not', () => {
     const codes = (comment: string): readonly string[] => {
       const { diagnostics } = parseModule(new Source('A.tla', `---- MODULE A ----\n(* ${comment} *)\n====`));
       return diagnostics.map(({ code }) => code);
@@ -183,12 +183,12 @@ describe('translation markers', () => {
     expect(codes('--see the process --note that variables')).toEqual([]);
   });
 
-  it('enclose units of a module that has no algorithm', () => {
+  it('without an algorithm, the text between the markers is parsed as units', () => {
     const { units } = module('\\* BEGIN TRANSLATION\nX == 1\n\\* END TRANSLATION\nA == X');
     expect(units.map((one) => one.kind)).toEqual(['operatorDefinition', 'operatorDefinition']);
   });
 
-  it('of the PlusCal form stand in the comment of the MPCal block', () => {
+  it('PlusCal markers can be inside the MPCal comment', () => {
     const { units, pluscalTranslation } = module(`(*
 --mpcal A { archetype B() { l: skip; } }
 \\* BEGIN PLUSCAL TRANSLATION
@@ -200,7 +200,7 @@ A == 1`);
     expect(pluscalTranslation && spanText(pluscalTranslation)).toBe('--algorithm A { ( { *) "\n');
   });
 
-  it('may enclose nothing', () => {
+  it('translation markers can enclose nothing', () => {
     const { translation } = module('\\* BEGIN TRANSLATION\n\\* END TRANSLATION');
     expect(translation && spanText(translation)).toBe('');
   });
@@ -220,13 +220,13 @@ A == 1`);
       '\\* BEGIN TRANSLATION\n\\* END TRANSLATION\n\\* BEGIN TRANSLATION\n\\* END TRANSLATION',
       '4:1 MP107 there is a second pair of markers for the TLA+ translation',
     ],
-  ])('out of order are an error: %j', (text, expected) => {
+  ])('misordered markers are an error: %j', (text, expected) => {
     expect(moduleProblems(text)).toEqual([expected]);
   });
 });
 
 describe('errors in modules', () => {
-  it('are all reported, each once, and names stay defined', () => {
+  it('each syntax error is reported once, and names stay defined', () => {
     const text = `EXTENDS Naturals,
 CONSTANT N
 F(x) == x +
@@ -257,12 +257,12 @@ N == LET a == 1 b == 2 a + b`;
     expect(names).toEqual(['F', 'G', 'H', 'I', 'J', 'K', 'M', 'N']);
   });
 
-  it('tell one of two algorithms', () => {
+  it('a second algorithm is reported', () => {
     const two = '(* --algorithm A { { skip } } *)\n(* --algorithm B { { skip } } *)';
     expect(moduleProblems(two)).toEqual(['3:4 MP103 a module holds one algorithm']);
   });
 
-  it('do not come from a comment that speaks about algorithms', () => {
+  it('a comment that mentions algorithms causes no error', () => {
     expect(moduleProblems('(* the --algorithm below is fine *)\n(* --algorithm B { { skip } } *)')).toEqual(
       [],
     );

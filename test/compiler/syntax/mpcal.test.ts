@@ -8,7 +8,7 @@ const mpcal = (sections: string): ReturnType<typeof algorithm> => algorithm(`--m
 const problems = (sections: string): readonly string[] => algorithmProblems(`--mpcal A {\n${sections}\n}`);
 
 describe('Modular PlusCal', () => {
-  it('has archetypes with parameters by reference and by value', () => {
+  it('archetypes take reference and value parameters', () => {
     const { archetypes, dialect } = mpcal('archetype X(ref a[_][_], ref b, c) variables v = 1; { l: skip; }');
     expect(dialect).toBe('mpcal');
     expect(archetypes[0]?.params.map((one) => [one.name.text, one.ref, one.arity])).toEqual([
@@ -19,7 +19,7 @@ describe('Modular PlusCal', () => {
     expect(archetypes[0]?.variables).toHaveLength(1);
   });
 
-  it('has mapping macros', () => {
+  it('mapping macros parse', () => {
     const { mappingMacros } = mpcal(`mapping macro M {
       read { await $variable > 0; with (x = $variable) { $variable := x - 1; yield x; }; }
       write { yield [$value EXCEPT !.a = 1]; }
@@ -33,7 +33,7 @@ describe('Modular PlusCal', () => {
     );
   });
 
-  it('has instances with arguments and mappings', () => {
+  it('instances take arguments and mappings', () => {
     const { instances } = mpcal(`fair+ process (P \\in 1..3) == instance X(ref a[_], P + 1, ref b)
       mapping a[_] via M
       mapping @3[_][_] via N;
@@ -53,13 +53,13 @@ describe('Modular PlusCal', () => {
     );
   });
 
-  it('has procedures with parameters by reference, and calls that pass them', () => {
+  it('procedures and calls take reference parameters', () => {
     const { procedures } = mpcal('procedure P(ref a[_], b) { l: call P(ref a[_], b + 1); return; }');
     expect(procedures[0]?.params.map((one) => one.ref)).toEqual([true, false]);
     expect(printed(procedures[0]?.body[0], Infinity)).toContain('(refArgument (arity: 1) (name: a))');
   });
 
-  it('takes its sections in any order', () => {
+  it('MPCal sections can come in any order', () => {
     const found = mpcal(`process (P = 1) == instance X();
     variables a = 1;
     archetype X() { l: M(); }
@@ -70,7 +70,7 @@ describe('Modular PlusCal', () => {
     expect(found.define).toHaveLength(1);
   });
 
-  it('lets most of its words be names', () => {
+  it('most MPCal keywords can also be names', () => {
     const { archetypes } = mpcal(
       'archetype X(read, write) variables via = 1, instance = 2; { l: read := mapping; }',
     );
@@ -79,7 +79,7 @@ describe('Modular PlusCal', () => {
 });
 
 describe('errors in Modular PlusCal', () => {
-  it('are all reported, each once, at statement, label and section', () => {
+  it('errors in statements, labels and sections are each reported once', () => {
     const text = `archetype X(ref a[_], b)
   variables x = 1 +, y = 2;
   {
@@ -128,7 +128,7 @@ describe('errors in Modular PlusCal', () => {
     ]);
   });
 
-  it('suggest words for misspelt ones', () => {
+  it('a misspelt keyword gets a suggestion', () => {
     const text = 'varables z;\narchetype X() { l: yeild 3; awiat TRUE; }';
     const { diagnostics } = parseModule(new Source('Test.tla', moduleText(`(* --mpcal A {\n${text}\n} *)`)));
     expect(diagnostics.map((one) => one.hint)).toEqual([
@@ -136,13 +136,13 @@ describe('errors in Modular PlusCal', () => {
     ]);
   });
 
-  it('show which brace is open', () => {
+  it('a missing brace points to its opener', () => {
     expect(problems('archetype X() { l: while (TRUE) { skip; }\narchetype Y() { l: skip; }')).toEqual([
       '5:1 MP103 expected `}`, found `archetype`',
     ]);
   });
 
-  it('leave the other definitions of a define section alone', () => {
+  it('an error in a define section does not affect its other definitions', () => {
     const text = 'define { F(x) == x +\n G == 1\n H == (1\n K == 2 }\nvariables y;';
     expect(problems(text)).toEqual([
       '4:20 MP103 expected an expression after this',

@@ -21,21 +21,21 @@ describe('an operator of an instance', () => {
     expect(tree(text)).toBe(expected);
   });
 
-  it.each(['F(I!-)', 'F(I!- 1)', 'I!-(a, b)', 'F(I!+, 2)', 'I!+(1, 2)'])('%s is read', (text) => {
+  it.each(['F(I!-)', 'F(I!- 1)', 'I!-(a, b)', 'F(I!+, 2)', 'I!+(1, 2)'])('%s parses', (text) => {
     expect(problems(text)).toEqual([]);
   });
 
-  it('has the precedence of its symbol', () => {
+  it('an instance operator has the precedence of its symbol', () => {
     expect(problems('a I!+ b % c')).toEqual([
       '1:9 MP104 `+` and `%` have no order of precedence between them',
     ]);
   });
 
-  it('leaves a label, a macro call or a definition behind an expression alone', () => {
+  it('a following label, macro call or definition is not taken for an instance operator', () => {
     expect(moduleProblems('A == 1\nI(x) == 2\nB == A\nI2 == INSTANCE M')).toEqual([]);
   });
 
-  it('ends where a list of bullets ends', () => {
+  it('an instance operator respects the end of a junction list', () => {
     expect(moduleProblems('A == /\\ x\n     /\\ y\n         I!+ z\nI!+ == 3')).toHaveLength(1);
   });
 });
@@ -82,7 +82,7 @@ describe('operator precedence', () => {
     ],
     ['a = \\E x : b', '(= a (quantifier (body: b) (names: (x)) (quantifier: "\\\\E")))'],
     ['IF a THEN b ELSE c + d', '(ifExpression (condition: a) (else: (+ c d)) (then: b))'],
-  ])('of %s is %s', (text, expected) => {
+  ])('%s parses as %s', (text, expected) => {
     expect(tree(text)).toBe(expected);
   });
 
@@ -99,7 +99,7 @@ describe('operator precedence', () => {
     ["ENABLED A'", 'ENABLED', "'"],
     ['a \\in b = c', '\\in', '='],
     ['a # b /= c = d', '#', '/='],
-  ])('is in conflict in %s', (text, left, right) => {
+  ])('%s has a precedence conflict', (text, left, right) => {
     expect(problems(text)[0]).toMatch(/MP104/);
     expect(problems(text)[0]).toContain(
       left === right
@@ -116,22 +116,22 @@ describe('operator precedence', () => {
     'a .. b .. c',
     'a ^ b ^ c',
     'a ~> b ~> c',
-  ])('does not make a chain of %s', (text) => {
+  ])('%s is not associative', (text) => {
     expect(problems(text)).toHaveLength(1);
     expect(problems(text)[0]).toMatch(/MP104 `.*` does not associate/);
   });
 
-  it('goes on behind a conflict, so that all of them are reported', () => {
+  it('parsing continues after a conflict, and reports every one', () => {
     expect(problems('(a = b = c) /\\ (d \\ e \\ f)')).toHaveLength(2);
   });
 });
 
 describe('products', () => {
-  it('without brackets are one', () => {
+  it('an unparenthesised product is one node', () => {
     expect(tree('A \\X B \\times C')).toBe('(product (factors: (A B C)))');
   });
 
-  it('in brackets are a factor', () => {
+  it('a parenthesised product is one factor', () => {
     expect(tree('(A \\X B) \\X C')).toBe('(product (factors: ((() (product (factors: (A B)))) C)))');
   });
 });

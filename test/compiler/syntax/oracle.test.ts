@@ -5,7 +5,7 @@ import { brief, oracleSpecs, oracleText } from './helpers.ts';
 import { algorithmOf } from './print.ts';
 
 describe('the specifications of the oracle', () => {
-  it('are all there', () => {
+  it('all oracle specs are present', () => {
     expect(oracleSpecs()).toHaveLength(44);
   });
 
@@ -20,7 +20,7 @@ describe('the specifications of the oracle', () => {
   });
 });
 
-/** Lines that no parser rejects by syntax: names, arities and double definitions are found by resolution. */
+/** Lines that parse, but that the resolver rejects for names, arities or duplicates. */
 const leftToResolution = new Set([
   'LET a \\oplus b == (a + b) % 5 IN 4 \\oplus 3',
   'x \\in {1}',
@@ -42,16 +42,16 @@ describe('the expressions of the oracle', () => {
   const parses = (text: string): boolean =>
     parseExpression(new Source('line', text)).diagnostics.length === 0;
 
-  it('are all there', () => {
+  it('all oracle expressions are present', () => {
     expect(lines.length).toBeGreaterThan(690);
     expect(lines.filter(({ rejected }) => rejected).length).toBeGreaterThan(30);
   });
 
-  it('parse where they have a value or fail in evaluation', () => {
+  it('every expression that the oracle evaluates parses', () => {
     expect(lines.filter(({ text, rejected }) => !rejected && !parses(text))).toEqual([]);
   });
 
-  it('are rejected where TLA+ rejects them by syntax', () => {
+  it('every syntax error in the oracle is rejected', () => {
     const accepted = lines.filter(({ text, rejected }) => rejected && parses(text)).map(({ text }) => text);
     expect(new Set(accepted)).toEqual(leftToResolution);
   });

@@ -6,7 +6,7 @@ import { AlgorithmGrammar } from '../../../compiler/syntax/algorithm-grammar.ts'
 import { parseModule } from '../../../compiler/syntax/index.ts';
 
 describe('the grammar', () => {
-  it('is accepted by the library: no ambiguity, no left recursion, no rule twice', () => {
+  it('the grammar has no ambiguity, left recursion or duplicate rule', () => {
     expect(() => new AlgorithmGrammar(true)).not.toThrow();
   });
 });
@@ -51,7 +51,7 @@ describe('statements in both syntaxes', () => {
 
 const skip = '(skip)';
 
-describe('statements of statements', () => {
+describe('compound statements', () => {
   it.each([
     ['if (a) { skip; skip }', 'if a then skip; skip end if', `(if (condition: a) (then: (${skip} ${skip})))`],
     [
@@ -94,16 +94,16 @@ describe('statements of statements', () => {
       `(with (bindings: ((withBinding (name: x) (relation: "=") (value: 1)))) (body: (${skip})))`,
     ],
     ['{ skip; return }', `(block (body: (${skip} (return))))`],
-  ])('need no braces around one statement: %s', (text, expected) => {
+  ])('a single statement needs no braces: %s', (text, expected) => {
     expect(statements(text)).toEqual([expected]);
   });
 
-  it('in C syntax need no semicolon behind a brace or before one', () => {
+  it('C-syntax needs no semicolon before or after a closing brace', () => {
     expect(statements('if (a) { skip } while (b) { skip; } skip')).toHaveLength(3);
     expect(statements('x := {1}; skip;')).toHaveLength(2);
   });
 
-  it('begin where their label begins', () => {
+  it('the span of a statement starts at its label', () => {
     const { body } = algorithm('--algorithm A {\n{ l: if (a) { skip } }\n}');
     const [first] = body ?? [];
     expect(first && first.span.source.text.slice(first.span.start, first.span.end)).toBe(
@@ -111,7 +111,7 @@ describe('statements of statements', () => {
     );
   });
 
-  it('of an elsif begin at the elsif', () => {
+  it('the span of an elsif starts at its keyword', () => {
     const { body } = algorithm('--algorithm A\nbegin if a then skip elsif b then skip end if\nend algorithm');
     const [first] = body ?? [];
     const inner = first?.kind === 'if' ? first.else?.[0] : undefined;
@@ -120,7 +120,7 @@ describe('statements of statements', () => {
 });
 
 describe('declarations', () => {
-  it('in P syntax', () => {
+  it('declarations parse in P-syntax', () => {
     const found = algorithm(`--fair algorithm A
 variables x = 1, y \\in S; z;
 define
@@ -159,7 +159,7 @@ end algorithm;`);
     expect(found.body).toBeUndefined();
   });
 
-  it('in C syntax', () => {
+  it('declarations parse in C-syntax', () => {
     const found = algorithm(`--algorithm A {
 variables x = 1, y \\in S;
 define { F(n) == n }
@@ -172,19 +172,19 @@ fair process (Q \\in 1..3) variables v = 1; { l: skip }
     expect([found.macros, found.procedures, found.processes].map((list) => list.length)).toEqual([1, 1, 1]);
   });
 
-  it('let names be words of Modular PlusCal', () => {
+  it('MPCal keywords are ordinary names in PlusCal', () => {
     expect(statements('read := ref + mapping; yield(1)')).toHaveLength(2);
   });
 
-  it('have definitions with the comments before them', () => {
+  it('definitions keep the comments above them', () => {
     const found = algorithm('--algorithm A {\ndefine {\n\\* What F is.\nF == 1 }\n{ skip }\n}');
     const [first] = found.define;
     expect(first?.kind === 'operatorDefinition' && first.comment).toBe('What F is.');
   });
 });
 
-describe('the place of an algorithm', () => {
-  it('is among the units, and behind it its comment may go on', () => {
+describe('the position of an algorithm', () => {
+  it('an algorithm is ordered among the units, and its comment can continue', () => {
     const text = moduleText('A == 1\n(**** --algorithm X { { skip } }\n it\'s "prose ****)\nB == 2');
     const { value, diagnostics } = parseModule(new Source('Test.tla', text));
     expect(diagnostics).toEqual([]);
@@ -197,14 +197,14 @@ describe('the place of an algorithm', () => {
     expect(found && text.slice(found.span.start, found.span.end)).toBe('--algorithm X { { skip } }');
   });
 
-  it('is not in a line comment', () => {
+  it('an algorithm in a line comment is ignored', () => {
     const { value } = parseModule(new Source('Test.tla', moduleText('\\* --algorithm X { { skip } }')));
     expect(algorithmOf(value)).toBeUndefined();
   });
 });
 
 describe('errors in P syntax', () => {
-  it('are all reported, each once', () => {
+  it('each error in P-syntax is reported once', () => {
     const text = `--algorithm A
 begin
   l: if x = 1 then

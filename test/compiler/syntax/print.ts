@@ -2,7 +2,7 @@ import type { Algorithm, Module, Statement, Unit } from '../../../compiler/synta
 
 type Shown = string | readonly Shown[];
 
-/** Fields that say where something stands and not what it is. */
+/** The fields that hold only positions. */
 const places = new Set([
   'span',
   'operatorSpan',

@@ -8,15 +8,15 @@ const problems = (units: string): readonly string[] =>
     findModule: () => undefined,
   }).diagnostics.map(brief);
 
-describe('after an item of a junction list that cannot be read', () => {
-  it('the next items are read', () => {
+describe('recovery in junction lists', () => {
+  it('parsing resumes at the next item', () => {
     expect(moduleProblems('A == /\\ x = (2 +\n     /\\ y = [a EXCEPT ![1] 3]\n     /\\ z = 1')).toEqual([
       '3:6 MP105 expected an expression, but `/\\` stands left of or below the bullet of its list',
       '3:28 MP103 expected `=`, found `3`',
     ]);
   });
 
-  it('a list inside an item goes on too', () => {
+  it('parsing resumes in a nested list', () => {
     expect(moduleProblems('A == /\\ \\/ x = 1 +\n        \\/ y = 2 *\n     /\\ z = 1')).toEqual([
       '3:9 MP105 expected an expression, but `\\/` stands left of or below the bullet of its list',
       '4:6 MP105 expected an expression, but `/\\` stands left of or below the bullet of its list',
@@ -24,14 +24,14 @@ describe('after an item of a junction list that cannot be read', () => {
   });
 });
 
-describe('where something is missing at the end of a unit', () => {
-  it('the place is there and not at the next one', () => {
+describe('incomplete units', () => {
+  it('a missing token is reported at the end of its unit, not at the next', () => {
     expect(moduleProblems('A == 1 +\nVARIABLE x')).toEqual(['2:8 MP103 expected an expression after this']);
   });
 });
 
-describe('an `end` of something further out', () => {
-  it('says what is not ended, once', () => {
+describe('an `end` that closes an outer construct', () => {
+  it('the unclosed statement is reported once', () => {
     expect(algorithmProblems('--algorithm A\nbegin a: if TRUE then skip;\nend algorithm')).toEqual([
       '5:1 MP103 expected `end if`, found `end`',
     ]);
@@ -39,7 +39,7 @@ describe('an `end` of something further out', () => {
 });
 
 describe('problems of later phases in a text with syntax errors', () => {
-  it('are reported as well', () => {
+  it('later phases still report errors after a syntax error', () => {
     expect(problems('A == missing\nB == 1 +\nC == A(1)')).toEqual([
       '3:6 MP201 missing is not defined.',
       '4:8 MP103 expected an expression after this',
@@ -47,11 +47,11 @@ describe('problems of later phases in a text with syntax errors', () => {
     ]);
   });
 
-  it('are not names that the unread part would have declared', () => {
+  it('names that unparsed text may declare are not reported', () => {
     expect(problems('VARIABLES x y, z\nA == x + y + z')).toEqual(['3:14 MP103 expected `==`, found `,`']);
   });
 
-  it('are not about a body with an unread part, but about others', () => {
+  it('only bodies without syntax errors get further diagnostics', () => {
     expect(
       problems(
         '(* --algorithm T {\n process (p = 1) { skip; a: x := ; }\n process (q = 2) { skip; goto nowhere }\n} *)',
@@ -88,8 +88,8 @@ describe('a hint says what was probably meant', () => {
   });
 });
 
-describe('a misspelt statement word', () => {
-  it('is recognised where it looks like a macro call', () => {
+describe('a misspelt statement keyword', () => {
+  it('a misspelt keyword is recognised even if it looks like a macro call', () => {
     const { diagnostics } = check(
       new Source('T.tla', '---- MODULE T ----\n(* --algorithm T {\n{ a: awiat(TRUE) }\n} *)\n====\n'),
       { findModule: () => undefined },

@@ -29,11 +29,11 @@ describe('deep nesting', () => {
     ['infix chains', 'a + '.repeat(9000) + 'a'],
     ['suffix chains', `a${'[1].b'.repeat(1500)}`],
     ['comments', `${nested(20_000, '(*', ' ', '*)')} 1`],
-  ])('of %s parses', (_, text) => {
+  ])('deep nesting of %s parses', (_, text) => {
     expect(problems(text)).toEqual([]);
   });
 
-  it('of expressions beyond the limit is a diagnostic', () => {
+  it('expressions nested beyond the limit are reported', () => {
     const depth = expressionDepthLimit + 1;
     expect(problems(nested(depth, '(', '1', ')'))).toEqual([
       `1:${depth} MP109 expressions are nested more than ${expressionDepthLimit} deep`,
@@ -44,11 +44,11 @@ describe('deep nesting', () => {
     ['infix', 'a + '.repeat(20_000) + 'a'],
     ['suffix', `a${'[1]'.repeat(20_000)}`],
     ['prefix', '~'.repeat(20_000) + 'a'],
-  ])('of expressions in %s chains beyond the limit is a diagnostic', (_, text) => {
+  ])('%s chains beyond the limit are reported', (_, text) => {
     expect(problems(text)).toEqual([expect.stringContaining('MP109')]);
   });
 
-  it('of unclosed brackets is a diagnostic', () => {
+  it('deeply nested unclosed brackets are reported', () => {
     expect(problems('('.repeat(3000))).toEqual([
       '1:3000 MP103 expected an expression, but the text ends here',
     ]);
@@ -60,25 +60,25 @@ describe('deep nesting', () => {
     ['either', 'either { ', ' } or skip'],
     ['with', 'with (x = 1) { ', ' }'],
     ['blocks', '{ ', ' }'],
-  ])('of statements up to the limit parses: %s', (_, open, close) => {
+  ])('statements nested up to the limit parse: %s', (_, open, close) => {
     expect(
       algorithmProblems(`--algorithm A { { ${nested(statementDepthLimit - 1, open, 'skip', close)} } }`),
     ).toEqual([]);
   });
 
-  it('of statements beyond the limit is a diagnostic, not more than one', () => {
+  it('statements nested beyond the limit are reported once', () => {
     expect(algorithmProblems(`--algorithm A { { ${nested(5000, '{ ', 'skip', ' }')} } }`)).toEqual([
       `3:219 MP109 statements are nested more than ${statementDepthLimit} deep`,
     ]);
   });
 
-  it('of else-ifs has no limit', () => {
+  it('else-if chains have no limit', () => {
     const chain = 'if (a) skip; else '.repeat(1000);
     expect(algorithmProblems(`--algorithm A { { ${chain} skip } }`)).toEqual([]);
   });
 });
 
-/** Tokens taken and operators reduced. */
+/** The number of tokens consumed and operators reduced. */
 function steps(text: string): number {
   const source = new Source('test', text);
   const diagnostics: Diagnostic[] = [];
@@ -99,7 +99,7 @@ describe('the work of parsing', () => {
     ['junction lists', (n: number): string => '/\\ \\/ a\n   \\/ b\n'.repeat(n)],
     ['definitions', (n: number): string => `LET ${'F(x) == x '.repeat(n)} IN 1`],
     ['cases', (n: number): string => `CASE ${'a -> b [] '.repeat(n)} OTHER -> 1`],
-  ])('grows with the text and no faster: %s', (_, text) => {
+  ])('parsing work grows linearly: %s', (_, text) => {
     const [small, large] = [steps(text(250)), steps(text(1000))];
     expect(large).toBeGreaterThan(3.5 * small);
     expect(large).toBeLessThanOrEqual(4 * small);
@@ -109,7 +109,7 @@ describe('the work of parsing', () => {
 describe('damaged specifications', () => {
   const texts = oracleSpecs().map((path) => wordsOf(oracleText(path)));
 
-  it('give a tree and diagnostics whose places lie in the text', () => {
+  it('a damaged spec gives a tree, and diagnostics within the text', () => {
     for (let seed = 1; seed <= 250; seed++) {
       const random = seededRandom(seed);
       const damaged = mutated(oneOf(texts, random), oneOf(texts, random), random);
@@ -125,7 +125,7 @@ describe('damaged specifications', () => {
     }
   });
 
-  it('seldom give many diagnostics for one change', () => {
+  it('one edit rarely causes many diagnostics', () => {
     const changes = ['delete', 'double', 'insert', 'misspell', 'bracket', 'indent'] as const;
     const counts = Array.from({ length: 250 }, (_, seed) => {
       const random = seededRandom(seed);
@@ -138,7 +138,7 @@ describe('damaged specifications', () => {
     expect(many / counts.length).toBeLessThan(0.1);
   });
 
-  it('of any symbols give diagnostics, never an exception', () => {
+  it('random symbols give diagnostics, never an exception', () => {
     for (let seed = 1; seed <= 150; seed++) {
       const random = seededRandom(seed);
       const parts = Array.from({ length: below(60, random) }, () =>
@@ -154,7 +154,7 @@ describe('damaged specifications', () => {
 });
 
 describe('the parser', () => {
-  it('keeps nothing from a text that failed', () => {
+  it('the parser keeps no state from a failed parse', () => {
     const good = oracleText('mpcal/LockService.tla');
     const before = JSON.stringify(parseModule(new Source('a', good)).diagnostics.map(brief));
     parseModule(new Source('b', '---- MODULE M ----\n(* --algorithm A { { if (a[ { *)\n===='));
