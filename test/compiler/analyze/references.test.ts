@@ -170,7 +170,7 @@ describe('mapping macros', () => {
   });
 
   it.each(['assert FALSE', 'await (FALSE)', 'if (TRUE) { yield 1 } else { assert FALSE }'])(
-    'need no yield on a read path that cannot be completed: %s',
+    'a read path that cannot complete needs no yield: %s',
     (body) => {
       expect(read(body)).toEqual([]);
     },

@@ -12,15 +12,15 @@ const refused = (algorithm: string, after = '', before = ''): readonly string[] 
 
 describe('syntax that pcal.trans rejects', () => {
   it.each([
-    ['variables behind define', '{ define { Two == 2 } variables n = 0; { a: n := Two } }', 'variables'],
+    ['variables after define', '{ define { Two == 2 } variables n = 0; { a: n := Two } }', 'variables'],
     ['variables in two sections', '{ variable m = 0; variable n = m; { a: n := m } }', 'variable'],
-    ['a macro behind a procedure', '{ procedure P() { p: return } macro M() { skip } { a: M() } }', 'macro'],
+    ['a macro after a procedure', '{ procedure P() { p: return } macro M() { skip } { a: M() } }', 'macro'],
     [
-      'a procedure behind a process',
+      'a procedure after a process',
       'process P = 1 begin a: call Q(); end process procedure Q() begin q: return; end procedure end algorithm',
       'procedure',
     ],
-    ['a comma before the semicolon behind variables', '{ variables n = 0, ; { a: n := 1 } }', ';'],
+    ['a comma before the semicolon after variables', '{ variables n = 0, ; { a: n := 1 } }', ';'],
     ['a process without parentheses in C syntax', '{ process P = 1 { a: skip } }', 'P'],
     [
       'a process with parentheses in P syntax',
@@ -80,7 +80,7 @@ describe('syntax that pcal.trans accepts', () => {
       'all sections in order',
       '{ variable n; define { X == 1 }; macro M() { skip }; procedure P() { p: return }; { a: M() } }',
     ],
-    ['a comma behind the last variable', '{ variables n = 0, { a: n := 1 } }'],
+    ['a comma after the last variable', '{ variables n = 0, { a: n := 1 } }'],
     [
       'a variable called pc where each process is one endless loop',
       '{ variable pc = 0; { a: while (TRUE) { pc := 1 - pc } } }',

@@ -110,7 +110,7 @@ describe('reserved names', () => {
   });
 
   it.each(['stack', 'self', 'ProcSet', 'Termination'])(
-    '%s where the translation has no such name',
+    '%s is not reserved if the translation omits it',
     (name) => {
       const text = pluscal(`variable ${name} = 1;\n{ a: while (TRUE) { ${name} := ${name} + 1 } }`);
       expect(listed(problemsOf(text))).toEqual([]);

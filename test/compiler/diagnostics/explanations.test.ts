@@ -43,17 +43,14 @@ describe('the explanation of a diagnostic', () => {
     ]);
   });
 
-  it.each(withExamples)(
-    'of $code has an example that is told with its place and what to do',
-    (explanation) => {
-      const problems = problemsOf(explanation.examples.wrong, explanation);
-      expect(problems).not.toEqual([]);
-      for (const { span, message, hint } of problems) {
-        expect(span.source.text.slice(span.start, span.end)).not.toBe('');
-        expect(hint ?? `no hint: ${message}`).toMatch(/^(?!no hint).{8,}$/s);
-      }
-    },
-  );
+  it.each(withExamples)('the example of $code is reported with a position and a hint', (explanation) => {
+    const problems = problemsOf(explanation.examples.wrong, explanation);
+    expect(problems).not.toEqual([]);
+    for (const { span, message, hint } of problems) {
+      expect(span.source.text.slice(span.start, span.end)).not.toBe('');
+      expect(hint ?? `no hint: ${message}`).toMatch(/^(?!no hint).{8,}$/s);
+    }
+  });
 
   it.each(withExamples)('the right example of $code has no diagnostics', (explanation) => {
     expect(codesOf(explanation.examples.right, explanation)).toEqual([]);

@@ -21,7 +21,7 @@ describe('JSON diagnostics of a spec', () => {
   });
 
   it.each(problems.map((problem, index) => [index, problem] as const))(
-    'has the documented fields and no others: problem %i',
+    'JSON diagnostic %i has exactly the documented fields',
     (_, problem) => {
       const place = {
         file: 'Broken.tla',

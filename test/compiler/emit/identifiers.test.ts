@@ -148,7 +148,7 @@ describe('generated TypeScript type-checks with awkward names', () => {
   const third = (offset: number): readonly string[] => usable.filter((_, i) => i % 3 === offset);
 
   it.each([0, 1, 2])(
-    'as operators, constants, variables, labels, parameters and bound names, %i',
+    'awkward names type-check in every role, rotation %i',
     (turn) => {
       const [operators, constants, others] = [third(turn), third((turn + 1) % 3), third((turn + 2) % 3)];
       const before = [

@@ -30,7 +30,7 @@ describe('names', () => {
   });
 
   it.each(['caller', 'returnLabel', 'constructor', '__proto__', 'toString', 'hasOwnProperty'])(
-    'the field of a variable %s does not clash with what a frame has',
+    'the field of a variable %s does not clash with a member of Frame',
     (name) => {
       expect(fieldNameFor(name)).toBe(`${name}$`);
     },

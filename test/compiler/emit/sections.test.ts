@@ -143,7 +143,7 @@ describe('variables', () => {
     expect(await outcome(block)).toBe(1);
   });
 
-  it('a variable has no proper value before it is assigned', async () => {
+  it('a variable is defaultInitValue until it is assigned', async () => {
     expect(show(await outcome('archetype A(ref out) variables x; { l: out := x; }'))).toBe(
       'defaultInitValue',
     );

@@ -108,7 +108,7 @@ describe('a procedure that changes a local of its caller', () => {
     ['of one', 'process (P = 3) == instance A(ref x);', 1],
     ['of several', 'process (P \\in 1..2) == instance A(ref x); process (Q = 3) == instance A(ref x);', 3],
   ])(
-    'through a reference has the states of the PlusCal form, in a process %s',
+    'changing a local by reference gives the same states in both forms, in a process %s',
     async (_, instances, processes) => {
       const text = modular(instances);
       const states = await found(text, undefined);

@@ -60,7 +60,7 @@ describe('labels are added to a single process without labels', () => {
       'variables x = 0; begin while TRUE do x := 1; x := 2; end while',
       ['Lbl_1 while', 'Lbl_2 x'],
     ],
-  ])('%s', (_, algorithm, expected) => {
+  ])('labelling: %s', (_, algorithm, expected) => {
     expect(added(algorithm)).toEqual(expected);
   });
 
@@ -77,7 +77,7 @@ describe('labels are added to a single process without labels', () => {
 
   it.each([
     [
-      'before a return that restores what was assigned',
+      'before a return that restores an assigned variable',
       'procedure P(n = 0) variable m = 0; begin m := n; x := m; return; end procedure; begin call P(1);',
       ['Lbl_1 m', 'Lbl_2 return', 'Lbl_3 call'],
     ],
@@ -87,7 +87,7 @@ describe('labels are added to a single process without labels', () => {
       ['Lbl_1 n', 'Lbl_2 call', 'Lbl_3 skip', 'Lbl_4 call'],
     ],
     [
-      'before a call whose return restores what was assigned',
+      'before a call whose return restores an assigned variable',
       'procedure P() variable m = 0; begin m := 1; call Q(); return; end procedure; procedure Q() begin return; end procedure; begin call P();',
       ['Lbl_1 m', 'Lbl_2 call', 'Lbl_3 return', 'Lbl_4 call'],
     ],
@@ -96,7 +96,7 @@ describe('labels are added to a single process without labels', () => {
       'procedure P(n = 0) begin x := 1; return; end procedure; begin x := 2; call P(1);',
       ['Lbl_1 x', 'Lbl_2 x'],
     ],
-  ])('%s', (_, algorithm, expected) => {
+  ])('labelling: %s', (_, algorithm, expected) => {
     expect(added(`variable x = 0; ${algorithm}`)).toEqual(expected);
   });
 

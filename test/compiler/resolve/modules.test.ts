@@ -196,7 +196,7 @@ describe('INSTANCE', () => {
   });
 
   it.each(['K <- 1', 'K <- Own(1)', 'Z <- LAMBDA x : x', 'Z <- \\o'])(
-    'reports a value for an operator and an operator for a value: %s',
+    'substituting a value for an operator, or the reverse, is reported: %s',
     (substitution) => {
       const { diagnostics } = resolve(
         moduleOf(`Own(x) == x\nZ == 1\nK(x) == x\nI == INSTANCE Op WITH ${substitution}`),
@@ -378,7 +378,7 @@ THEOREM Wrong == unknown
     resolve(moduleOf(`${units}Use == ${use}`)).diagnostics.map(({ code }) => code);
 
   it.each(['Plain', 'Plain!:', 'Plain!2', 'I(1)!Given', 'I(2)!Stated', 'I(2)!Stated!2'])(
-    'stands for its statement in %s',
+    'a named assumption or theorem denotes its formula in %s',
     (use) => {
       expect(codes(use)).toEqual([]);
     },

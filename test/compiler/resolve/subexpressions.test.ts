@@ -59,20 +59,20 @@ describe('the name of a subexpression', () => {
     ['of an argument', 'List(7)!2!1!1', '(a) <<a, a>>'],
     ['of an element of a tuple', 'List(7)!2!1!1!2', '(a) a'],
     ['of the set of a bound', 'List(7)!3!2', '(a) {<<1, 2>>}'],
-    ['of what is under a quantifier', 'List(7)!3!(1, 2, 3)', '(a, x, y, z) lab(z, x, y) :: x + y = z'],
+    ['of the body of a quantifier', 'List(7)!3!(1, 2, 3)', '(a, x, y, z) lab(z, x, y) :: x + y = z'],
     ['of a part of that', 'List(7)!3!(1, 2, 3)!>>', '(a, x, y, z) z'],
     ['of a label, with its own order of names', 'List(7)!lab(3, 1, 2)', '(a, z, x, y) x + y = z'],
-    ['of a part behind a label', 'List(7)!lab(3, 1, 2)!1!2', '(a, z, x, y) y'],
+    ['of a part inside a label', 'List(7)!lab(3, 1, 2)!1!2', '(a, z, x, y) y'],
     ['of a label at the top', 'Labels!one', '() (two :: 1) + 2'],
     ['of a label within a label', 'Labels!one!two', '() 1'],
-    ['of a part of what has a label', 'Labels!2', '() 2'],
+    ['of a part of a labelled expression', 'Labels!2', '() 2'],
     ['of a condition', 'If(TRUE)!1', '(p) p'],
     ['of a branch', 'If(TRUE)!3', '(p) 2'],
     ['of the condition of an arm', 'Case(1)!2!1', '(n) n = 2'],
     ['of the value of an arm', 'Case(1)!1!2', '(n) "one"'],
     ['of the value of OTHER', 'Case(1)!3!2', '(n) "many"'],
     ['of the value of a field', 'Fields!2', '() 2'],
-    ['of what EXCEPT changes', 'Change(1)!1', '(f) f'],
+    ['of the base of an EXCEPT', 'Change(1)!1', '(f) f'],
     ['of a new value', 'Change(1)!2', '(f) f.a + 1'],
     ['of a new value after others', 'Change(1)!3', '(f) [f EXCEPT !.a = @ + 1][3][4] + 5'],
     ['of a new value with an EXCEPT', 'Change2(1)!2', '(f) [f[1] EXCEPT ![2] = @ + 1]'],
@@ -112,7 +112,7 @@ describe('the name of a subexpression', () => {
     ['of a LAMBDA', 'Lambda!1(5)', '(n) n + 1'],
     ['of the body of a LAMBDA', 'Lambda!1!(5)!2', '(n) 1'],
     ['of an operator given as an argument', 'Given!1(7)', '(argument1!) f(argument1!)'],
-  ])('%s: %s', (_, name, expected) => {
+  ])('the name %s resolves: %s', (_, name, expected) => {
     expect(part(name)).toBe(expected);
   });
 
@@ -156,7 +156,7 @@ describe('the name of a subexpression', () => {
     ['arguments of a number', 'List(1)!1(2)', 'MP202 «1»: 1 takes no argument, but 1 is given.'],
     ['too few for a label', 'List(1)!lab(2)', 'MP202 «lab»: lab takes 3 arguments, but 1 is given.'],
     [
-      'values for what binds nothing',
+      'arguments for a part that binds nothing',
       'If(TRUE)!(1)',
       'MP212 «(»: `!(...)` is about bound names, but an IF expression binds none.',
     ],

@@ -10,13 +10,13 @@ describe('junction lists', () => {
     ['take a bullet further right for an operator', '/\\ a\n  /\\ b\n/\\ c', '(list/\\ (/\\ a b) c)'],
     ['of the other kind in the same column follow as an operator', '/\\ a\n\\/ b', '(\\/ (list/\\ a) b)'],
     ['hold operators of any precedence', '/\\ a => b\n/\\ c', '(list/\\ (=> a b) c)'],
-    ['stand behind a prefix operator', '~ /\\ a\n  /\\ b', '(~ (list/\\ a b))'],
+    ['can follow a prefix operator', '~ /\\ a\n  /\\ b', '(~ (list/\\ a b))'],
     ['end at IN', 'LET x == /\\ a\n         /\\ b\nIN x', null],
-    ['stand in brackets', '(/\\ a\n /\\ b) \\/ c', '(\\/ (() (list/\\ a b)) c)'],
+    ['can appear in brackets', '(/\\ a\n /\\ b) \\/ c', '(\\/ (() (list/\\ a b)) c)'],
     ['accept brackets further right', '/\\ (\n    a +\n b) = c\n/\\ d', null],
     ['hold quantifiers', '/\\ \\A x \\in S :\n     /\\ a\n     /\\ b\n/\\ c', null],
     ['have bullets in other spellings', '∧ a\n/\\ b\n\\land c', '(list/\\ a b c)'],
-  ])('%s', (_, text, expected) => {
+  ])('junction lists %s', (_, text, expected) => {
     if (expected === null) expect(problems(text)).toEqual([]);
     else expect(tree(text)).toBe(expected);
   });
