@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { compile } from '../../compiler/compile.ts';
 import { Source } from '../../compiler/source/index.ts';
 
-/** Compiles a block. Returns its diagnostics as `severity CODE marked text`, and the exported operators. */
+/** Compiles a block. Returns its diagnostics as `severity CODE marked text`, and the exported functions. */
 function compiled(
   after: string,
   body = 'a: out := 1',
@@ -38,14 +38,14 @@ describe('compiling drops faulty formulas', () => {
   it('a faulty formula and its users are dropped with a warning', () => {
     expect(compiled('Good(n) == n + 1\nBad == y = 0\nWorse(n) == n + Bad\nLast(n) == Good(n)')).toEqual({
       found: ['warning MP201 y'],
-      exported: ['good', 'last'],
+      exported: ['good', 'last', 'newA'],
     });
   });
 
   it('a formula with a syntax error is dropped', () => {
     expect(compiled('Good(n) == n\nBad == (1 +\nLast(n) == Good(n)')).toEqual({
       found: ['warning MP103 +'],
-      exported: ['good', 'last'],
+      exported: ['good', 'last', 'newA'],
     });
   });
 
@@ -53,7 +53,7 @@ describe('compiling drops faulty formulas', () => {
     const beside = { before: 'Good == 1\nBad == y\nASSUME Bad = 1', define: 'Worse == z' };
     expect(compiled('', 'a: out := Good', beside)).toEqual({
       found: ['warning MP201 y', 'warning MP201 z'],
-      exported: ['good'],
+      exported: ['good', 'newA'],
     });
   });
 
@@ -82,7 +82,7 @@ it.each(['\\* BEGIN TRANSLATION', '\\* END TRANSLATION', '\\* BEGIN PLUSCAL TRAN
   (marker) => {
     expect(compiled(`${marker}\nGood(n) == n`)).toEqual({
       found: [`warning MP107 ${marker}`],
-      exported: ['good'],
+      exported: ['good', 'newA'],
     });
   },
 );
