@@ -4,12 +4,12 @@ import { build } from 'esbuild';
 import { bundleForBrowsers } from './bundle-browser.ts';
 
 /**
- * Writes dist/'s JavaScript anew: some dozens of files instead of one for each module, since hundreds of small files take long to load. The
- * entries are what package.json names (bin, exports, imports). Modules that several entries share are in chunks of their own, so that each is
- * loaded once, whichever entries a program uses; what is imported dynamically stays apart. Libraries are not bundled, but for those in `bundled`.
+ * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
+ * points come from `bin`, `exports` and `imports` in package.json. Shared modules go into chunks, so each loads only
+ * once. Dynamic imports stay separate. Libraries are external, except those in `bundled`.
  */
 
-/** The files of dist/ that a part of package.json names, without `dist/` and `.js`. */
+/** Collects the dist/ files named in a part of package.json, without `dist/` and `.js`. */
 function builtFiles(part: unknown): readonly string[] {
   if (typeof part === 'object' && part !== null) return Object.values(part).flatMap(builtFiles);
   const name = /^(?:\.\/)?dist\/(.*)\.js$/u.exec(String(part))?.[1];
@@ -17,8 +17,8 @@ function builtFiles(part: unknown): readonly string[] {
 }
 
 /**
- * To Node immutable is CommonJS, and before an import of that its text is searched for names, which takes three times as long as running it. The
- * notice of its licence stays in the file.
+ * Node treats immutable as CommonJS and scans it for export names, which takes three times as long as running it. The
+ * bundle keeps its licence notice.
  */
 const bundled = ['immutable'];
 
@@ -31,8 +31,8 @@ const browserEntry = 'checker/browser';
 entries.delete(browserEntry);
 
 /**
- * A class that mentions itself is called `_Name` in bundles: `var Name = class _Name { ... }`. Errors, consoles and stack traces show names of
- * classes, so they get back the one they have in the sources; a space keeps columns where the source map has them.
+ * esbuild renames a class that refers to itself: `var Name = class _Name { ... }`. Class names appear in errors and
+ * stack traces, so this restores them. A space replaces the underscore to keep the source map's columns valid.
  */
 function withNamesOfClasses(text: string): string {
   const renamed = [...text.matchAll(/^var (\w+) = class _\1\b/gmu)].map(([, name]) => name);

@@ -3,8 +3,8 @@ import importX from 'eslint-plugin-import-x';
 import tseslint from 'typescript-eslint';
 
 /**
- * The architecture as lint errors. `arrows` says which folder may import which (ARCHITECTURE.md, "Arrows"): a folder may import itself
- * and what is listed, nothing else of ours. `doors` says which folder may import which library ("One door per library").
+ * Enforces the architecture (see ARCHITECTURE.md). `arrows` lists the folders that each folder may import besides
+ * itself. `doors` lists the folders that may import each library.
  */
 const arrows = {
   cli: ['checker', 'compiler', 'runtime'],

@@ -1,7 +1,7 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
 import type { ExitCode, Terminal } from './terminal.ts';
 
-/** One verb of the program: a file in commands/ exports one of these, and commands/index.ts lists it. */
+/** A verb of the program. Each file or folder in commands/ exports one, and commands/index.ts lists them. */
 export interface Command<Arguments> {
   /** In yargs' notation: `compile <spec>`. */
   readonly usage: string;
@@ -9,11 +9,11 @@ export interface Command<Arguments> {
   readonly summary: string;
   /** Declares options, positionals and examples. */
   readonly options: (yargs: Argv) => Argv<Arguments>;
-  /** Does it. Throws InputProblem for what the user can put right; any other error is a bug of ours. */
+  /** Throws InputProblem or UsageError for mistakes that the user can fix. Any other error is a bug. */
   readonly run: (args: ArgumentsCamelCase<Arguments>, terminal: Terminal) => Promise<ExitCode>;
 }
 
-/** The command line of a verb. */
+/** The syntax of a verb. */
 export interface CommandShape {
   readonly usage: string;
   readonly options: (yargs: Argv) => unknown;

@@ -1,4 +1,4 @@
-/** Something outside the program is not as it must be: a file that cannot be read or must not be written. Told without a stack. */
+/** A problem that the user can fix, such as an unreadable file. It is reported without a stack trace. */
 export class InputProblem extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);
@@ -6,7 +6,7 @@ export class InputProblem extends Error {
   }
 }
 
-/** The command line makes no sense. */
+/** An invalid command line. */
 export class UsageError extends Error {
   constructor(message: string) {
     super(message);
@@ -27,8 +27,8 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Why something failed outside of the program. What the operating system says is put in plain words: its own text names the call and the file it was
- * made for, which may be a temporary one.
+ * Describes an error in plain words. The operating system's own message names the system call and the file, which may
+ * be a temporary one.
  */
 export function causeOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

@@ -14,24 +14,24 @@ import { decodeText, encodeText } from '../compiler/source/index.ts';
 import type { DecodedText, TextEncoding } from '../compiler/source/index.ts';
 import { causeOf, InputProblem } from './failures.ts';
 
-/** No spec is larger; to take one apart that is would need more memory than there is. */
+/** Larger files are rejected, because parsing them would run out of memory. */
 const largestTextBytes = 16 * 1024 * 1024;
 
-/** A file as it was when it was read, so that it is replaced only if it still is. */
+/** A snapshot of a file, used to detect concurrent changes before rewriting it. */
 export interface ReadText {
-  /** As messages name it. */
+  /** The path shown in messages. */
   readonly path: string;
   readonly text: string;
   readonly encoding: TextEncoding;
   readonly bytes: Buffer;
 }
 
-/** The text of a file the user named: in UTF-8 or marked as UTF-16, and not absurdly large. Throws InputProblem. */
+/** Reads a file in UTF-8, or in UTF-16 with a byte order mark. Throws InputProblem if it is unreadable or too large. */
 export function readText(path: string): string {
   return decoded(path, readBytes(path)).text;
 }
 
-/** Reads a file that may be written again, in the same encoding. Throws InputProblem for what `readText` does not read. */
+/** Like `readText`, but keeps the bytes and the encoding for `rewrite`. */
 export function readForRewriting(path: string): ReadText {
   const bytes = readBytes(path);
   return { path, bytes, ...decoded(path, bytes) };
@@ -59,27 +59,26 @@ function readBytes(path: string): Buffer {
   );
 }
 
-/** The text of a file that need not exist. */
 export function readTextIfThere(path: string): string | undefined {
   return existsSync(path) ? readText(path) : undefined;
 }
 
 export function isFolder(path: string): boolean {
-  // `existsSync` answers also where a part of the path is a file.
+  // `existsSync` does not throw when a path component is a file.
   return existsSync(path) && statSync(path).isDirectory();
 }
 
 /**
- * Writes a file as a whole: whoever reads it sees the old text or the new one, and a failure leaves the old. Makes the folder if there is none.
- * Throws InputProblem.
+ * Readers see either the old text or the new one, and a failure keeps the old. Creates missing folders. Throws
+ * InputProblem.
  */
 export function writeAtomically(path: string, text: string): void {
   replaceWhole(path, path, text);
 }
 
 /**
- * Writes a file anew that has been read, in the same way; what a link points to is replaced, not the link. Throws InputProblem, and leaves
- * the file alone, if it is read-only or has changed in the meantime.
+ * Atomically replaces a file in its original encoding, following symbolic links. Throws InputProblem if the file is
+ * read-only or has changed since it was read.
  */
 export function rewrite({ path, bytes, encoding }: ReadText, text: string): void {
   let target = path;
@@ -98,7 +97,10 @@ export function rewrite({ path, bytes, encoding }: ReadText, text: string): void
   replaceWhole(path, target, encodeText(text, encoding), { mode, check });
 }
 
-/** Puts a new file in the place of `target`, which messages call `path`, if `check` does not throw at the last moment. */
+/**
+ * Replaces `target` through a temporary file. `check` can abort just before the rename by throwing. Messages show
+ * `path`.
+ */
 function replaceWhole(
   path: string,
   target: string,
@@ -118,16 +120,16 @@ function replaceWhole(
   }
 }
 
-/** Clears up after a failure, which is what the user is to be told of. */
+/** Cleans up after a failure without masking the original error. */
 export function removeIfPossible(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {
-    // Where nothing could be written there is nothing to remove.
+    // If the write failed for the same reason, there is nothing to remove.
   }
 }
 
-/** A source of user modules: `Name.tla` in the first of the folders that has it. */
+/** Returns a module loader that finds `Name.tla` in the first folder that has it. */
 export function moduleFinder<T>(
   folders: readonly string[],
   makeSource: (path: string, text: string) => T,

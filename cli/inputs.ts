@@ -6,15 +6,12 @@ import { InputProblem, UsageError } from './failures.ts';
 import { isFolder, moduleFinder } from './files.ts';
 import type { Terminal } from './terminal.ts';
 
-/** A path as the user wrote it, from where he is. */
+/** Resolves a path against the working directory. */
 export function pathOf(named: string, { workingDirectory }: Terminal): string {
   return resolve(workingDirectory, named);
 }
 
-/**
- * The spec that the user means: `queue` is queue.tla where there is no file of that name. Throws InputProblem, with the name that was probably meant,
- * if there is neither.
- */
+/** Finds the spec, adding `.tla` if no file has the given name. Throws InputProblem with a suggestion if neither exists. */
 export function findSpec(named: string, terminal: Terminal): string {
   const path = pathOf(named, terminal);
   if (path.endsWith('.cfg'))
@@ -25,10 +22,13 @@ export function findSpec(named: string, terminal: Terminal): string {
   throw new InputProblem(`cannot read ${named}: ${missing(completed, '.tla', terminal)}`);
 }
 
-/** Few enough to be named. */
+/** The maximum number of alternative files to list. */
 const mostNamed = 3;
 
-/** Why there is no file of a name, and which was probably meant: a similar one, or one of the few with this ending in its folder. */
+/**
+ * Describes a missing file. Suggests a similar name, or lists the folder's files with that extension if there are only
+ * a few.
+ */
 export function missing(named: string, ending: string, terminal: Terminal): string {
   const folder = dirname(pathOf(named, terminal));
   if (!existsSync(folder)) return `there is no folder ${dirname(named)}`;
@@ -40,14 +40,14 @@ export function missing(named: string, ending: string, terminal: Terminal): stri
   return `there is no such file${others === '' ? '' : `; there is ${others}`}`;
 }
 
-/** A path as it is shown to the user: from where he is. */
+/** Makes a path relative to the working directory, for display. */
 export function shownPath(path: string, { workingDirectory }: Terminal): string {
   return relative(workingDirectory, path) || basename(path);
 }
 
 /**
- * A source of the modules that a spec may name: `Name.tla` in its own folder (without a spec, in the current one), then in those of
- * `--module-path`. `makeSource` takes a name to show and a text. Throws InputProblem if one of these is no folder.
+ * Returns a module loader. It searches the spec's folder (or the working directory), then each `--module-path`.
+ * `makeSource` receives a display name and the text. Throws InputProblem if a module path is not a folder.
  */
 export function findModules<T>(
   specPath: string | undefined,
@@ -65,12 +65,12 @@ export function findModules<T>(
   return moduleFinder(folders, (path, text) => makeSource(shownPath(path, terminal), text));
 }
 
-/** The diagnostics that the user wants to see. */
+/** Drops warnings unless the user wants them. */
 export function wantedOf(diagnostics: readonly Diagnostic[], warnings: boolean): readonly Diagnostic[] {
   return warnings ? diagnostics : diagnostics.filter(({ severity }) => severity === 'error');
 }
 
-/** Prints diagnostics with frames of the texts they are about. */
+/** Prints diagnostics with code frames. */
 export async function printDiagnostics(
   diagnostics: readonly Diagnostic[],
   terminal: Terminal,

@@ -1,6 +1,6 @@
 import type { Argv } from 'yargs';
 
-/** One value each time the option is given. */
+/** Settings for a repeatable option that takes one value each time. */
 export const severalValues = {
   type: 'string',
   array: true,
@@ -13,7 +13,7 @@ export interface SpecArgument {
   readonly spec: string;
 }
 
-/** `<spec>`: the file a verb is about. */
+/** Declares the `<spec>` argument. */
 export function withSpec<T>(yargs: Argv<T>): Argv<T & SpecArgument> {
   return yargs.positional('spec', { type: 'string', demandOption: true, describe: 'The spec, a .tla file' });
 }
@@ -22,7 +22,7 @@ export interface ModulePathArgument {
   readonly 'module-path': string[];
 }
 
-/** `--module-path`: where modules are, besides the folder of the spec. */
+/** Declares `--module-path`. */
 export function withModulePath<T>(yargs: Argv<T>): Argv<T & ModulePathArgument> {
   return yargs.option('module-path', {
     ...severalValues,
@@ -39,7 +39,7 @@ export function withWarnings<T>(yargs: Argv<T>): Argv<T & WarningsArgument> {
   return withSwitchOff(yargs, 'warnings', 'Print errors only');
 }
 
-/** `--no-NAME`, which is what the help shows: what it switches off is on by itself. */
+/** Declares a switch that is on by default. The help shows only `--no-NAME`. */
 export function withSwitchOff<T, Name extends string>(
   yargs: Argv<T>,
   name: Name,
@@ -52,7 +52,7 @@ export function withSwitchOff<T, Name extends string>(
   >;
 }
 
-/** Examples, each below a comment that says what it does: beside it there is no room on a narrow terminal. */
+/** Adds examples to the help. Each description goes above its command, to fit narrow terminals. */
 export function withExamples<T>(
   yargs: Argv<T>,
   examples: readonly (readonly [command: string, what: string])[],

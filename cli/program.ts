@@ -10,7 +10,7 @@ import { usageProblem, verbOf, withoutTypes } from './usage.ts';
 const summary =
   'Modular PlusCal in TypeScript: check specifications of distributed systems, and compile them to programs that run.';
 
-/** Help fits the width that every terminal has. */
+/** The help must fit a standard terminal. */
 const columns = 80;
 
 /** Runs the program on its arguments (without node and script). Never throws and never ends the process. */

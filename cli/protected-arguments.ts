@@ -1,6 +1,6 @@
 /**
- * Arguments such as `-7 \\div 2` begin like options and are none: a space before them keeps the parser of options from taking them apart.
- * What looks like an option stays one, unless it stands behind `--`.
+ * Prefixes arguments such as `-7 \\div 2` with a space, so that yargs does not parse them as options. Real options are
+ * left alone unless they follow `--`.
  */
 export function protectedArguments(args: readonly string[]): readonly string[] {
   const end = args.indexOf('--');

@@ -1,48 +1,48 @@
 import type { Readable, Writable } from 'node:stream';
 
-/** What is typed or piped into the program. */
+/** The program's standard input, typed or piped. */
 export interface Keyboard {
   readonly input: Readable & { setRawMode?(raw: boolean): unknown };
-  /** Where a person sees prompts and what he types; undefined if nobody is there to see them. */
+  /** Displays prompts and echoes input. Undefined unless the session is interactive. */
   readonly screen: Writable | undefined;
 }
 
-/** What the program reads and writes; tests supply their own. */
+/** The program's input and output. Tests supply their own. */
 export interface Terminal {
   readonly out: (text: string) => void;
   readonly error: (text: string) => void;
-  /** Whether `error` goes to a screen that shows colours. */
+  /** True if `error` supports colours. */
   readonly color: boolean;
-  /** Whether `out` does; not unless said so. */
+  /** True if `out` supports colours. Defaults to false. */
   readonly outColor?: boolean;
-  /** Whether `error` goes to a screen on which a line can be written anew, to show how far something is. */
+  /** True if `error` can redraw a line to show progress. */
   readonly isLive?: boolean;
-  /** Calls back when the user wants the program to end (Ctrl-C); the first time only. What it returns ends that. */
+  /** Registers a callback for the first Ctrl-C. Returns a function that removes it. */
   readonly onInterrupt?: (callback: () => void) => () => void;
   readonly workingDirectory: string;
-  /** Without one there is nothing to read. */
+  /** Undefined means empty input. */
   readonly keyboard?: Keyboard;
 }
 
-/** Exit codes; part of the interface. */
+/** These codes are part of the public interface. */
 export const exitCode = {
   ok: 0,
   inputProblem: 1,
   usage: 2,
   internal: 70,
-  // What a check found: TLC's codes.
+  // Results of a check use TLC's codes.
   assumption: 10,
   deadlock: 11,
   safety: 12,
   liveness: 13,
   assertion: 14,
   evaluation: 75,
-  // As shells have it for SIGINT.
+  // The shell convention for SIGINT.
   interrupted: 130,
 } as const;
 export type ExitCode = (typeof exitCode)[keyof typeof exitCode];
 
-/** Lets a program go on, and end as it would, when nobody reads what it writes any more (`| head`). Other failures of the stream are thrown. */
+/** Ignores EPIPE, so that the program finishes normally under `| head`. Other stream errors are thrown. */
 export function bearClosing(stream: Writable): void {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;

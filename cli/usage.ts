@@ -3,7 +3,7 @@ import type { Argv } from 'yargs';
 import { closest } from '../compiler/diagnostics/suggest.ts';
 import type { CommandShape } from './command.ts';
 
-/** What yargs knows of the options of a command; it has this at run time only. */
+/** The option metadata that yargs exposes at run time but omits from its types. */
 interface KnownOptions {
   readonly key: Readonly<Record<string, unknown>>;
   readonly alias: Readonly<Record<string, readonly string[]>>;
@@ -22,14 +22,15 @@ export function withoutTypes<T>(parser: Argv<T>): Argv<T> {
   return configurable.usageConfiguration({ 'hide-types': true });
 }
 
-/** The command that a command line names, if there is one. */
+/** Returns the verb on a command line, if any. */
 export function verbOf(args: readonly string[]): string | undefined {
   return args.find((word) => !word.startsWith('-'));
 }
 
 /**
- * What is wrong with a command line that yargs refuses, and what to write instead. Names the first option or argument that makes no sense: an unknown
- * option takes the file's name for its value, so yargs misses the file. Undefined if nothing of the kind is wrong.
+ * Explains a command line that yargs rejected, naming the first invalid option or argument. yargs' own message can
+ * mislead: an unknown option swallows the file name, so it reports a missing file. Returns undefined if no such mistake
+ * is found.
  */
 export function usageProblem(args: readonly string[], commands: readonly CommandShape[]): string | undefined {
   const verb = verbOf(args);
@@ -58,14 +59,14 @@ function wordsOf(usage: string): readonly string[] {
   return usage.split(' ');
 }
 
-/** `spec` of `<spec>`, `files` of `[files..]`. */
+/** Turns `<spec>` into `spec` and `[files..]` into `files`. */
 function nameOf(positional: string): string {
   return positional.slice(1, -1).replace(/\.\.$/, '');
 }
 
 class CommandLine {
   private readonly verb: string;
-  /** As the usage has them: `<spec>`, `[code]`. */
+  /** In usage notation: `<spec>`, `[code]`. */
   private readonly positionals: readonly string[];
   private readonly known: KnownOptions;
   private readonly names: readonly string[];
@@ -120,7 +121,7 @@ class CommandLine {
     return `${surplus} is one argument too many: ${this.verb} takes ${most}.`;
   }
 
-  /** The full name of the option that a word is; undefined if it is none. */
+  /** Returns the option's full name, or undefined if the word is not a known option. */
   private nameIn(word: string): string | undefined {
     const long = /^--([^=]+)/.exec(word)?.[1];
     const short = /^-([A-Za-z])/.exec(word)?.[1];

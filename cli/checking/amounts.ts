@@ -2,7 +2,7 @@ import { UsageError } from '../failures.ts';
 
 const units: Readonly<Record<string, number>> = { '': 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
-/** Bytes from a text such as `4GB`, `500m` or `1.5G`. */
+/** Parses a size such as `4GB`, `500m` or `1.5G` into bytes. */
 export function bytesOf(option: string, text: string): number {
   const [, amount, unit] = /^(\d+(?:\.\d+)?)\s*([kmg]?)i?b?$/i.exec(text) ?? [];
   const factor = units[unit?.toLowerCase() ?? ''];
@@ -11,7 +11,7 @@ export function bytesOf(option: string, text: string): number {
   return Math.round(Number(amount) * factor);
 }
 
-/** A number from 1 up, or undefined if there is none. */
+/** Validates an optional positive integer. */
 export function countOf(option: string, given: number | undefined): number | undefined {
   if (given === undefined) return undefined;
   if (!Number.isSafeInteger(given) || given < 1)
@@ -19,7 +19,7 @@ export function countOf(option: string, given: number | undefined): number | und
   return given;
 }
 
-/** A seed of 32 bits, or undefined if there is none. */
+/** Validates an optional 32-bit seed. */
 export function seedOf(given: number | undefined): number | undefined {
   if (given === undefined) return undefined;
   if (!Number.isSafeInteger(given) || given < 0 || given >= 2 ** 32)
@@ -27,7 +27,7 @@ export function seedOf(given: number | undefined): number | undefined {
   return given;
 }
 
-/** How many workers: a number, or as many as there are processors. */
+/** Parses `--workers`: a number, or `auto` for one worker per processor. */
 export function workersOf(text: string, processors: number): number {
   if (text === 'auto') return Math.max(1, processors);
   const count = Number(text);
@@ -50,7 +50,7 @@ export function duration(seconds: number): string {
   return `${Math.floor(whole / 3600)} h ${padded(Math.floor((whole % 3600) / 60))} min`;
 }
 
-/** `1 s`, `40 s`, `5 min`, `3 h`: no more than is known of what is to come. */
+/** Rounds an estimate to `1 s`, `40 s`, `5 min` or `3 h`, to avoid false precision. */
 export function roughDuration(seconds: number): string {
   if (seconds <= 99) return `${Math.max(1, Math.round(seconds))} s`;
   const minutes = Math.round(seconds / 60);

@@ -5,8 +5,8 @@ import { isFolder } from '../files.ts';
 import type { Terminal } from '../terminal.ts';
 
 /**
- * The class path of TLC that `TLA2TOOLS_JAR` names: tla2tools.jar, and behind it jars and folders with more modules, such as the CommunityModules.
- * Throws InputProblem.
+ * Reads TLC's class path from `TLA2TOOLS_JAR`: tla2tools.jar, then any jars and folders with extra modules, such as the
+ * CommunityModules. Throws InputProblem.
  */
 export function classPath({ workingDirectory }: Terminal): readonly string[] {
   const named = (process.env['TLA2TOOLS_JAR'] ?? '').split(delimiter).filter((entry) => entry !== '');
@@ -14,14 +14,14 @@ export function classPath({ workingDirectory }: Terminal): readonly string[] {
     throw new InputProblem('--engine tlc needs TLC: set TLA2TOOLS_JAR to the path of tla2tools.jar');
   return named.map((entry) => {
     const path = resolve(workingDirectory, entry);
-    // `folder/*` stands for all jars of a folder.
+    // `folder/*` means all jars in the folder.
     if (!existsSync(/[\\/]\*$/u.test(path) ? dirname(path) : path))
       throw new InputProblem(`TLA2TOOLS_JAR names ${entry}, which does not exist`);
     return path;
   });
 }
 
-/** The folders of the class path, where modules may be. Throws InputProblem. */
+/** Returns the folders on the class path, which may contain modules. Throws InputProblem. */
 export function moduleFolders(terminal: Terminal): readonly string[] {
   return classPath(terminal).filter(isFolder);
 }

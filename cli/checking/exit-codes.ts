@@ -2,7 +2,7 @@ import type { CheckReport } from '../../checker/index.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode } from '../terminal.ts';
 
-/** TLC's exit code for what was found. */
+/** Maps a result to TLC's exit code. */
 export function exitCodeOf({ result, isLiveness }: Pick<CheckReport, 'result' | 'isLiveness'>): ExitCode {
   switch (result) {
     case 'ok':

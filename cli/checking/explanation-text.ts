@@ -2,13 +2,13 @@ import type { ExplainedPart, ExplainedProcess, Explanation } from '../../checker
 import type { Painter } from '../../checker/index.ts';
 import { columns, folded } from '../../checker/trace/fold.ts';
 
-/** The whole value stands in the last state. */
+/** Longer values are truncated. The last state shows them in full. */
 const longest = 400;
-/** More than these are counted only. */
+/** Further groups are counted but not shown. */
 const mostGroups = 12;
 const mostValues = 6;
 
-/** Why the last state of a trace is wrong, as a person reads it below the verdict. */
+/** Formats the explanation of a trace's last state, which is printed below the verdict. */
 export function explanationLines({ waiting, falsePart }: Explanation, painter: Painter): readonly string[] {
   if (falsePart !== undefined)
     return partLines(`  because `, falsePart, ` is ${falsePart.value ? 'TRUE' : 'FALSE'}`, painter);
@@ -30,7 +30,7 @@ export function isAction(
   return typeof step.self !== 'string' && step.process === step.label;
 }
 
-/** Processes that wait in the same place. */
+/** Groups processes that are blocked at the same point. */
 function alike(waiting: readonly ExplainedProcess[]): ReadonlyMap<string, readonly ExplainedProcess[]> {
   const groups = new Map<string, ExplainedProcess[]>();
   for (const process of waiting) {
@@ -63,7 +63,7 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
     heading + (first.waitsFor.length > 1 ? ' one of' : ''),
     ...first.waitsFor.flatMap((wait) => {
       const times = wait.attempts > 1 ? `, for each of ${wait.attempts} choices, such as` : '';
-      // Of `await ~locked` the part that keeps it waiting is `locked`.
+      // For `await ~locked`, the blocking subformula is `locked`.
       if (wait.kind === 'await' && wait.value)
         return partLines('    ', wait, ` to be FALSE${times}`, painter);
       return wait.kind === 'await'
@@ -73,7 +73,7 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
   ];
 }
 
-/** A part of a formula with its place, on a line of its own if need be, and what it reads. */
+/** Formats a subformula, its position and the values it reads. Wraps the line if necessary. */
 function partLines(
   before: string,
   { text, place, values }: ExplainedPart,

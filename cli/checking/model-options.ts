@@ -2,7 +2,7 @@ import type { Argv } from 'yargs';
 import { severalValues, withModulePath, withSpec, withSwitchOff } from '../options.ts';
 import type { ModulePathArgument, SpecArgument } from '../options.ts';
 
-/** What all verbs that explore a spec under a configuration are told. */
+/** The arguments shared by `check` and `simulate`. */
 export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly config: string | undefined;
   readonly inv: string[];
@@ -14,7 +14,7 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly minimize: boolean;
   readonly coverage: boolean;
   readonly statistics: boolean;
-  /** Undefined: in short. */
+  /** Undefined prints a summary of the warnings. */
   readonly warnings: boolean | undefined;
   readonly json: boolean;
   readonly itf: string | undefined;
@@ -22,7 +22,7 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly html: string | undefined;
 }
 
-/** Options of all verbs that explore a spec under a configuration. */
+/** Declares the options shared by `check` and `simulate`. */
 export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
   const checked = withSwitchOff(
     withModulePath(withSpec(yargs))
@@ -53,7 +53,7 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
     'Let processes wait for ever: do not report a deadlock',
   )
     .group(['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'module-path'], 'What to check:')
-    // Each verb has its own; they are shown here.
+    // Reserves this position in the help for each verb's own search options.
     .group([], 'How to search:')
     .option('trace-expr', {
       ...severalValues,

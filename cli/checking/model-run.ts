@@ -10,18 +10,18 @@ import { refuseTraceFiles, writeTraceFiles } from './trace-files.ts';
 import type { TraceFiles } from './trace-files.ts';
 import { printWarnings } from './warnings.ts';
 
-/** What all verbs that explore a model are asked. */
+/** The part of a request shared by `check` and `simulate`. */
 export interface ModelRequest extends SpecArguments, TraceFiles {
   readonly traceExpr: readonly string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
   readonly statistics: boolean;
   readonly json: boolean;
-  /** Undefined: in short. */
+  /** Undefined prints a summary of the warnings. */
   readonly warnings: boolean | undefined;
 }
 
-/** Runs what may find that something the user wrote makes no sense, and tells that. */
+/** Runs `action`, and turns a SpecProblem into printed diagnostics and an exit code. */
 export async function reportingProblems(
   { json }: Pick<ModelRequest, 'json'>,
   terminal: Terminal,
@@ -37,7 +37,7 @@ export async function reportingProblems(
   }
 }
 
-/** Compiles the spec; undefined if something is wrong with it, which has been told. */
+/** Compiles the spec. Prints its errors and returns undefined if it is invalid. */
 export async function prepare(request: ModelRequest, terminal: Terminal): Promise<PreparedModel | undefined> {
   return prepareTexts(await textsOf(request, terminal), request, terminal);
 }
@@ -68,7 +68,7 @@ export async function prepareTexts(
   return value;
 }
 
-/** Diagnostics for people, or as the one JSON object of a run that came to nothing. */
+/** Prints diagnostics as text, or as the single JSON object of a failed run. */
 export async function printProblems(
   diagnostics: readonly Diagnostic[],
   json: boolean,
@@ -81,8 +81,8 @@ export async function printProblems(
 }
 
 /**
- * Runs a search that the user may interrupt, with a line that says how far it is. What the spec prints comes before the report, or, if that is to be the
- * only output (`json`), among the errors.
+ * Runs an interruptible search with a progress line. The spec's own output precedes the report. With `json`, it goes to
+ * standard error instead.
  */
 export async function whileInterruptible<T>(
   { json, warnings }: Pick<ModelRequest, 'json' | 'warnings'>,
@@ -118,7 +118,7 @@ export async function whileInterruptible<T>(
   }
 }
 
-/** Prints a report as asked, then writes its trace: what was found is told also if that fails. */
+/** Prints the report before writing trace files, so that a failed write does not hide the result. */
 export async function printReport(
   report: CheckReport,
   request: Pick<ModelRequest, 'json' | 'coverage' | 'statistics' | keyof TraceFiles>,

@@ -2,7 +2,7 @@ import type { TimedProgress } from '../../checker/index.ts';
 import type { Terminal } from '../terminal.ts';
 import { grouped, roughDuration } from './amounts.ts';
 
-/** One line on the screen that says how far a search is; nothing where there is no screen. */
+/** Shows the progress of a search on one line. Prints nothing unless the output is a terminal. */
 export class ProgressLine {
   readonly #terminal: Terminal;
   #isShown = false;
@@ -27,7 +27,7 @@ export class ProgressLine {
     this.#terminal.error(`\r\u001b[K${text}`);
   }
 
-  /** Leaves the line empty for what comes next. */
+  /** Clears the line. */
   end(): void {
     if (this.#isShown) this.#terminal.error('\r\u001b[K');
     this.#isShown = false;

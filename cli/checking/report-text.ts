@@ -6,11 +6,11 @@ import { explanationLines, isAction } from './explanation-text.ts';
 export interface ReportTextOptions {
   readonly color: boolean;
   readonly coverage: boolean;
-  /** All statistics; otherwise one line. */
+  /** Print all statistics instead of a one-line summary. */
   readonly statistics: boolean;
 }
 
-/** The report of a check for people. The verdict comes last, next to the prompt. */
+/** Formats a report as text. The verdict comes last, next to the prompt. */
 export async function reportText(report: CheckReport, options: ReportTextOptions): Promise<string> {
   const [{ nothingClaimed, renderTrace }, { painterFor }] = await Promise.all([
     import('../../checker/index.ts'),
@@ -21,7 +21,7 @@ export async function reportText(report: CheckReport, options: ReportTextOptions
   const trace = shownTrace(report);
   if (trace !== undefined) blocks.push(renderTrace(trace, painter).trimEnd(), '');
   if (options.coverage) blocks.push(...coverageLines(report.coverage, report.walks === undefined), '');
-  // The verdict says this itself.
+  // The verdict already includes this note.
   const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
   const notes = report.notes.filter((note) => !isUnclaimed(note));
   blocks.push(...notes.map((note) => `${painter.heading('Note:')} ${note}`));
@@ -40,7 +40,7 @@ export async function reportText(report: CheckReport, options: ReportTextOptions
   return `${blocks.join('\n')}\n`;
 }
 
-/** The trace without the message of a failure at its end, which the verdict has too. */
+/** Removes the failure message from the end of the trace, because the verdict repeats it. */
 function shownTrace({ trace, message }: CheckReport): CheckReport['trace'] {
   const end = trace?.end;
   if (trace === undefined || end?.kind !== 'failure' || !message.includes(end.message)) return trace;
@@ -51,7 +51,7 @@ function verdictText({ result, message, trace }: CheckReport, scope: string, pai
   const [told = '', ...others] = message.split('\n');
   const failed = /^(An assertion failed in .+?|The evaluation failed in .+?): (?:assertion failed: )?(?=\S)/;
   const inOne = told.replace(failed, '$1: ');
-  // Below a trace the cause begins a line where both do not fit in one.
+  // After a trace, the cause moves to its own line if it does not fit beside the verdict.
   const isFolded = trace !== undefined && inOne.length > columns;
   const [first = '', ...cause] = isFolded ? told.replace(failed, '$1:\n  ').split('\n') : [inOne];
   const paint = result === 'ok' ? painter.after : result === 'incomplete' ? painter.label : painter.bad;
@@ -106,7 +106,7 @@ function walksLines(
   ];
 }
 
-/** Every label of every process, with how often it was taken; those never taken are what the reader looks for. */
+/** Lists how often each label of each process was taken, and points out those never taken. */
 function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean): readonly string[] {
   const rows = coverage.map(({ process, self, label, place, taken, newStates }) => ({
     name: isAction({ process, self, label })

@@ -8,7 +8,7 @@ import { findModules, missing, pathOf, shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 import { moduleFolders } from './class-path.ts';
 
-/** What the command line says of a spec and its configuration. */
+/** The arguments that select a spec and its configuration. */
 export interface SpecArguments {
   readonly spec: string;
   readonly config: string | undefined;
@@ -18,7 +18,7 @@ export interface SpecArguments {
   readonly deadlock: boolean;
   readonly bigIntegers?: boolean;
   readonly modulePath: readonly string[];
-  /** `tlc`: its class path may have more modules. */
+  /** With `tlc`, modules are also looked up on TLC's class path. */
   readonly engine?: string;
 }
 
@@ -43,8 +43,8 @@ export async function readSpec(args: SpecArguments, terminal: Terminal): Promise
 }
 
 /**
- * The configuration the user named, or that of the spec: <name>.cfg beside it, what stands as CONFIG <name> behind the module, models/<name>.cfg,
- * models/MC.cfg.
+ * Finds the configuration. Unless the user named one, tries <name>.cfg beside the spec, a CONFIG <name> block after the
+ * module, models/<name>.cfg and models/MC.cfg.
  */
 async function configOf(
   spec: Source,
@@ -71,7 +71,7 @@ function configCandidates(specPath: string): readonly string[] {
   return [join(folder, name), join(folder, 'models', name), join(folder, 'models', 'MC.cfg')];
 }
 
-/** Where a new configuration of a spec belongs. Throws InputProblem if there is one already. */
+/** Returns the path for a new configuration. Throws InputProblem if the file exists. */
 export function newConfigPath(specPath: string, given: string | undefined, terminal: Terminal): string {
   const path = given === undefined ? (configCandidates(specPath)[0] as string) : pathOf(given, terminal);
   if (existsSync(path))

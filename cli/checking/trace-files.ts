@@ -6,14 +6,14 @@ import { readText, writeAtomically } from '../files.ts';
 import { shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** The files that a trace is to be written to. */
+/** Output files for a trace. */
 export interface TraceFiles {
   readonly itf: string | undefined;
   readonly traceTla: string | undefined;
   readonly html: string | undefined;
 }
 
-/** Refuses, before anything is explored, files that must not be written. Throws InputProblem and UsageError. */
+/** Rejects output files that must not be written, before the search starts. Throws InputProblem and UsageError. */
 export async function refuseTraceFiles({ traceTla, html }: TraceFiles, terminal: Terminal): Promise<void> {
   if (html !== undefined) (await import('./page-file.ts')).refusePageFile(html, terminal);
   if (traceTla === undefined) return;

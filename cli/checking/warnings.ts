@@ -2,12 +2,12 @@ import type { Diagnostic, DiagnosticCode } from '../../compiler/index.ts';
 import { printDiagnostics } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Code that is left over: it changes nothing that a check finds. */
+/** Warnings about unused or unreachable code, which cannot affect the result of a check. */
 const leftovers: ReadonlySet<DiagnosticCode> = new Set(['MP901', 'MP902', 'MP903']);
 
 /**
- * Tells the warnings of a spec that is only checked. `wanted`: all in full, or none; undefined: a line for each that says that the spec means something
- * else than it seems to, and one line for all leftovers.
+ * Prints all warnings in full if `wanted` is true, and none if it is false. By default, prints one line per warning
+ * about misleading code and a single line for all unused code.
  */
 export async function printWarnings(
   warnings: readonly Diagnostic[],
@@ -18,7 +18,7 @@ export async function printWarnings(
     await printDiagnostics(warnings, terminal);
     return;
   }
-  // An algorithm that is not recognised is the cause of errors, which mean nothing without it.
+  // An unrecognised algorithm causes errors that make no sense without this warning.
   const serious = warnings.filter(({ code }) => (wanted === false ? code === 'MP103' : !leftovers.has(code)));
   if (serious.length > 0) {
     const { renderBriefly } = await import('../../compiler/diagnostics/index.ts');

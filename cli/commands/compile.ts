@@ -18,7 +18,7 @@ interface CompileArguments extends SpecArgument, ModulePathArgument, WarningsArg
   readonly 'multiple-writes': boolean;
 }
 
-/** `mpcal-ts compile SPEC`: a Modular PlusCal spec to TypeScript archetypes. */
+/** `mpcal-ts compile SPEC` compiles Modular PlusCal archetypes to TypeScript. */
 export const compileCommand: Command<CompileArguments> = {
   usage: 'compile <spec>',
   summary: 'Compile a Modular PlusCal spec to TypeScript',
@@ -55,7 +55,7 @@ export const compileCommand: Command<CompileArguments> = {
 };
 
 async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): Promise<ExitCode> {
-  // The compiler takes a while to load: help does not need it, and compiling needs no other forms of a spec.
+  // The compiler is slow to load, so import it on demand, and only the parts that compiling needs.
   const [{ compile }, { Source }] = await Promise.all([
     import('../../compiler/compile.ts'),
     import('../../compiler/source/index.ts'),
@@ -82,7 +82,7 @@ async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Termina
   return exitCode.inputProblem;
 }
 
-/** The file to write, which has the name of the spec if none is given, or only a folder is. */
+/** Returns the output path. The file is named after the spec unless the user named a file. */
 function outputOf(given: string | undefined, specPath: string, terminal: Terminal): string {
   const name = `${basename(specPath).replace(/\.tla$/, '')}.ts`;
   if (given === undefined) return pathOf(name, terminal);
@@ -91,7 +91,7 @@ function outputOf(given: string | undefined, specPath: string, terminal: Termina
   return given.endsWith('/') || given.endsWith(sep) || isFolder(path) ? join(path, name) : path;
 }
 
-/** Leaves a file alone that has this text already, so that nothing that depends on it is built again. Answers whether it was written. */
+/** Skips an unchanged file, to avoid triggering rebuilds. Returns true if it wrote the file. */
 function replaceIfDifferent(path: string, text: string): boolean {
   if (readTextIfThere(path) === text) return false;
   writeAtomically(path, text);
@@ -103,7 +103,7 @@ function urlPath(path: string): string {
   return path.split(sep).join('/').replace(/[%?#]/gu, encodeURIComponent);
 }
 
-/** Only what an earlier compilation has written is replaced without being told to, and the spec never. */
+/** Without `force`, only generated files may be overwritten. The spec is never overwritten. */
 async function refuseToOverwrite(output: string, specPath: string, force: boolean): Promise<void> {
   const { generatedMarker } = await import('../../compiler/emit/module.ts');
   const old = readTextIfThere(output);

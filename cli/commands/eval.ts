@@ -14,7 +14,7 @@ interface EvalArguments extends SessionArguments {
   readonly json: boolean;
 }
 
-/** `mpcal-ts eval EXPRESSION`: the value of a constant expression. */
+/** `mpcal-ts eval EXPRESSION` evaluates a constant expression. */
 export const evalCommand: Command<EvalArguments> = {
   usage: 'eval <expression>',
   summary: 'Evaluate a constant TLA+ expression',

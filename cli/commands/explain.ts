@@ -11,7 +11,7 @@ interface ExplainArguments {
   readonly json: boolean;
 }
 
-/** `mpcal-ts explain CODE`: what a diagnostic means, with a wrong and a right example; without a code, the list of all. */
+/** `mpcal-ts explain CODE` explains a diagnostic with a wrong and a right example. Without a code, it lists all codes. */
 export const explainCommand: Command<ExplainArguments> = {
   usage: 'explain [code]',
   summary: 'Explain an error or a warning by its code',
@@ -58,7 +58,6 @@ function json(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
-/** How wide a paragraph is. */
 const columns = 80;
 
 function explained(code: DiagnosticCode, title: string, { meaning, examples }: Explanation): string {

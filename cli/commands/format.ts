@@ -13,7 +13,7 @@ interface FormatArguments extends SpecArgument {
   readonly stdout: boolean;
 }
 
-/** `mpcal-ts format SPEC`: lays out the algorithm of a spec in one style. */
+/** `mpcal-ts format SPEC` formats the spec's algorithm. */
 export const formatCommand: Command<FormatArguments> = {
   usage: 'format <spec>',
   summary: 'Format the algorithm of a spec',

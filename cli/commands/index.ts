@@ -70,7 +70,7 @@ function add<Arguments>(
   );
 }
 
-/** An option of which only one value counts is given twice: neither is dropped silently. */
+/** Rejects a repeated single-valued option instead of silently dropping a value. */
 function refuseRepetitions(args: Readonly<Record<string, unknown>>, single: readonly string[]): void {
   const repeated = single.find((name) => Array.isArray(args[name]));
   if (repeated !== undefined) throw new UsageError(`--${repeated} is given more than once.`);

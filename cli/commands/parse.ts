@@ -11,7 +11,7 @@ interface ParseArguments extends SpecArgument {
   readonly json: boolean;
 }
 
-/** `mpcal-ts parse SPEC`: whether a spec can be read; with `--json`, its syntax tree. */
+/** `mpcal-ts parse SPEC` checks the syntax. With `--json`, it prints the syntax tree. */
 export const parseCommand: Command<ParseArguments> = {
   usage: 'parse <spec>',
   summary: 'Check the syntax of a spec, or print its tree',

@@ -11,7 +11,7 @@ interface PlusCalArguments extends SpecArgument, ModulePathArgument, WarningsArg
   readonly stdout: boolean;
 }
 
-/** `mpcal-ts pluscal SPEC`: the PlusCal form of a Modular PlusCal spec, for pcal.trans and TLC. */
+/** `mpcal-ts pluscal SPEC` translates Modular PlusCal to PlusCal, for pcal.trans and TLC. */
 export const pluscalCommand: Command<PlusCalArguments> = {
   usage: 'pluscal <spec>',
   summary: 'Translate Modular PlusCal to plain PlusCal',

@@ -5,7 +5,10 @@ import { readText } from '../files.ts';
 import { pathOf, shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** The values and replacements of a configuration file; nothing without one. Throws InputProblem if it cannot be read. */
+/**
+ * Reads the values and replacements from an optional configuration file. Throws InputProblem if the file cannot be
+ * read.
+ */
 export async function readConstants(
   config: string | undefined,
   spec: string | undefined,

@@ -1,7 +1,7 @@
 import type { Terminal } from '../terminal.ts';
 import type { Outcome } from './session.ts';
 
-/** Prints a value in TLC's notation, or what is wrong with a frame of the text it is about. */
+/** Prints a value in TLC's notation, or an error with a code frame. */
 export async function renderOutcome(outcome: Outcome, terminal: Terminal): Promise<void> {
   const { color } = terminal;
   if (outcome.kind === 'value') {
@@ -24,8 +24,8 @@ export async function renderOutcome(outcome: Outcome, terminal: Terminal): Promi
 }
 
 /**
- * The shape of `eval --json`: exactly one of `value` (in TLC's notation), `failure` (the evaluation has no value) and a non-empty
- * `diagnostics` (the text cannot be evaluated).
+ * The output of `eval --json`. It has exactly one of `value` (in TLC's notation), `failure` (an evaluation error) and
+ * non-empty `diagnostics` (compile errors).
  */
 export interface JsonOutcome {
   readonly value: string | null;

@@ -36,7 +36,7 @@ export function sessionOptions<T>(yargs: Argv<T>): Argv<T & SessionArguments> {
     });
 }
 
-/** A session as the options ask for; undefined, with the problems told, if the spec is in no state to be used. */
+/** Opens a session. `problems` is set if the spec or its configuration is invalid. */
 export async function openSession(
   args: ArgumentsCamelCase<SessionArguments>,
   terminal: Terminal,

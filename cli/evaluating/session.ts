@@ -17,7 +17,7 @@ import type { Terminal } from '../terminal.ts';
 type Compiler = typeof compilerModule;
 type Runtime = typeof runtimeModule;
 
-/** What expressions may use. */
+/** The scope in which expressions are evaluated. */
 export interface SessionOptions {
   /** The spec file, as the user named it. */
   readonly spec: string | undefined;
@@ -32,16 +32,16 @@ export type Outcome =
   | { readonly kind: 'problems'; readonly diagnostics: readonly Diagnostic[] }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
-/** An expression that has no value. */
+/** An evaluation error. */
 export interface Failure {
-  /** Stable, as the runtime's errors have it. */
+  /** The runtime's stable error code. */
   readonly code: string;
   readonly message: string;
-  /** The expression that has no value, if it is known. */
+  /** The failing expression, if known. */
   readonly span: Span | undefined;
 }
 
-/** What came of a definition. */
+/** The result of adding a definition. */
 export type Defined =
   | { readonly kind: 'defined'; readonly names: readonly string[] }
   | { readonly kind: 'problems'; readonly diagnostics: readonly Diagnostic[] };
@@ -52,19 +52,19 @@ interface Definitions {
   readonly names: readonly string[];
 }
 
-/** Evaluates expressions in the scope of a spec, and of what has been defined in the meantime. */
+/** Evaluates expressions in the scope of a spec and of the definitions added so far. */
 export class ExpressionSession {
   private readonly compiler: Compiler;
   private readonly runtime: Runtime;
   private readonly options: SessionOptions;
   private readonly terminal: Terminal;
   private readonly spec: Source | undefined;
-  /** Every text an evaluation may point into, by the name the runtime knows it under. */
+  /** All sources that an error can point to, keyed by the file name in the runtime's sites. */
   private readonly sources = new Map<string, Source>();
   private definitions: readonly Definitions[] = [];
   private readonly findModule: (name: string) => Source | undefined;
 
-  /** Loads the compiler, and the spec; throws InputProblem if it cannot be read. */
+  /** Loads the compiler and the spec. Throws InputProblem if the spec cannot be read. */
   static async open(options: SessionOptions, terminal: Terminal): Promise<ExpressionSession> {
     const [compiler, runtime] = await Promise.all([
       import('../../compiler/index.ts'),
@@ -87,14 +87,14 @@ export class ExpressionSession {
     this.spec = specPath === undefined ? undefined : make(shownPath(specPath, terminal), readText(specPath));
   }
 
-  /** The errors of the spec: with any, nothing can be evaluated. */
+  /** Returns the spec's errors. Any error prevents evaluation. */
   problemsOfSpec(): readonly Diagnostic[] {
     if (this.spec === undefined) return [];
     const { diagnostics } = this.compiler.check(this.spec, { findModule: this.findModule });
     return diagnostics.filter(({ severity }) => severity === 'error');
   }
 
-  /** A text to be evaluated; `name` is what messages call it. */
+  /** Registers a text for evaluation. Messages refer to it by `name`. */
   source(name: string, text: string): Source {
     return this.remember(new this.compiler.Source(name, text));
   }
@@ -112,8 +112,8 @@ export class ExpressionSession {
   }
 
   /**
-   * Adds definitions; answers their names. Where they replace earlier ones of the same names they stand behind all others if those can do
-   * without them, so that they may use all there is; otherwise they take the place of what they replace.
+   * Adds definitions and returns their names. A redefinition moves to the end, so that it can use all other
+   * definitions. If others depend on it, it keeps the position of the definition it replaces.
    */
   define(source: Source): Defined {
     const names = this.compiler
@@ -131,7 +131,7 @@ export class ExpressionSession {
     const found = candidates.map((definitions) => ({ definitions, problems: this.problemsOf(definitions) }));
     const sound = found.find(({ problems }) => problems.length === 0);
     if (sound === undefined) {
-      // What is wrong with the text itself comes before what is wrong with its place.
+      // Prefer errors in the text itself to errors caused by its position.
       const own = found.map(({ problems }) => problems.filter(({ span }) => span.source === source));
       const diagnostics = own.find((problems) => problems.length > 0) ?? found[1]?.problems ?? [];
       return { kind: 'problems', diagnostics };
@@ -197,12 +197,12 @@ export class ExpressionSession {
     const iface = { constants: [] as Value[], constantOperators: [], memo: [] };
     for (const { symbol, place } of compiled.constants)
       iface.constants[place] = compiled.values.get(symbol) as Value;
-    // The runtime and the compiled text fit each other: both are of this package.
+    // The cast is safe, because the runtime and the compiler come from the same package.
     const evaluation = new Function('runtime', compiled.source) as (
       runtime: Runtime,
     ) => (iface: object) => Value;
     const value = evaluation(this.runtime)(iface);
-    // What is lazy is evaluated here, where failures are expected.
+    // Force lazy values here, where failures are caught.
     this.runtime.toTlaString(value);
     return value;
   }
@@ -216,7 +216,10 @@ export class ExpressionSession {
     };
   }
 
-  /** Where a site of the runtime is. Its text has one space for each gap and may be cut, so the end is right only within a line. */
+  /**
+   * Converts a runtime site to a span. A site's text has collapsed whitespace and may be truncated, so the end is only
+   * accurate within one line.
+   */
   private spanOf({ file, line, column, text }: Site): Span | undefined {
     const source = this.sources.get(file);
     const lineStart = source?.starts()[line - 1];

@@ -14,9 +14,9 @@ import { fileNameOf } from './site-table.ts';
 import { SourceMapBuilder } from './source-map.ts';
 
 export interface EmitOptions {
-  /** The name of the file the TypeScript will be written to, without folder: `raftkvs.ts`. The source map is beside it. */
+  /** The base name of the output file, such as `raftkvs.ts`. The source map goes beside it. */
   readonly fileName: string;
-  /** The path from the source map to a source, by the source's name; without it maps name sources by their file names. */
+  /** Returns a source's path relative to the source map. By default the map uses bare file names. */
   readonly pathFromMap?: ((sourceName: string) => string) | undefined;
 }
 
@@ -27,8 +27,9 @@ export interface EmittedModule {
 }
 
 /**
- * The TypeScript module of a spec: one function per critical section and per constant-level operator, one archetype value per archetype. It
- * imports `mpcal-ts/runtime` only. Undefined, with diagnostics, if an archetype or procedure uses what cannot run.
+ * Emits a spec's TypeScript module. It has a function for each critical section and constant-level operator, and a
+ * descriptor and a factory for each archetype. It imports only `mpcal-ts/runtime`. Returns diagnostics instead if an
+ * archetype or procedure uses a construct that cannot run.
  */
 export function emitTypeScript(
   whole: LoweredSpec,
@@ -60,7 +61,7 @@ function compiledPart(spec: LoweredSpec, unavailable: Unavailable): LoweredSpec 
 function unsupportedConstructs(spec: LoweredSpec, unavailable: Unavailable): readonly Diagnostic[] {
   const { algorithm } = spec;
   if (algorithm === undefined) return [];
-  // Beside archetypes, processes are what the model has for the world around them.
+  // In a spec with archetypes, plain processes only model the environment.
   const alone = algorithm.archetypes.length === 0 ? algorithm.processes : [];
   const processes = alone.map((process) =>
     errorAt('MP801', process.nameSpan, `${process.name} is a PlusCal process: only archetypes are compiled`, {
@@ -79,7 +80,7 @@ function problemsIn(
   return [...unsupportedInBody(body, unavailable), ...globalsIn(body, algorithm)];
 }
 
-/** Procedures of PlusCal may use what is declared for all processes; what archetypes call has nothing but its own. */
+/** PlusCal procedures may use global variables, but those that archetypes call may not. */
 function globalsIn(body: LoweredArchetype, { globals }: LoweredAlgorithm): readonly Diagnostic[] {
   const symbols = new Map<object, string>(globals.map(({ symbol }) => [symbol, symbol.name]));
   const used = new Set<string>();

@@ -35,7 +35,7 @@ export function moduleDocument(spec: LoweredSpec, main: Source): Doc {
 interface BodyNames {
   readonly body: LoweredArchetype;
   readonly frameClass: string;
-  /** undefined without variables to initialise. */
+  /** Undefined if there are no variables to initialise. */
   readonly preAmble: string | undefined;
   readonly sectionNames: readonly string[];
 }
@@ -47,7 +47,7 @@ class ModuleEmitter {
   private readonly emitter: ExpressionEmitter;
   private readonly operatorEmitter: OperatorEmitter;
   private readonly unavailable: Unavailable;
-  /** The constants that archetypes and procedures read, themselves or through operators. */
+  /** The constants that archetypes and procedures read, directly or through operators. */
   private readonly needed: ReadonlySet<object>;
   private readonly archetypeNames = new Map<LoweredArchetype, string>();
   private readonly bodies: readonly BodyNames[];
@@ -91,7 +91,7 @@ class ModuleEmitter {
     return this.spec.operators.filter(({ symbol }) => !this.unavailable.has(symbol));
   }
 
-  /** Names that programs use come first, so that others give way; first of all those that every module exports. */
+  /** Declares public names first, so that they win any clash. The exports common to all modules have top priority. */
   private declareNames(): readonly BodyNames[] {
     const { module } = this;
     for (const name of ['mpcalModule', 'jumpTable', 'procTable']) module.declare(name);
@@ -130,7 +130,7 @@ class ModuleEmitter {
       ...archetypes,
       ...factories,
     ];
-    // What a `with` binds and nothing reads is left out, and may have been the only one to use some names.
+    // Unused `with` bindings are dropped, which can leave other names unused too.
     const used = wordsIn(code);
     const hoisted = this.hoisted(used);
     const constants = this.constantAccessors(used);
@@ -200,7 +200,10 @@ class ModuleEmitter {
     ];
   }
 
-  /** `used` gets what the hoisted values use themselves: earlier ones, since each stands behind what it needs. */
+  /**
+   * Declares the hoisted values in `used` and adds their dependencies to it. Dependencies come first, so one reverse
+   * pass is enough.
+   */
   private hoisted(used: Set<string>): readonly Doc[] {
     const wanted = [...this.module.hoisted.values()].reverse().filter(({ name, initializer }) => {
       if (!used.has(name)) return false;
@@ -214,7 +217,7 @@ class ModuleEmitter {
     return [join(declarations, hardLine)];
   }
 
-  /** The places of those sections in the jump table that something jumps to. */
+  /** Declares the jump table index of each section that is a jump target. */
   private labels(): readonly Doc[] {
     const { usedLabels } = this.module;
     const constants = this.bodies
@@ -261,7 +264,7 @@ class ModuleEmitter {
       );
   }
 
-  /** Emitting one lazy variant may ask for another. */
+  /** Emitting one lazy variant may request another. */
   private lazyOperators(): readonly Doc[] {
     const emitted: Doc[] = [];
     for (const symbol of this.module.lazyOperators) emitted.push(this.operatorEmitter.emitLazy(symbol));
@@ -470,7 +473,7 @@ class ModuleEmitter {
     ];
   }
 
-  /** Fields that are not called as in the spec. */
+  /** Lists the fields whose names differ from the spec's. */
   private fieldNames(body: LoweredArchetype): Doc | undefined {
     const names = [...body.params, ...body.variables.map(({ symbol }) => symbol)].map(({ name }) => name);
     const different = names.filter((name) => fieldNameFor(name) !== name);

@@ -3,7 +3,7 @@ import type * as TsMorph from 'ts-morph';
 import type { Span } from '../source/index.ts';
 import type { LayoutSink } from './layout.ts';
 
-/** Only emitting needs ts-morph, which takes long to load. */
+/** Loads ts-morph on demand, because it is slow to load and only emitting needs it. */
 function tsMorph(): typeof TsMorph {
   return createRequire(import.meta.url)('ts-morph') as typeof TsMorph;
 }
@@ -14,7 +14,7 @@ export interface WrittenMark {
   readonly span: Span;
 }
 
-/** Writes laid-out text by ts-morph's writer and notes where marked text ends up (lines from 1, columns from 0). */
+/** Writes text with ts-morph's writer and records the position of each mark (lines from 1, columns from 0). */
 export class MarkingWriter implements LayoutSink {
   readonly marks: WrittenMark[] = [];
   private readonly writer: TsMorph.CodeBlockWriter;
@@ -36,7 +36,7 @@ export class MarkingWriter implements LayoutSink {
   write(text: string): void {
     if (text === '') return;
     if (this.column === 0) this.column = this.level * 2;
-    // The innermost of the marks that begin here says most.
+    // The innermost mark that starts here is the most precise.
     const span = this.pending.at(-1);
     if (span !== undefined) this.marks.push({ line: this.line, column: this.column, span });
     this.pending = [];
@@ -69,7 +69,7 @@ export class MarkingWriter implements LayoutSink {
   }
 }
 
-/** The first syntax error of a TypeScript text, if any: that would be a bug of the emitter. */
+/** Returns the first syntax error in generated TypeScript, if any. An error means a bug in the emitter. */
 export function syntaxErrorIn(fileName: string, text: string): string | undefined {
   const { ts } = tsMorph();
   const file = ts.createSourceFile(fileName, text, ts.ScriptTarget.ES2023) as TsMorph.ts.SourceFile & {

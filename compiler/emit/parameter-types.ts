@@ -2,7 +2,7 @@ import type { OperatorParameterSymbol } from '../resolve/index.ts';
 import type { Doc } from './layout.ts';
 import type { ModuleContext } from './module-context.ts';
 
-/** The TypeScript type of an operator's parameter: a value, a value on demand, or a function. */
+/** The TypeScript type of an operator's parameter: a value, a thunk or a function. */
 export function parameterType(
   parameter: OperatorParameterSymbol,
   isLazy: boolean,

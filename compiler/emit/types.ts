@@ -3,7 +3,7 @@ import type { DefinitionSymbol } from '../lower/index.ts';
 import type { Definitions } from './definitions.ts';
 import { standardOperator } from './standard-operators.ts';
 
-/** What is known of an expression's value from its form: `boolean` is a JavaScript boolean without further checks. */
+/** An expression's syntactically known type. A `boolean` needs no check at run time. */
 export type StaticType = 'boolean' | 'value';
 
 const booleanPrimitives: ReadonlySet<string> = new Set([
@@ -21,7 +21,7 @@ const booleanPrimitives: ReadonlySet<string> = new Set([
   '\\subseteq',
 ]);
 
-/** Infers static types; definitions are looked through, recursive ones are plain values. */
+/** Infers static types, looking into definitions. Recursive definitions are plain values. */
 export class StaticTypes {
   private readonly definitions: Definitions;
   private readonly known = new Map<DefinitionSymbol, StaticType>();

@@ -1,7 +1,7 @@
 export type RaftkvsErrorCode =
-  /** No answer within the time limit. Whether a put took effect is not known. */
+  /** The request timed out. A write may or may not have taken effect. */
   | 'RAFTKVS_NO_ANSWER'
-  /** Too many requests wait already. */
+  /** The request queue is full. */
   | 'RAFTKVS_BUSY'
   /** The connection was closed. */
   | 'RAFTKVS_CLOSED'
@@ -9,10 +9,10 @@ export type RaftkvsErrorCode =
   | 'RAFTKVS_BAD_REQUEST'
   /** The program cannot start: an address, a directory or the data in it is not usable. */
   | 'RAFTKVS_CANNOT_START'
-  /** Something failed that must not: a bug, or storage that was lost. */
+  /** A bug or a storage failure. */
   | 'RAFTKVS_FAILED';
 
-/** What goes wrong in raftkvs. The code is stable, the text is for people. */
+/** An error from raftkvs. The code is stable, but the message may change. */
 export class RaftkvsError extends Error {
   readonly code: RaftkvsErrorCode;
 

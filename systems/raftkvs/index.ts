@@ -1,6 +1,6 @@
 /**
- * `mpcal-ts/raftkvs`: a key-value store on Raft, as a library. `connect` gives a client of a running cluster, `startServer` runs a server
- * in this process. What the first version of the specification defines is here too, for programs that bind archetypes in their own way.
+ * `mpcal-ts/raftkvs`: a key-value store on Raft, as a library. `connect` returns a client of a running cluster, and
+ * `startServer` runs a server in this process. systems/README.md describes the folders.
  */
 export { connect } from './client/connect.ts';
 export type { ConnectOptions, RaftkvsClient } from './client/connect.ts';
@@ -19,7 +19,7 @@ export type { RaftkvsErrorCode } from './errors.ts';
 export { startServer } from './server/bootstrap.ts';
 export type { RunningServer, ServerOptions } from './server/bootstrap.ts';
 export type { ServerStatus } from './server/status.ts';
-// The first version of the archetypes, for programs that bind them themselves. Servers of both versions work in one cluster.
+// The first-version archetypes, for programs that do their own binding. A cluster can mix servers of both versions.
 export * from '../../generated/raftkvs1/raftkvs1.ts';
 export {
   CustomInChan,

@@ -14,25 +14,25 @@ import type { ServerStatus } from './server/status.ts';
 
 export interface LocalClusterOptions {
   readonly numServers: number;
-  /** Clients 1 to this share one address, for one process. */
+  /** All clients share one address, so one process can run them. */
   readonly numClients: number;
-  /** Keys of the configuration file beside those that make the cluster what it is. */
+  /** Extra keys for the configuration file. */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** Arguments for Node before the program, such as those of its profiler. */
+  /** Options for Node itself, such as profiler flags. */
   readonly nodeArguments?: readonly string[];
-  /** Arguments that make Node run the server; the one beside this module unless given. */
+  /** The Node arguments that run the server. Defaults to the server beside this module. */
   readonly serverProgram?: readonly string[];
 }
 
 interface ServerProcess {
   readonly child: ChildProcess;
-  /** Somebody asked for its end. */
+  /** True once an exit is expected. */
   isStopping: boolean;
   /** The last lines it wrote. */
   readonly tail: string[];
 }
 
-/** For servers that share a machine with each other, their client, and whatever else runs there. */
+/** Generous timeouts for servers that share a busy machine. */
 const sharedMachineSettings = {
   fd: { pullInterval: '400ms' },
   leaderElection: { timeout: '400ms', timeoutOffset: '400ms' },
@@ -46,12 +46,12 @@ const pollMilliseconds = 20;
 export class LocalCluster {
   readonly configPath: string;
   readonly config: RaftkvsConfig;
-  /** Where configuration, data and whatever belongs to the run are; removed by `stop`. */
+  /** Holds the configuration and the data. `stop` removes it. */
   readonly directory: string;
   private readonly statusAddresses: readonly string[];
   private readonly serverCommand: readonly string[];
   private readonly processes = new Map<number, ServerProcess>();
-  /** The first end of a server that nobody asked for. */
+  /** Describes the first unexpected exit of a server. */
   private accident: string | undefined = undefined;
   private readonly killAtExit = (): void => this.killAll();
 
@@ -85,7 +85,7 @@ export class LocalCluster {
     process.once('exit', this.killAtExit);
   }
 
-  /** Starts all servers; does not wait until they lead or follow. */
+  /** Starts all servers without waiting for an election. */
   static async start(options: LocalClusterOptions): Promise<LocalCluster> {
     const directory = mkdtempSync(join(tmpdir(), 'raftkvs-'));
     mkdirSync(join(directory, 'data'));
@@ -94,7 +94,7 @@ export class LocalCluster {
     return cluster;
   }
 
-  /** Ids of the servers that run. */
+  /** The ids of the running servers. */
   get running(): readonly number[] {
     return [...this.processes.keys()].sort((a, b) => a - b);
   }
@@ -105,7 +105,7 @@ export class LocalCluster {
     return pid;
   }
 
-  /** Starts a server that does not run. */
+  /** The server must not be running. */
   startServer(id: number): void {
     const flags = ['-srvId', String(id), '-c', this.configPath, '--status', this.statusAddress(id), '--json'];
     const child = spawn(process.execPath, [...this.serverCommand, ...flags], {
@@ -120,7 +120,7 @@ export class LocalCluster {
     this.processes.set(id, server);
   }
 
-  /** Ends a server and waits until it is gone. Answers its exit code; null if a signal ended it. */
+  /** Stops a server and waits for it to exit. Returns its exit code, or null if a signal killed it. */
   async stopServer(id: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
     const server = this.processOf(id);
     const { child } = server;
@@ -131,7 +131,7 @@ export class LocalCluster {
     return child.exitCode;
   }
 
-  /** What a server says of itself; undefined when it cannot be asked. */
+  /** Fetches a server's status. Returns undefined if the server is unreachable. */
   async status(id: number): Promise<ServerStatus | undefined> {
     try {
       const response = await fetch(`http://${this.statusAddress(id)}/status`);
@@ -146,7 +146,7 @@ export class LocalCluster {
     return all.filter((status) => status !== undefined);
   }
 
-  /** Waits until a majority follows one leader in one term; answers the leader's status. */
+  /** Waits until a majority follows one leader in one term, and returns the leader's status. */
   leader(limitMilliseconds = 30_000): Promise<ServerStatus> {
     return this.waitFor('the election of a leader', limitMilliseconds, async () => {
       const statuses = await this.statuses();
@@ -158,7 +158,7 @@ export class LocalCluster {
     });
   }
 
-  /** Polls until `find` answers something; rejects after the time limit, or when a server has ended that nobody ended. */
+  /** Polls until `find` returns a value. Rejects after the time limit or when a server exits unexpectedly. */
   async waitFor<T>(what: string, limitMilliseconds: number, find: () => Promise<T | undefined>): Promise<T> {
     const end = performance.now() + limitMilliseconds;
     for (;;) {
@@ -176,7 +176,7 @@ export class LocalCluster {
     }
   }
 
-  /** Ends all servers and removes everything. */
+  /** Stops all servers and removes the directory. */
   async stop(): Promise<void> {
     await Promise.all(this.running.map((id) => this.stopServer(id)));
     process.off('exit', this.killAtExit);
@@ -199,7 +199,7 @@ export class LocalCluster {
   }
 }
 
-/** The arguments that make Node run one of our programs: compiled, or from the sources with tsx as this process is. */
+/** Returns the Node arguments that run a program. Uses the sources and tsx if this module runs from its source. */
 export function programCommand(program: 'server' | 'client' | 'demo'): readonly string[] {
   if (!import.meta.url.endsWith('.ts')) return [fileURLToPath(import.meta.resolve(`#raftkvs/${program}`))];
   const script = fileURLToPath(new URL(`./${program}.ts`, import.meta.url));
@@ -216,7 +216,7 @@ function keepTail(stream: NodeJS.ReadableStream, tail: string[]): void {
   });
 }
 
-/** Ports of this machine that were free a moment ago, all different. */
+/** Returns distinct local ports that were free a moment ago. */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const refuse = (connection: { destroy(): void }): void => connection.destroy();
   const listeners = await Promise.all(

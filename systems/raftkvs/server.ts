@@ -57,7 +57,7 @@ async function main(values: FlagValues): Promise<number> {
   return await serve(server, statusAddress);
 }
 
-/** Runs until a signal comes or the server fails. */
+/** Runs until a signal arrives or the server fails. */
 async function serve(server: RunningServer, statusAddress: string | undefined): Promise<number> {
   const stopped = stopSignal();
   try {

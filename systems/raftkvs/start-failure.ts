@@ -1,7 +1,7 @@
 import { codeOf, messageOf } from '../shared/text.ts';
 import { RaftkvsError } from './errors.ts';
 
-/** Cause and remedy by the code of an error, completing a sentence that begins with what could not be used. */
+/** The cause and remedy for each error code. Each completes a sentence that starts with the address or path. */
 const explanations: Readonly<Record<string, string>> = {
   EADDRINUSE: 'is in use by another process: stop that process, or configure another address',
   ADDRESS_IN_USE: 'is in use by another process: stop that process, or configure another address',
@@ -15,11 +15,11 @@ const explanations: Readonly<Record<string, string>> = {
   ENOSPC: 'is on a full disk: make room, or configure another path',
 };
 
-/** Why a program cannot start, in a sentence with cause and remedy. `subject` is what could not be used. */
+/** Wraps a start-up error with its cause and remedy. `subject` names the unusable address or path. */
 export function startFailure(error: unknown, subject: string): RaftkvsError {
   if (error instanceof RaftkvsError) return error;
   const code = codeOf(error) ?? '';
-  // What storage says of itself is a sentence with cause and remedy already.
+  // Storage errors already state the cause and remedy.
   if (code.startsWith('STORAGE_'))
     return new RaftkvsError('RAFTKVS_CANNOT_START', messageOf(error), { cause: error });
   const explanation = explanations[code];

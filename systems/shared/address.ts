@@ -9,7 +9,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** Reads `host:port` or `[ipv6]:port`; undefined when it is neither. */
+/** Parses `host:port` or `[ipv6]:port`. Returns undefined for anything else. */
 export function parseAddress(text: string): Address | undefined {
   const match = bracketed.exec(text) ?? plain.exec(text);
   const host = match?.[1];
@@ -20,7 +20,7 @@ export function parseAddress(text: string): Address | undefined {
   return { host, port };
 }
 
-/** One text per place to listen at, as far as that can be told without asking a name server. */
+/** Normalises an address for comparison, without a DNS lookup. */
 export function canonicalAddress({ host, port }: Address): string {
   const name = host.toLowerCase();
   return `${name === 'localhost' || name === '::1' ? '127.0.0.1' : name}:${port}`;

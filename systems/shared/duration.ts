@@ -20,7 +20,10 @@ const longestMilliseconds = 24 * 3_600_000;
 
 export const durationExpectation = 'a positive duration with its unit, such as 150ms, 2s or 1m30s, up to 24h';
 
-/** Milliseconds of a duration in Go's notation (`150ms`, `.5s`, `1m30s`); undefined when it is none, not positive, or beyond 24 hours. */
+/**
+ * Parses a duration in Go's notation (`150ms`, `.5s`, `1m30s`) into milliseconds. Returns undefined if it is malformed,
+ * not positive or over 24 hours.
+ */
 export function parseDuration(text: string): number | undefined {
   if (!duration.test(text)) return undefined;
   let milliseconds = 0;
@@ -29,7 +32,7 @@ export function parseDuration(text: string): number | undefined {
   return milliseconds > 0 && milliseconds <= longestMilliseconds ? milliseconds : undefined;
 }
 
-/** A duration for people: `850 ms`, `1.5 s`. */
+/** Formats a duration as `850 ms` or `1.5 s`. */
 export function showDuration(milliseconds: number): string {
   return milliseconds < 1000
     ? `${Math.round(milliseconds)} ms`

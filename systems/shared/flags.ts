@@ -2,7 +2,6 @@ import { parseArgs } from 'node:util';
 import { durationExpectation, parseDuration } from './duration.ts';
 import { messageOf, nearestWord } from './text.ts';
 
-/** One flag of a program. */
 export interface Flag {
   /** Name in kebab case, without dashes: `srv-id`. */
   readonly name: string;
@@ -11,7 +10,7 @@ export interface Flag {
   readonly kind: 'text' | 'switch';
 }
 
-/** Wrong usage of a program, in a sentence. */
+/** An invalid command line. `runProgram` prints the message with the help text. */
 export class FlagError extends Error {
   readonly code = 'INVALID_FLAGS';
 
@@ -21,15 +20,15 @@ export class FlagError extends Error {
   }
 }
 
-/** What the command line said, by the flags' names. */
+/** The parsed flags, by name. */
 export interface FlagValues {
   text(name: string): string | undefined;
   isSet(name: string): boolean;
 }
 
 /**
- * Reads a command line. Long flags may be written with one dash, as programs in Go have them (`-srvId 1`, `-srvId=1`), or with two.
- * Throws FlagError for unknown flags, missing values and arguments that belong to no flag.
+ * Parses a command line. Long flags take two dashes, or one as in Go (`-srvId 1`, `-srvId=1`). Throws FlagError for
+ * unknown flags, missing values and positional arguments.
  */
 export function parseFlags(argv: readonly string[], flags: readonly Flag[]): FlagValues {
   const names = new Map(
@@ -57,7 +56,7 @@ export function parseFlags(argv: readonly string[], flags: readonly Flag[]): Fla
   };
 }
 
-/** `-srvId`, `--srvId=1` and the like as `--srv-id`, `--srv-id=1`; everything that is no flag as it is. */
+/** Rewrites aliases to their canonical form: `-srvId=1` becomes `--srv-id=1`. Other arguments are unchanged. */
 function normalise(argument: string, names: ReadonlyMap<string, Flag>): string {
   const match = /^--?([A-Za-z][A-Za-z-]*)(=.*)?$/su.exec(argument);
   const name = match?.[1];
@@ -74,7 +73,7 @@ function dashed(name: string): string {
   return name.length === 1 ? `-${name}` : `--${name}`;
 }
 
-/** The id a flag gives; throws FlagError unless it is a whole number from 1. */
+/** Returns a required id. Throws FlagError unless it is a positive integer. */
 export function idFlag(values: FlagValues, name: string, spelling: string): number {
   const text = values.text(name);
   if (text === undefined) throw new FlagError(`missing ${spelling}`);
@@ -84,7 +83,7 @@ export function idFlag(values: FlagValues, name: string, spelling: string): numb
   return Number(text);
 }
 
-/** The text a flag gives; throws FlagError when it is missing. */
+/** Throws FlagError if the flag is missing or empty. */
 export function requiredFlag(values: FlagValues, name: string, spelling: string): string {
   const text = values.text(name);
   if (text === undefined || text === '') throw new FlagError(`missing ${spelling}`);

@@ -1,7 +1,7 @@
 import { LocalSharedVariable } from 'mpcal-ts/runtime';
 import type { CommitScope, Value } from 'mpcal-ts/runtime';
 
-/** A shared variable that tells when a section has changed it. */
+/** A shared variable that reports committed changes. */
 class ObservedVariable extends LocalSharedVariable {
   private readonly onChange: (value: Value, before: Value) => void;
 

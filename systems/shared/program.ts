@@ -2,10 +2,9 @@ import { FlagError, parseFlags } from './flags.ts';
 import type { Flag, FlagValues } from './flags.ts';
 import { messageOf } from './text.ts';
 
-/** How our programs end. */
 export const exitCodes = {
   ok: 0,
-  /** The configuration, an address, a directory or the data in it cannot be used; or a request got no answer. */
+  /** An unusable configuration, address or data directory, or an unanswered request. */
   problem: 1,
   usage: 2,
   /** A bug, or storage that failed under a running server. */

@@ -1,4 +1,4 @@
-/** Checks of the shape of TLA+ values, to be combined. */
+/** Combinators that validate the shape of TLA+ values. */
 import { isFunctionLike, isRecord, isSet, isTuple, recordShape } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 
@@ -55,7 +55,7 @@ export function sequenceOf(element: Check): Check {
   };
 }
 
-/** A check for each text that the field `name` may have. */
+/** Validates a tagged record. The string in field `name` selects the check. */
 export function byField(name: string, checks: Readonly<Record<string, Check>>): Check {
   const table = new Map(Object.entries(checks));
   return (value) => {

@@ -1,4 +1,4 @@
-/** Small helpers for messages to people. */
+/** Helpers for error messages. */
 
 /** Number of single-character insertions, deletions and substitutions between two words. */
 function editDistance(a: string, b: string): number {
@@ -14,7 +14,7 @@ function editDistance(a: string, b: string): number {
   return previous[b.length] ?? 0;
 }
 
-/** The candidate most like `word`, ignoring case; undefined when none is near enough to be a likely misspelling. */
+/** Returns the closest candidate, ignoring case, if `word` is a likely misspelling of it. */
 export function nearestWord(word: string, candidates: Iterable<string>): string | undefined {
   const limit = Math.max(1, Math.floor(word.length / 3));
   let best: string | undefined;
@@ -29,7 +29,7 @@ export function nearestWord(word: string, candidates: Iterable<string>): string 
   return best;
 }
 
-/** A value as a person would have typed it, shortened to keep a message on a line. */
+/** Formats a value for a message, truncated to fit on one line. */
 export function showValue(value: unknown): string {
   // JSON has no NaN and no infinity, which YAML has.
   const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value));
@@ -41,7 +41,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Node's code of a system error (`EADDRINUSE`), or the stable code of one of ours; undefined for anything else. */
+/** Returns an error's code, such as Node's `EADDRINUSE` or one of ours, if it has one. */
 export function codeOf(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null || !('code' in error)) return undefined;
   return typeof error.code === 'string' ? error.code : undefined;

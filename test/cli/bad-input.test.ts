@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { runIn, temporaryFolder } from './harness.ts';
 import type { Outcome } from './harness.ts';
 
-/** Compiles `Spec.tla` with these contents; other files stand beside it. */
+/** Compiles `Spec.tla` with these contents, next to any other given files. */
 async function compiled(
   spec: string | Uint8Array,
   others: Readonly<Record<string, string>> = {},
@@ -20,7 +20,7 @@ async function compiled(
 const moduleWith = (units: string, name = 'Spec'): string =>
   `---- MODULE ${name} ----\nEXTENDS Naturals\n${units}\n====\n`;
 
-describe('bad input is told clearly, with exit code 1, and the file is left alone', () => {
+describe('compile exits with 1, explains the problem and keeps the input unchanged for', () => {
   it('a binary file', async () => {
     const { code, lines } = await compiled(
       Uint8Array.from({ length: 4096 }, (_, index) => (index * 37) % 256),
@@ -31,7 +31,7 @@ describe('bad input is told clearly, with exit code 1, and the file is left alon
     ]);
   });
 
-  it('a text in Latin-1, with the place', async () => {
+  it('Latin-1 text, giving the position', async () => {
     const { code, lines } = await compiled(Buffer.from(moduleWith('x == "caf\u00e9"'), 'latin1'));
     expect(code).toBe(1);
     expect(lines).toEqual([expect.stringContaining('it is no text in UTF-8 (line 3 has the byte E9)')]);
@@ -83,14 +83,14 @@ describe('bad input is told clearly, with exit code 1, and the file is left alon
     ]);
   });
 
-  it('a module in a file of another name', async () => {
+  it('a module whose file has another name', async () => {
     const { lines } = await compiled(moduleWith('x == 1').replace('Naturals', 'One'), {
       'One.tla': moduleWith('y == 1', 'Other'),
     });
     expect(lines).toEqual([expect.stringContaining('MP204: The file of module One holds module Other.')]);
   });
 
-  it('errors in a module beside the spec are told at their place there', async () => {
+  it('an error in another module, giving its position there', async () => {
     const { lines } = await compiled(moduleWith('x == y').replace('Naturals', 'One'), {
       'One.tla': moduleWith('y == 1 +', 'One'),
     });

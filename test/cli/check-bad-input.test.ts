@@ -6,7 +6,7 @@ import { runProgram } from '../../cli/program.ts';
 import { folderWith, jsonOf } from './check-spec.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 
-/** A counter up to Max, with a statement of one's own in its step, definitions behind it, and a configuration. */
+/** A counter up to Max, with a custom statement, definitions and configuration. */
 function files({
   step = 'x := x + 1;',
   definitions = '',
@@ -52,7 +52,7 @@ async function reportOf(
   return (await jsonOf(folderWith(files(parts)), 'check', 'Bad.tla', ...args)).report;
 }
 
-describe('what makes no sense in a configuration is told at its place: exit code 1', () => {
+describe('check reports configuration errors with their position and exits with 1', () => {
   it.each([
     [
       'a misspelt invariant',
@@ -113,7 +113,7 @@ describe('what makes no sense in a configuration is told at its place: exit code
     expect(error).toContain(message);
   });
 
-  it('a value for a name that the spec does not have is only warned of', async () => {
+  it('a value for an unknown name is only a warning', async () => {
     const { code, error } = await check({ config: 'CONSTANT Maxx = 4' });
     expect(code).toBe(0);
     expect(error).toContain('Bad.cfg:2:10: warning MP201');
@@ -128,7 +128,7 @@ describe('what makes no sense in a configuration is told at its place: exit code
   });
 });
 
-describe('what has no value is told at its place: exit code 75', () => {
+describe('check reports evaluation errors with their position and exits with 75', () => {
   it.each([
     [
       'a constraint that errs',
@@ -175,7 +175,7 @@ describe('what has no value is told at its place: exit code 75', () => {
   });
 });
 
-describe('a specification that is not the same each time', () => {
+describe('an impure specification', () => {
   it.each([
     [
       'a step',
@@ -188,14 +188,14 @@ describe('a specification that is not the same each time', () => {
       'Bad.tla:4:51',
     ],
     ['an invariant', { config: 'INVARIANT C', definitions: 'C == RandomElement(1..3) > x' }, 'Bad.tla:12:6'],
-  ] as const)('is refused where %s draws at random, at its place', async (_, parts, message) => {
+  ] as const)('is rejected with a position when %s uses randomness', async (_, parts, message) => {
     const { code, out, error } = await check(parts);
     expect([code, out]).toEqual([1, '']);
     expect(error).toContain(message);
     expect(error).toContain('or simulate it');
   });
 
-  it('may draw in a simulation, where the same seed draws the same', async () => {
+  it('may use randomness in a simulation, reproducibly by seed', async () => {
     const folder = folderWith(
       files({ step: 'x := x + RandomElement(0..1);', config: 'INVARIANT C', definitions: 'C == x < 3' }),
     );
@@ -206,19 +206,19 @@ describe('a specification that is not the same each time', () => {
     expect(second.report['trace']).toEqual(first.report['trace']);
   });
 
-  it('may draw initial states, which does not make an ok', async () => {
+  it('may choose random initial states, but the result is not ok', async () => {
     const parts = { initial: '\\in {RandomElement(0..2)}' };
     const report = await reportOf(parts);
     expect(report).toMatchObject({ result: 'incomplete', initial: 1 });
     expect(report['message']).toContain('RandomElement (Bad.tla:4:36)');
   });
 
-  it('begins its counterexample with the initial state that was drawn', async () => {
+  it('starts its counterexample with the randomly chosen initial state', async () => {
     const parts = { initial: '\\in {RandomElement(0..2)}', config: 'INVARIANT C', definitions: 'C == x < 3' };
     expect(await reportOf(parts)).toMatchObject({ result: 'invariant', violated: 'C' });
   });
 
-  it('is told where steps read registers', async () => {
+  it('is flagged when steps read registers', async () => {
     const report = await reportOf({ step: 'x := x + 1 + TLCGetOrDefault(1, 0);' });
     expect(report['notes']).toContainEqual(
       expect.stringContaining('depends on the order in which states are explored'),
@@ -226,7 +226,7 @@ describe('a specification that is not the same each time', () => {
     expect(report['notes']).toContainEqual(expect.stringContaining('TLCGetOrDefault (Bad.tla:7:19)'));
   });
 
-  it('is refused where its counterexample cannot be found again, at the register it reads', async () => {
+  it('is rejected at the register read when its counterexample cannot be reproduced', async () => {
     const step = 'if TLCGetAndSet(1, +, 1, 0) < 4 then x := x + 1; else x := 1; end if;';
     const { code, error } = await check({ step, config: 'INVARIANT C', definitions: 'C == x < 3' });
     expect(code).toBe(1);
@@ -235,20 +235,20 @@ describe('a specification that is not the same each time', () => {
     );
   });
 
-  it('gets a note where a step reads the clock', async () => {
+  it('gets a note when a step reads the clock', async () => {
     const report = await reportOf({ step: 'x := IF JavaTime >= 0 THEN x + 1 ELSE 0;' });
     expect(report['notes']).toContainEqual(expect.stringContaining('JavaTime (Bad.tla:7:14)'));
   });
 });
 
-describe('no ok is given for what was not established', () => {
+describe('check gives no unqualified ok', () => {
   it('without an initial state', async () => {
     const report = await reportOf({ initial: '\\in {}' });
     expect(report).toMatchObject({ result: 'incomplete', distinct: 0 });
     expect(report['message']).toBe('Nothing was checked: the spec has no initial state');
   });
 
-  it('where constraints exclude every initial state', async () => {
+  it('when constraints exclude every initial state', async () => {
     const report = await reportOf({ config: 'CONSTRAINT C', definitions: 'C == x > 5' });
     expect(report).toMatchObject({ result: 'incomplete', distinct: 0 });
   });
@@ -256,33 +256,33 @@ describe('no ok is given for what was not established', () => {
   it.each([
     ['a constraint', { config: 'CONSTRAINT C', definitions: 'C == x < 1' }],
     ['an action constraint', { config: 'ACTION_CONSTRAINT C', definitions: "C == x' < 1" }],
-  ] as const)('in silence where %s leaves nothing but initial states', async (_, parts) => {
+  ] as const)('when %s leaves only initial states', async (_, parts) => {
     expect((await reportOf(parts))['notes']).toContain(
       'Only initial states were checked: no step leads to another state inside the constraints',
     );
   });
 
-  it('in silence where nothing was asked', async () => {
+  it('when no property was requested', async () => {
     expect((await reportOf({}, '--no-deadlock'))['notes']).toEqual([
       'No invariant or property was given: steps were checked for failing evaluations and assertions only',
     ]);
   });
 
-  it('in silence to a property whose premise never holds', async () => {
+  it('for a property whose premise never holds', async () => {
     const report = await reportOf({ config: 'PROPERTY P', definitions: 'P == (x = 9) ~> (x = 0)' });
     expect(report['result']).toBe('ok');
     expect(report['notes']).toContainEqual(expect.stringContaining('P holds, but asks for nothing'));
   });
 });
 
-describe('what surrounds a check may fail', () => {
+describe('I/O failures during a check', () => {
   const long = { config: 'INVARIANT C\nCHECK_DEADLOCK FALSE', definitions: 'C == x < 4' };
 
   it.each([
     ['the graph', ['--dump', 'json', '--dump-to', 'file/graph.json']],
     ['the trace', ['--inv', 'x < 2', '--itf', 'file/trace.json']],
     ['a new configuration', ['--init-cfg', '-c', 'file/new.cfg']],
-  ] as const)('%s cannot be written: exit code 1, with the name of the file', async (_, args) => {
+  ] as const)('an unwritable %s is reported by name, with exit code 1', async (_, args) => {
     const folder = folderWith({ ...files(long), file: 'a file and no folder' });
     const { code, error } = await runIn(folder, 'check', 'Bad.tla', ...args);
     expect(code).toBe(1);
@@ -290,7 +290,7 @@ describe('what surrounds a check may fail', () => {
     expect(error).not.toContain('internal error');
   });
 
-  it('a saved search that cannot be written is told: exit code 1', async () => {
+  it('an unwritable checkpoint is reported with exit code 1', async () => {
     const error: string[] = [];
     const wide = files({
       ...long,
@@ -312,7 +312,7 @@ describe('what surrounds a check may fail', () => {
     expect(error.join('')).toContain('cannot save the search to');
   });
 
-  it('a saved search on a full disk leaves nothing behind', async () => {
+  it('a checkpoint on a full disk leaves no file behind', async () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, 'searches'));
     const full = function* (): Generator<Uint8Array> {

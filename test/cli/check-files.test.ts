@@ -7,15 +7,15 @@ import { runProgram } from '../../cli/program.ts';
 import { counterConfig, counterSpec, folderWith, jsonOf } from './check-spec.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 
-describe('the file of a saved search', () => {
-  it('gives back the pieces that were saved', async () => {
+describe('a checkpoint file', () => {
+  it('returns the pieces that were saved', async () => {
     const path = join(temporaryFolder(), 'saved');
     const pieces = [new Uint8Array([1, 2, 3]), new Uint8Array(0), new Uint8Array(100_000).fill(9)];
     await writeCheckpoint(path, pieces);
     expect([...readCheckpoint(path)].map((piece) => new Uint8Array(piece))).toEqual(pieces);
   });
 
-  it('is the old one if saving fails', async () => {
+  it('keeps its old contents if saving fails', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'saved');
     await writeCheckpoint(path, [new Uint8Array([1])]);
@@ -44,7 +44,7 @@ describe('mpcal-ts check --checkpoint', () => {
   const spec = counterSpec.replace('Small ==', 'Huge == x < 100000\nSmall ==');
   const big = safety.replace('Max = 3', 'Max = 60');
 
-  /** Runs until the search first looks whether to stop. */
+  /** Interrupts the search at its first opportunity. */
   async function interrupted(
     folder: string,
     ...args: readonly string[]
@@ -63,7 +63,7 @@ describe('mpcal-ts check --checkpoint', () => {
     return { code, error: error.join('') };
   }
 
-  it('saves a search that is interrupted, and --resume ends it as if nothing had been', async () => {
+  it('saves an interrupted search, and --resume reaches the same result', async () => {
     const folder = folderWith({ 'Counter.tla': spec, 'Counter.cfg': big });
     const { report: whole } = await jsonOf(folder, 'check', 'Counter.tla');
     const { code, error } = await interrupted(folder, '--checkpoint', 'saved');
@@ -79,7 +79,7 @@ describe('mpcal-ts check --checkpoint', () => {
     ['1', '3'],
     ['2', '1'],
     ['3', '2'],
-  ])('saves what %s threads have, and --resume ends it with %s', async (before, after) => {
+  ])('saves a search with %s threads and resumes it with %s', async (before, after) => {
     const folder = folderWith({ 'Counter.tla': spec, 'Counter.cfg': big });
     const { report: whole } = await jsonOf(folder, 'check', 'Counter.tla');
     const { code } = await interrupted(folder, '--checkpoint', 'saved', '--workers', before);
@@ -90,7 +90,7 @@ describe('mpcal-ts check --checkpoint', () => {
       expect(resumed.report[field]).toEqual(whole[field]);
   });
 
-  it('refuses to go on when the spec is another', async () => {
+  it('refuses to resume with a different spec', async () => {
     const folder = folderWith({ 'Counter.tla': spec, 'Counter.cfg': big });
     await interrupted(folder, '--checkpoint', 'saved');
     writeFileSync(join(folder, 'Counter.tla'), spec.replace('old + 1', 'old + 2'));
@@ -118,7 +118,7 @@ describe('mpcal-ts check --init-cfg', () => {
     expect(text).toContain('Grows');
   });
 
-  it('does not overwrite one', async () => {
+  it('does not overwrite an existing configuration', async () => {
     const folder = folderWith({ 'Counter.tla': counterSpec, 'Counter.cfg': 'mine' });
     const { code, error } = await runIn(folder, 'check', 'Counter.tla', '--init-cfg');
     expect(code).toBe(1);
@@ -126,7 +126,7 @@ describe('mpcal-ts check --init-cfg', () => {
     expect(readFileSync(join(folder, 'Counter.cfg'), 'utf8')).toBe('mine');
   });
 
-  it('writes where it is told to', async () => {
+  it('writes to the given path', async () => {
     const folder = folderWith({ 'Counter.tla': counterSpec });
     mkdirSync(join(folder, 'models'));
     expect((await runIn(folder, 'check', 'Counter.tla', '--init-cfg', '-c', 'models/A.cfg')).code).toBe(0);

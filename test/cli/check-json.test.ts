@@ -16,7 +16,7 @@ const spec = (change: (text: string) => string = (text) => text): Readonly<Recor
 });
 const put = (statement: string) => (text: string) => text.replace('  put:\n', `  put:\n    ${statement}\n`);
 
-describe('what check --json prints is as the schema says', () => {
+describe('the output of check --json matches its schema', () => {
   it.each([
     ['ok', spec(), [], 0],
     ['incomplete', spec(), ['--depth', '3'], 0],
@@ -65,7 +65,7 @@ describe('what check --json prints is as the schema says', () => {
     expect(violations(schema, report)).toEqual([]);
   });
 
-  it('with a trace that is followed again, and with one that shows nothing any more', async () => {
+  it('with a replayed trace, reproduced or not', async () => {
     const folder = folderWith(spec());
     const { out } = await runIn(folder, 'check', 'Counter.tla', '--inv', 'Small', '--json');
     writeFileSync(join(folder, 'trace.json'), out);
@@ -77,7 +77,7 @@ describe('what check --json prints is as the schema says', () => {
     expect(violations(schema, refuted.report)).toEqual([]);
   });
 
-  it('and what it says is not just anything', async () => {
+  it('and the schema rejects invalid reports', async () => {
     const { report } = await jsonOf(folderWith(spec()), 'check', 'Counter.tla', '--inv', 'Small');
     expect(violations(schema, { ...report, result: 'fine' })).not.toEqual([]);
     expect(violations(schema, { ...report, distinct: '55' })).not.toEqual([]);
@@ -88,7 +88,7 @@ describe('what check --json prints is as the schema says', () => {
   });
 });
 
-describe('what check --itf writes', () => {
+describe('the output of check --itf', () => {
   const state: Schema = {
     type: 'object',
     required: ['#meta', 'x', 'pc', 'old'],
@@ -109,7 +109,7 @@ describe('what check --itf writes', () => {
   it.each([
     ['a finite behaviour', ['--inv', 'Small'], undefined],
     ['a behaviour that stutters', ['--prop', 'Empty'], 'the last'],
-  ] as const)('has the form of the format for %s', async (_, args, loop) => {
+  ] as const)('is valid ITF for %s', async (_, args, loop) => {
     const folder = folderWith(spec());
     await runIn(folder, 'check', 'Counter.tla', ...args, '--itf', 'trace.itf.json');
     const trace = JSON.parse(readFileSync(join(folder, 'trace.itf.json'), 'utf8')) as {

@@ -115,7 +115,7 @@ describe('a specification without an algorithm', () => {
     ["Init == x \\in {}\nNext == x' = 1", /no initial state.*M.tla:4:9.*empty set/s],
     ["Init == TRUE\nNext == x' = 1", /does not say what x is.*M.tla:4:9/s],
     ['Begin == x = 0', /M.tla:3:10: .*neither Spec nor Init and Next.*--init-cfg/s],
-  ])('gets place, cause and remedy for %j', async (body, message) => {
+  ])('gets a position, cause and remedy for %j', async (body, message) => {
     const { out, error } = await runIn(moduleWith(body), 'check', 'M.tla');
     expect(out + error).toMatch(message);
   });

@@ -17,8 +17,8 @@ Small == PrintT("x is " \\o ToString(x)) /\\ x < 3
 `;
 const printed = ['<<"at", 0>>', '<<"at", 1>>'];
 
-describe('what a spec prints', () => {
-  it('comes before the report, in the order of the search, by one thread', async () => {
+describe('the printed output of a spec', () => {
+  it('precedes the report, in search order, with one thread', async () => {
     const folder = folderWith({ 'Printing.tla': spec });
     const { out, code } = await runIn(folder, 'check', 'Printing.tla', '--inv', 'Small', '--workers', '2');
     const lines = out.split('\n');
@@ -34,21 +34,21 @@ describe('what a spec prints', () => {
     expect(code).toBe(0);
   });
 
-  it('is no part of one JSON object', async () => {
+  it('stays out of the JSON output', async () => {
     const folder = folderWith({ 'Printing.tla': spec });
     const { out, error } = await runIn(folder, 'check', 'Printing.tla', '--json');
     expect(JSON.parse(out)).toMatchObject({ result: 'ok', distinct: 4 });
     expect(error.split('\n').filter((line) => line !== '')).toEqual(printed);
   });
 
-  it('is printed by several threads, too, where only statements print', async () => {
+  it('also appears with several threads if only statements print', async () => {
     const folder = folderWith({ 'Printing.tla': spec });
     const { out } = await runIn(folder, 'check', 'Printing.tla', '--workers', '2');
     expect(out.split('\n').filter((line) => line.startsWith('<<'))).toEqual(printed);
     expect(out).toContain('2 workers');
   });
 
-  it('is printed on walks, too', async () => {
+  it('also appears in simulations', async () => {
     const folder = folderWith({ 'Printing.tla': spec });
     const { out } = await runIn(
       folder,
@@ -70,7 +70,7 @@ describe('a failure', () => {
   it.each([
     ['assert x = 1', 'An assertion failed in l of Failing (Failing.tla:4:1): x = 1 [values: 0]'],
     ['x := Head(x)', 'The evaluation failed in l of Failing (Failing.tla:4:1):'],
-  ])('of %s says its cause once, in the verdict', async (statement, verdict) => {
+  ])('of %s states its cause once, in the verdict', async (statement, verdict) => {
     const text = `---- MODULE Failing ----
 EXTENDS Naturals, Sequences
 (*--algorithm Failing { variable x = 0; {
@@ -85,7 +85,7 @@ l: ${statement}; } } *)
   });
 });
 
-it('a process that waits for something to become FALSE is said to do so', async () => {
+it('a deadlock report shows a process waiting for a condition to become FALSE', async () => {
   const text = `---- MODULE Lock ----
 (*--algorithm Lock { variable held = [i \\in {1} |-> TRUE]; { l: await ~held[1]; } } *)
 ====

@@ -12,7 +12,7 @@ async function recordedIn(folder: string, ...args: readonly string[]): Promise<v
 }
 
 describe('mpcal-ts check --replay', () => {
-  it.each([['trace.json'], ['trace.itf.json']])('finds the violation of %s again', async (file) => {
+  it.each([['trace.json'], ['trace.itf.json']])('reproduces the violation of %s', async (file) => {
     const folder = folderWith(counter);
     await recordedIn(folder, '--const', 'Broken=TRUE');
     const args = ['check', 'Counter.tla', '--const', 'Broken=TRUE', '--replay', file];
@@ -22,7 +22,7 @@ describe('mpcal-ts check --replay', () => {
     expect((await jsonOf(folder, ...args)).report).toMatchObject({ result: 'invariant', traceLength: 9 });
   });
 
-  it('says when the spec does not do that any more', async () => {
+  it('reports a trace that the spec no longer allows', async () => {
     const folder = folderWith(counter);
     await recordedIn(folder, '--const', 'Broken=TRUE');
     const { code, out } = await runIn(folder, 'check', 'Counter.tla', '--replay', 'trace.json');
@@ -32,7 +32,7 @@ describe('mpcal-ts check --replay', () => {
     ]);
   });
 
-  it('says when what it does is harmless', async () => {
+  it('reports a trace that no longer violates anything', async () => {
     const folder = folderWith(counter);
     await recordedIn(folder, '--inv', 'Small');
     const weaker = counterSpec.replace('Small == x < 2', 'Small == x < 20');
@@ -47,14 +47,14 @@ describe('mpcal-ts check --replay', () => {
     });
   });
 
-  it('follows a behaviour that goes on for ever', async () => {
+  it('replays an infinite behaviour', async () => {
     const folder = folderWith(counter);
     await recordedIn(folder, '--prop', 'Empty');
     const { code } = await runIn(folder, 'check', 'Counter.tla', '--prop', 'Empty', '--replay', 'trace.json');
     expect(code).toBe(13);
   });
 
-  it('finds a violation again whose trace gives locals of one name the other names', async () => {
+  it('reproduces a trace that disambiguates same-named locals differently', async () => {
     const folder = folderWith({
       'Kitchen.tla': `---- MODULE Kitchen ----
 (* --mpcal Kitchen {
@@ -74,7 +74,7 @@ Few == plates = 0
     expect(code).toBe(12);
   });
 
-  it('refuses what is no trace, saying where: exit code 1', async () => {
+  it('rejects an invalid trace with a position and exit code 1', async () => {
     const folder = folderWith({
       ...counter,
       'trace.json': '{"format": "mpcal-ts-trace", "version": 1, "states": 3}',

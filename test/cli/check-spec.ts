@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest';
 import { runIn } from './harness.ts';
 import type { Outcome } from './harness.ts';
 
-/** A counter that two processes raise to Max, one by one; with Broken, one of them forgets to look. */
+/** Two processes increment a counter up to Max. With Broken, one of them skips the bound check. */
 export const counterSpec = `---- MODULE Counter ----
 EXTENDS Naturals
 CONSTANTS Max, Broken
@@ -45,7 +45,7 @@ PROPERTY Full
 CHECK_DEADLOCK FALSE
 `;
 
-/** A folder with files in it that is gone after the test. */
+/** Creates a temporary folder with these files, and removes it after the test. */
 export function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-check-'));
   onTestFinished(() => {

@@ -16,13 +16,13 @@ const distributed = ['check', 'Counter.tla', '--engine', 'tlc', '--tlc-distribut
 const completed: readonly Message[] = [noError, ...figures('120', '55', 10)];
 
 interface Cast {
-  /** What the coordinator says when as many workers have joined as it waits for. */
+  /** The coordinator's output once the awaited workers have joined. */
   readonly messages?: readonly Message[];
-  /** How many it waits for. */
+  /** The number of workers that the coordinator waits for. */
   readonly awaited?: number;
-  /** What the coordinator does instead. */
+  /** Overrides the coordinator's script. */
   readonly coordinator?: readonly string[];
-  /** What a worker does instead. */
+  /** Overrides the workers' script. */
   readonly worker?: readonly string[];
 }
 
@@ -31,7 +31,10 @@ const registered = toolOutput([[7001, 'Registration for worker at rmi completed.
 const untilTold = ['while [ ! -e "$FOLDER/finished" ]; do sleep 0.02; done', 'exit 0'];
 const join1 = 'echo joined >> "$FOLDER/joined"';
 
-/** A folder where `java` plays pcal.trans, the coordinator or a worker; who they were is in `pids`. */
+/**
+ * Creates a folder with a fake `java` that acts as pcal.trans, the coordinator or a worker. It records process ids in
+ * `pids`.
+ */
 function playedIn({ messages, awaited, coordinator, worker }: Cast): string {
   const files = {
     ...counter,
@@ -57,7 +60,7 @@ function playedIn({ messages, awaited, coordinator, worker }: Cast): string {
   ]);
 }
 
-/** The lines of a file, of which there is one at least. */
+/** Reads the lines of a non-empty file. */
 function linesOf(folder: string, file: string): readonly string[] {
   return readFileSync(join(folder, file), 'utf8').trim().split('\n');
 }
@@ -66,7 +69,7 @@ function stillRunning(folder: string): readonly string[] {
   return linesOf(folder, 'pids').filter((pid) => existsSync(`/proc/${pid}`));
 }
 
-/** Runs the program; the file `told` is there as soon as it has told something on the side. */
+/** Runs the program, and creates the file `told` as soon as it writes to standard error. */
 async function runTelling(folder: string, ...args: readonly string[]): Promise<Omit<Outcome, 'out'>> {
   const error: string[] = [];
   const code = await runProgram(args, {
@@ -86,7 +89,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     vi.unstubAllEnvs();
   });
 
-  it('runs a coordinator and as many workers as asked for, on this machine alone', async () => {
+  it('runs a coordinator and the requested workers on loopback only', async () => {
     const folder = playedIn({ awaited: 2 });
     const { code, report, error } = await jsonOf(
       folder,
@@ -112,7 +115,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(stillRunning(folder)).toEqual([]);
   });
 
-  it('maps the trace of what a worker found to the labels of the source', async () => {
+  it('maps a trace found by a worker to source labels', async () => {
     const own = await jsonOf(folderWith(counter), 'check', 'Counter.tla', '--inv', 'Small');
     const { states } = own.report['trace'] as {
       readonly states: readonly { readonly values: Readonly<Record<string, string>> }[];
@@ -131,7 +134,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(report['trace']).toEqual(own.report['trace']);
   });
 
-  it('goes on without a worker that dies, and says so', async () => {
+  it('reports a dead worker and continues', async () => {
     const folder = playedIn({
       awaited: 1,
       worker: [
@@ -146,7 +149,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(error).toMatch(/^TLC's worker [12] was ended by SIGKILL\n$/);
   });
 
-  it('ends when no worker is left: exit code 1', async () => {
+  it('exits with 1 when no worker is left', async () => {
     const folder = playedIn({
       awaited: 3,
       worker: ['echo "RemoteException: no such object"', 'exit 1'],
@@ -177,7 +180,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     },
   );
 
-  it('tells why workers cannot begin otherwise', async () => {
+  it('reports other reasons why workers cannot start', async () => {
     const folder = playedIn({ awaited: 3, worker: unable('ConnectException: refused') });
     const { code, error } = await runIn(folder, ...distributed, '1');
     expect([code, error]).toEqual([
@@ -186,14 +189,14 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     ]);
   });
 
-  it('says what it takes to listen on this machine only where Java cannot compile', async () => {
+  it('asks for a JDK when Java cannot compile the loopback launcher', async () => {
     const without = ['echo "java.lang.InternalError: Module jdk.compiler not in boot Layer"; exit 1'];
     const folder = playedIn({ coordinator: without, worker: without });
     const { code, error } = await runIn(folder, ...distributed, '1');
     expect([code, error]).toEqual([1, expect.stringContaining('a Java that can compile (a JDK)')]);
   });
 
-  it('ends when workers were told to end and the coordinator does not: exit code 1', async () => {
+  it('exits with 1 when the workers finish but the coordinator hangs', async () => {
     const folder = playedIn({ awaited: 3, worker: ['exit 0'] });
     const { code, error } = await runIn(folder, ...distributed, '2', '--tlc-wait', '1');
     expect(code).toBe(1);
@@ -201,7 +204,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(stillRunning(folder)).toEqual([]);
   });
 
-  it('ends when the coordinator never comes up: exit code 1', async () => {
+  it('exits with 1 when the coordinator never starts', async () => {
     const folder = playedIn({ coordinator: ['exec sleep 60'], worker: ['exec sleep 60'] });
     const { code, error } = await runIn(folder, ...distributed, '1', '--tlc-wait', '1');
     expect(code).toBe(1);
@@ -209,7 +212,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(stillRunning(folder)).toEqual([]);
   });
 
-  it('tells in its words why the coordinator ended: exit code 1', async () => {
+  it('quotes the error of a failed coordinator and exits with 1', async () => {
     const folder = playedIn({
       coordinator: ['echo "java.rmi.server.ExportException: Port already in use: 10997"; exit 1'],
       worker: ['exec sleep 60'],
@@ -221,7 +224,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(stillRunning(folder)).toEqual([]);
   });
 
-  it('says what other machines are to run, and goes on without workers of its own', async () => {
+  it('prints the commands for other machines and runs without local workers', async () => {
     const folder = playedIn({});
     const args = ['--tlc-host', 'big.local', '--tlc-port', '4000', '--tlc-fpsets', '2'] as const;
     const { code, error } = await runIn(folder, ...distributed, '0', ...args);
@@ -238,7 +241,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(coordinator).toContain('-Dtlc2.tool.distributed.TLCServer.expectedFPSetCount=2');
   });
 
-  it('waits for workers elsewhere when its own have died', async () => {
+  it('waits for remote workers after the local ones have died', async () => {
     const folder = playedIn({
       coordinator: [
         'cat "$FOLDER/ready"',
@@ -252,7 +255,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(error).toContain("TLC's worker 1 ended with code 1");
   });
 
-  it('is interrupted with all that runs, and says what there was: exit code 130', async () => {
+  it('stops all processes on an interrupt, reports progress and exits with 130', async () => {
     const folder = playedIn({
       messages: [progress('31', '20', 4)],
       coordinator: ['cat "$FOLDER/ready" "$FOLDER/output"; touch "$FOLDER/begun"; exec sleep 60'],
@@ -283,7 +286,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(stillRunning(folder)).toEqual([]);
   });
 
-  it('takes its Javas along when it is told to end by a signal', async () => {
+  it('stops its Java processes when it receives a fatal signal', async () => {
     const folder = playedIn({
       coordinator: ['cat "$FOLDER/ready"; touch "$FOLDER/begun"; exec sleep 60'],
       worker: [join1, 'exec sleep 60'],
@@ -300,7 +303,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(process.listenerCount('SIGTERM')).toBe(before);
   });
 
-  it('refuses properties of whole behaviours, and says who checks them', async () => {
+  it('rejects liveness properties and suggests an alternative', async () => {
     const folder = playedIn({});
     const { code, error } = await runIn(folder, ...distributed, '1', '--prop', 'Full', '--prop', 'Grows');
     expect(code).toBe(1);
@@ -310,7 +313,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(existsSync(join(folder, 'arguments'))).toBe(false);
   });
 
-  it('takes properties that are safety', async () => {
+  it('accepts safety properties', async () => {
     const { code, report } = await jsonOf(playedIn({}), ...distributed, '1', '--prop', 'Grows');
     expect([code, report['result']]).toEqual([0, 'ok']);
   });
@@ -323,7 +326,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-host', 'a b'], 'expected the name or address'],
     [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-fpsets', '1'], 'reach this one by --tlc-host'],
     [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-port', '70000'], 'from 1 to 65535'],
-  ])('calls %j wrong usage', async (args, expected) => {
+  ])('rejects %j as a usage error', async (args, expected) => {
     const { code, error } = await runIn(folderWith(counter), 'check', 'Counter.tla', ...args);
     expect(code).toBe(2);
     expect(error).toContain(expected);

@@ -16,23 +16,26 @@ import type { Message } from './fake-java.ts';
 import { runIn } from './harness.ts';
 import type { Outcome } from './harness.ts';
 
-/** What a Java in a folder of its own does instead of running TLC. */
+/** Recorded output that a fake `java` prints instead of running TLC. */
 interface Recorded {
-  /** What TLC prints from when it looks for initial states. */
+  /** TLC's messages, starting at the computation of initial states. */
   readonly messages?: readonly Message[];
-  /** What TLC's parser finds wrong. */
+  /** An error from TLC's parser. */
   readonly complaint?: string;
-  /** What the spec prints. */
+  /** The spec's printed output. */
   readonly printed?: string;
   readonly code?: number;
-  /** What the translator prints when it fails. */
+  /** The translator's output when it fails. */
   readonly translation?: string;
   readonly isKilled?: boolean;
 }
 
 const ok: readonly Message[] = [...initialStates(), noError, ...figures('12', '9', 5)];
 
-/** A folder with a spec, beside which `java` is a program that prints what was recorded; its arguments are kept in `arguments`. */
+/**
+ * Creates a folder with a spec and a fake `java` that prints the recording. The fake saves its arguments in
+ * `arguments`.
+ */
 function recordedIn(files: Readonly<Record<string, string>>, recorded: Recorded): string {
   const output = begin(recorded.complaint) + (recorded.printed ?? '') + toolOutput(recorded.messages ?? []);
   return folderWithJava({ ...files, output, translation: recorded.translation ?? '' }, [
@@ -63,7 +66,7 @@ interface OwnTrace {
 
 const behaviour: Message = [2121, 'The behavior up to this point is:'];
 
-/** The messages by which TLC tells a trace of ours. */
+/** Converts one of our traces to TLC messages. */
 function stateMessages({ states, end }: OwnTrace): readonly Message[] {
   const told = states.map(({ values, step }, number): Message => {
     const action =
@@ -78,7 +81,7 @@ function stateMessages({ states, end }: OwnTrace): readonly Message[] {
   return told;
 }
 
-/** What our own engine finds, as JSON. */
+/** Returns our own engine's report as JSON. */
 async function ownReport(
   files: Readonly<Record<string, string>>,
   spec: string,
@@ -107,7 +110,7 @@ Kept == a = 1
 ====
 `;
 
-describe('mpcal-ts check --engine tlc, by what TLC says', () => {
+describe('mpcal-ts check --engine tlc with recorded TLC output', () => {
   afterEach(() => {
     vi.unstubAllEnvs();
   });
@@ -148,14 +151,14 @@ describe('mpcal-ts check --engine tlc, by what TLC says', () => {
     expect(readFileSync(join(folder, 'bin', 'Both.tla'), 'utf8')).toBe('near');
   });
 
-  it('ok: exit code 0', async () => {
+  it('exits with 0 when TLC finds no violation', async () => {
     const { code, report } = await reportOf({ messages: ok });
     expect(code).toBe(0);
     const numbers = { distinct: 9, generated: 12, depth: 5, initial: 1 };
     expect(report).toMatchObject({ result: 'ok', ...numbers, trace: null });
   });
 
-  it('prints what the spec prints before the report', async () => {
+  it('prints the output of the spec before the report', async () => {
     const folder = recordedIn(counter, { printed: '<<"x is", 3>>\n', messages: ok });
     expect((await runIn(folder, ...engine)).out).toMatch(/^<<"x is", 3>>\n./);
     expect((await jsonOf(folder, ...engine)).error).toBe('<<"x is", 3>>\n');
@@ -199,7 +202,7 @@ describe('mpcal-ts check --engine tlc, by what TLC says', () => {
     expect(report['trace']).toEqual(own.trace);
   });
 
-  it('maps the trace of a deadlock, and says nothing of a property that is not violated', async () => {
+  it('maps a deadlock trace without blaming a property', async () => {
     const files = { ...counter, 'Counter.cfg': counterConfig.replace('CHECK_DEADLOCK FALSE', '') };
     const own = await ownReport(files, 'Counter.tla');
     const messages: readonly Message[] = [
@@ -233,7 +236,7 @@ describe('mpcal-ts check --engine tlc, by what TLC says', () => {
     expect(last).toMatchObject({ label: 'give', owner: 'AForward', place: { file: 'Relay.tla' } });
   });
 
-  it('shows a trace as TLC gave it where the source has no such behaviour', async () => {
+  it('shows the raw TLC trace if the source has no such behaviour', async () => {
     const messages: readonly Message[] = [
       ...initialStates(),
       [2110, 'Invariant Small is violated.'],
@@ -245,7 +248,7 @@ describe('mpcal-ts check --engine tlc, by what TLC says', () => {
     expect(report['notes']).toContainEqual(expect.stringContaining('x = 77'));
   });
 
-  it('maps the trace of processes whose locals and labels have one name, whatever pcal.trans calls them', async () => {
+  it('maps a trace with same-named locals and labels, however pcal.trans renames them', async () => {
     const office = `---- MODULE Office ----
 EXTENDS Naturals
 (* --mpcal Office {
@@ -338,7 +341,7 @@ Few == total < 5
       [1000, exception, [2154, 'Attempted to apply the operator overridden by the Java method']],
       [75, 'error', /^Attempted to apply the operator/],
     ],
-  ] as const)('%s is a verdict, in words without marks', async (_, message, [expected, result, words]) => {
+  ] as const)('reports %s as a verdict, without tool-mode markers', async (_, message, [expected, result, words]) => {
     const messages = [...initialStates(), message, ...figures('12', '9', 5)];
     const { code, report } = await reportOf({ messages, code: expected });
     expect([code, report['result']]).toEqual([expected, result]);
@@ -365,7 +368,7 @@ Few == total < 5
     expect(code).toBe(12);
   });
 
-  it('shows what fails in TLC alone at the labels of the source', async () => {
+  it('maps a failure that only TLC has to source labels', async () => {
     const own = await ownReport(counter, 'Counter.tla', '--inv', 'Small');
     const messages: readonly Message[] = [
       ...initialStates(),
@@ -383,7 +386,7 @@ Few == total < 5
     return runIn(recordedIn(counter, recorded), ...engine);
   }
 
-  it('tells in its words what TLC cannot parse, with the line: exit code 1', async () => {
+  it('quotes a TLC parse error with its line and exits with 1', async () => {
     const { code, out, error } = await failing({
       complaint:
         '***Parse Error***\nEncountered "====" at line 2, column 1 and token "+" \n\n\n\nFatal errors\n',
@@ -398,7 +401,7 @@ Few == total < 5
     );
   });
 
-  it('tells what TLC cannot read in the configuration: exit code 1', async () => {
+  it('reports a configuration that TLC cannot read and exits with 1', async () => {
     const message = 'The invariant Missing specified in the configuration file\nis not defined.';
     const { code, error } = await failing({ messages: [[2229, message], finished], code: 151 });
     expect([code, error]).toEqual([
@@ -407,7 +410,7 @@ Few == total < 5
     ]);
   });
 
-  it('tells in its words what pcal.trans does not translate: exit code 1', async () => {
+  it('quotes a pcal.trans error and exits with 1', async () => {
     const { code, error } = await failing({
       translation: 'Unrecoverable error:\n -- Missing label at line 9\n',
     });
@@ -416,7 +419,7 @@ Few == total < 5
     expect(error).toContain('Missing label at line 9');
   });
 
-  it('says that TLC was killed, and how far it was: exit code 1', async () => {
+  it('reports the progress of a killed TLC and exits with 1', async () => {
     const messages = [...initialStates(), progress('129,143', '30,613', 10)];
     const { code, error } = await failing({ messages, isKilled: true });
     expect(code).toBe(1);
@@ -425,7 +428,7 @@ Few == total < 5
     );
   });
 
-  it('says that there is no Java: exit code 1', async () => {
+  it('reports that Java is missing and exits with 1', async () => {
     const folder = recordedIn(counter, {});
     vi.stubEnv('PATH', join(folder, 'nothing'));
     const { code, error } = await runIn(folder, ...engine);
@@ -443,13 +446,13 @@ Few == total < 5
     ['--minimize'],
     ['--coverage'],
     ['--inv', 'x < 2'],
-  ])('refuses what TLC cannot do: %s', async (...args) => {
+  ])('rejects an option that TLC does not support: %s', async (...args) => {
     const { code, out, error } = await runIn(recordedIn(counter, {}), ...engine, ...args);
     expect([code, out]).toEqual([1, '']);
     expect(error).toMatch(/^mpcal-ts: (?:--engine tlc checks only|TLC takes names)/);
   });
 
-  it('calls what an exception says of an invariant, a deadlock or a step that what it is', async () => {
+  it('classifies exceptions about invariants, deadlocks and steps', async () => {
     const said = (text: string): Recorded => ({
       messages: [...initialStates(), [1000, `${exception}Error: ${text}`], ...figures('12', '9', 5)],
     });
@@ -460,7 +463,7 @@ Few == total < 5
     expect(action.report).toMatchObject({ result: 'property', violated: 'Grows' });
   });
 
-  describe('the configuration', () => {
+  describe('the configuration written for TLC', () => {
     const frost = `---- MODULE Frost ----
 EXTENDS Naturals, TLC
 CONSTANTS Low, Pair, Nodes, a
@@ -471,7 +474,7 @@ Shown == [warmth |-> degrees]
 text behind the module
 `;
 
-    it('has no values that TLC cannot read there, and no ALIAS', async () => {
+    it('has no unsupported values and no ALIAS', async () => {
       const config =
         'CONSTANTS Low = -2 Nodes = {a, b} Pair = <<a, c>> a = a\nALIAS Shown\nSPECIFICATION Spec\n';
       const folder = recordedIn({ 'Frost.tla': frost, 'Frost.cfg': config }, { messages: ok });
@@ -491,7 +494,7 @@ text behind the module
       );
     });
 
-    it('names a specification, which the own engine takes for granted', async () => {
+    it('names the specification that our engine assumes by default', async () => {
       const folder = recordedIn({ 'Relay.tla': mpcal }, { messages: ok });
       await runIn(folder, 'check', 'Relay.tla', '--engine', 'tlc');
       expect(readFileSync(join(folder, 'bin', 'Relay.cfg'), 'utf8').trim()).toBe('SPECIFICATION Spec');
@@ -499,14 +502,14 @@ text behind the module
   });
 
   it('extends the modules that the translation needs', async () => {
-    // It is plain PlusCal, whatever its comments speak of.
+    // The spec is plain PlusCal, although a comment mentions --mpcal.
     const spec = counterSpec.replace('  put:', '  put: \\* no --mpcal\n    assert TRUE;');
     const folder = recordedIn({ ...counter, 'Counter.tla': spec }, { messages: ok });
     expect((await runIn(folder, ...engine)).code).toBe(0);
     expect(readFileSync(join(folder, 'bin', 'Counter.tla'), 'utf8')).toContain('EXTENDS Naturals, TLC\n');
   });
 
-  it('takes modules from folders behind the jar, as a class path has them', async () => {
+  it('finds modules in folders on the class path', async () => {
     const spec = counterSpec.replace('EXTENDS Naturals', 'EXTENDS Naturals, Beyond');
     const folder = recordedIn({ ...counter, 'Counter.tla': spec }, { messages: ok });
     mkdirSync(join(folder, 'more'));

@@ -11,7 +11,7 @@ const jar = process.env['TLA2TOOLS_JAR'];
 const hasTlc = jar !== undefined && spawnSync('java', ['-version']).status === 0;
 
 describe('the output of TLC', () => {
-  it('is read with a trace, values over several lines included', () => {
+  it('is parsed with its trace, including multi-line values', () => {
     const text = toolOutput([
       ...initialStates(2),
       [2110, 'Invariant InRange is violated.'],
@@ -42,7 +42,7 @@ describe('the output of TLC', () => {
       undefined,
       true,
     ],
-  ] as const)('is read with %s', (_, message, violated, isLiveness) => {
+  ] as const)('is parsed with %s', (_, message, violated, isLiveness) => {
     const output = readTlcOutput(begin() + toolOutput([...initialStates(), message]));
     expect(output).toMatchObject({ result: 'property', violated, isLiveness });
   });
@@ -50,7 +50,7 @@ describe('the output of TLC', () => {
   it.each([
     ['stuttering', [2218, '2: Stuttering'], { kind: 'stuttering' }],
     ['a lasso', [2122, '1: Back to state: <raise(1)>\n\n'], { kind: 'lasso', backTo: 0, step: undefined }],
-  ] as const)('is read with %s', (_, last, end) => {
+  ] as const)('is parsed with %s', (_, last, end) => {
     const text = toolOutput([
       ...initialStates(),
       [2116, 'Temporal property Full was violated.\n\n'],
@@ -61,7 +61,7 @@ describe('the output of TLC', () => {
     expect(readTlcOutput(begin() + text).trace?.end).toEqual(end);
   });
 
-  it('has no verdict where TLC was stopped, even while it wrote a message', () => {
+  it('has no verdict if TLC was stopped, even in mid-message', () => {
     const text = toolOutput([...initialStates(), progress('1,200', '300', 7), progress('9,000', '700', 8)]);
     const output = readTlcOutput(begin() + text.slice(0, text.lastIndexOf('700')));
     expect(output).toMatchObject({
@@ -79,21 +79,21 @@ describe('mpcal-ts check --engine tlc', () => {
     vi.unstubAllEnvs();
   });
 
-  it('says what is missing without the jar: exit code 1', async () => {
+  it('asks for TLA2TOOLS_JAR and exits with 1', async () => {
     vi.stubEnv('TLA2TOOLS_JAR', '');
     const { code, error } = await runIn(folderWith(counter), 'check', 'Counter.tla', '--engine', 'tlc');
     expect(code).toBe(1);
     expect(error).toContain('set TLA2TOOLS_JAR to the path of tla2tools.jar');
   });
 
-  it('says so when the jar is not where it should be', async () => {
+  it('reports a jar that does not exist', async () => {
     vi.stubEnv('TLA2TOOLS_JAR', '/nowhere/tla2tools.jar');
     const { code, error } = await runIn(folderWith(counter), 'check', 'Counter.tla', '--engine', 'tlc');
     expect(code).toBe(1);
     expect(error).toContain('/nowhere/tla2tools.jar');
   });
 
-  it.runIf(hasTlc)('gives what TLC finds, at the labels of the source', async () => {
+  it.runIf(hasTlc)('maps the result of the real TLC to source labels', async () => {
     const args = ['check', 'Counter.tla', '--engine', 'tlc'];
     expect((await jsonOf(folderWith(counter), ...args)).report).toMatchObject({
       result: 'ok',

@@ -35,7 +35,7 @@ interface ToldTrace {
   readonly states: readonly { readonly values: Readonly<Record<string, string>> }[];
 }
 
-/** What `eval` makes of an expression about the written module. */
+/** Evaluates an expression in the written module. */
 async function evaluated(folder: string, expression: string): Promise<string> {
   const { out, error } = await runIn(folder, 'eval', expression, '-s', 'Found.tla', '-c', 'Found.cfg');
   expect(error).toBe('');
@@ -65,7 +65,7 @@ describe('mpcal-ts check --trace-tla', () => {
     }
   });
 
-  it('says in the module what it shows, and who took each step', async () => {
+  it('records the violation and the process behind each step', async () => {
     const folder = folderWith(counter);
     await runIn(folder, 'check', 'Counter.tla', '--inv', 'Small', '--trace-tla', 'Found.tla');
     const text = readFileSync(join(folder, 'Found.tla'), 'utf8');
@@ -79,7 +79,7 @@ describe('mpcal-ts check --trace-tla', () => {
     expect(text).not.toContain('Loop');
   });
 
-  it('says where the trace goes back to', async () => {
+  it('records the state that the trace loops back to', async () => {
     const folder = folderWith(counter);
     const { report } = await jsonOf(
       folder,
@@ -100,7 +100,7 @@ describe('mpcal-ts check --trace-tla', () => {
     );
   });
 
-  it('gives the constants of the module values by a configuration', async () => {
+  it('writes a configuration for the constants of the module', async () => {
     const folder = folderWith({ 'Kinds.tla': kinds, 'Kinds.cfg': kindsConfig });
     await runIn(folder, 'check', 'Kinds.tla', '--trace-tla', 'Found.tla');
     expect(readFileSync(join(folder, 'Found.cfg'), 'utf8')).toBe(
@@ -108,13 +108,13 @@ describe('mpcal-ts check --trace-tla', () => {
     );
   });
 
-  it('writes nothing where nothing is wrong', async () => {
+  it('writes nothing without a violation', async () => {
     const folder = folderWith(counter);
     expect((await runIn(folder, 'check', 'Counter.tla', '--trace-tla', 'Found.tla')).code).toBe(0);
     expect(readdirSync(folder).toSorted()).toEqual(['Counter.cfg', 'Counter.tla']);
   });
 
-  it('writes what a simulation found, and over an older trace', async () => {
+  it('writes a simulation trace, replacing an older trace', async () => {
     const folder = folderWith(counter);
     const args = ['Counter.tla', '--inv', 'Small', '--trace-tla', 'Found.tla'];
     await runIn(folder, 'check', ...args);

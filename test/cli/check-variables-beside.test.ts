@@ -5,7 +5,7 @@ import { runProgram } from '../../cli/program.ts';
 import { folderWith, jsonOf } from './check-spec.ts';
 import { runIn } from './harness.ts';
 
-/** An algorithm, and a module beside it that keeps a history of its steps. */
+/** An algorithm, and a second module that records a history of its steps. */
 const files = {
   'Alg.tla': `---- MODULE Alg ----
 EXTENDS Naturals
@@ -31,7 +31,7 @@ Short == Len(h) < 4
   'MC.cfg': 'SPECIFICATION MCSpec\n',
 };
 
-describe('mpcal-ts check of a variable beside the algorithm', () => {
+describe('mpcal-ts check with a variable declared outside the algorithm', () => {
   it('replays a counterexample from JSON and from ITF', async () => {
     const folder = folderWith(files);
     const args = ['check', 'MC.tla', '--inv', 'Short'];
@@ -43,14 +43,14 @@ describe('mpcal-ts check of a variable beside the algorithm', () => {
       expect((await runIn(folder, ...args, '--replay', file)).code).toBe(12);
   });
 
-  it('writes it into the module of a counterexample', async () => {
+  it('includes the variable in the counterexample module', async () => {
     const folder = folderWith(files);
     await runIn(folder, 'check', 'MC.tla', '--inv', 'Short', '--trace-tla', 'Found.tla');
     const { out } = await runIn(folder, 'eval', 'Trace[5].h', '-s', 'Found.tla', '-c', 'Found.cfg');
     expect(out.trim()).toMatch(/^<<0, 1, .*>>$/);
   });
 
-  it.each([['1'], ['2']])('saves a search of %s threads and goes on with it', async (workers) => {
+  it.each([['1'], ['2']])('saves and resumes a search with %s threads', async (workers) => {
     const folder = folderWith(files);
     const { report: whole } = await jsonOf(folder, 'check', 'MC.tla');
     const error: string[] = [];
@@ -70,7 +70,7 @@ describe('mpcal-ts check of a variable beside the algorithm', () => {
       expect(report[field]).toEqual(whole[field]);
   });
 
-  it('refuses a specification that does not say what it is: exit code 1', async () => {
+  it('rejects a specification that leaves the variable undefined, with exit code 1', async () => {
     const folder = folderWith({ ...files, 'MC.cfg': 'SPECIFICATION Spec\n' });
     const { code, error } = await runIn(folder, 'check', 'MC.tla');
     expect([code, error]).toEqual([

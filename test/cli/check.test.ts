@@ -9,7 +9,7 @@ import { runIn, temporaryFolder } from './harness.ts';
 const counter = { 'Counter.tla': counterSpec, 'Counter.cfg': counterConfig };
 
 describe('mpcal-ts check', () => {
-  it('says that nothing wrong was found, in what', async () => {
+  it('reports success with the size of the search', async () => {
     const { code, out, error } = await runIn(folderWith(counter), 'check', 'Counter.tla');
     expect([code, error]).toEqual([0, '']);
     expect(out).toMatch(
@@ -17,14 +17,14 @@ describe('mpcal-ts check', () => {
     );
   });
 
-  it('prints further statistics if asked to', async () => {
+  it('prints full statistics on request', async () => {
     const { out } = await runIn(folderWith(counter), 'check', 'Counter.tla', '--statistics');
     expect(out).toMatch(/states per second/);
     expect(out).toMatch(/New states per state: 0\.98 on average/);
     expect(out).toContain('Probability that a state was missed because fingerprints collided:');
   });
 
-  describe('tells warnings of a spec that means what it says', () => {
+  describe('prints warnings about harmless code', () => {
     const folder = (): string => {
       const unused = counterSpec.replace('variables x = 0', 'variables unused = 1, x = 0');
       return folderWith({ ...counter, 'Counter.tla': unused });
@@ -58,7 +58,7 @@ describe('mpcal-ts check', () => {
     expect(report['seconds']).toBeTypeOf('number');
   });
 
-  it('shows how an invariant comes to be violated: exit code 12', async () => {
+  it('prints a counterexample to an invariant and exits with 12', async () => {
     const { code, out } = await runIn(folderWith(counter), 'check', 'Counter.tla', '--inv', 'Small');
     expect(code).toBe(12);
     expect(out.slice(0, out.indexOf('\n\n12 states'))).toBe(
@@ -106,13 +106,13 @@ describe('mpcal-ts check', () => {
     });
   });
 
-  it('takes constants from the command line before those of the configuration', async () => {
+  it('lets constants on the command line override the configuration', async () => {
     const folder = folderWith(counter);
     const { code, report } = await jsonOf(folder, 'check', 'Counter.tla', '--const', 'Max=1');
     expect([code, report['result'], report['distinct']]).toEqual([0, 'ok', 7]);
   });
 
-  it('does without a configuration where the command line says all there is to say', async () => {
+  it('needs no configuration if the command line is sufficient', async () => {
     const folder = folderWith({ 'Counter.tla': counterSpec });
     const constants = ['--const', 'Max=3', '--const', 'Broken=FALSE'];
     const { code } = await runIn(
@@ -137,7 +137,7 @@ describe('mpcal-ts check', () => {
     expect(error).toContain('Max, Broken');
   });
 
-  it('says so as JSON, too', async () => {
+  it('lists missing constants as JSON', async () => {
     const { code, report } = await jsonOf(folderWith({ 'Counter.tla': counterSpec }), 'check', 'Counter.tla');
     expect(code).toBe(1);
     expect(report).toEqual({ diagnostics: [expect.objectContaining({ severity: 'error' })] });
@@ -158,7 +158,7 @@ describe('mpcal-ts check', () => {
     expect((await runIn(folder, 'check', 'Counter.tla', '--no-deadlock')).code).toBe(0);
   });
 
-  it('says what every process waits for, and how to allow it', async () => {
+  it('explains what each deadlocked process waits for, and how to allow deadlock', async () => {
     const folder = folderWith({
       ...counter,
       'Counter.cfg': counterConfig.replace('CHECK_DEADLOCK FALSE', ''),
@@ -218,13 +218,13 @@ describe('mpcal-ts check', () => {
     expect([code, report['result'], report['violated']]).toEqual([12, 'property', 'Grows']);
   });
 
-  it('reports a behaviour that goes on for ever: exit code 13', async () => {
+  it('reports a liveness violation: exit code 13', async () => {
     const { code, report } = await jsonOf(folderWith(counter), 'check', 'Counter.tla', '--prop', 'Empty');
     expect([code, report['result'], report['violated']]).toEqual([13, 'property', 'Empty']);
     expect(report['trace']).toMatchObject({ end: { kind: 'stuttering' } });
   });
 
-  it('does not call ok what constraints have left nothing of', async () => {
+  it('does not report ok when constraints exclude every state', async () => {
     const folder = folderWith({ ...counter, 'Counter.cfg': `${counterConfig}CONSTRAINT Full0\n` });
     writeFileSync(join(folder, 'Counter.tla'), counterSpec.replace('Small ==', 'Full0 == x > 0\nSmall =='));
     const { out } = await runIn(folder, 'check', 'Counter.tla');
@@ -232,7 +232,7 @@ describe('mpcal-ts check', () => {
     expect((await jsonOf(folder, 'check', 'Counter.tla')).report['result']).toBe('incomplete');
   });
 
-  it('does not call ok what a bound has cut off', async () => {
+  it('does not report ok when a bound cuts the search short', async () => {
     const { code, report } = await jsonOf(folderWith(counter), 'check', 'Counter.tla', '--depth', '3');
     expect([code, report['result'], report['depth']]).toEqual([0, 'incomplete', 3]);
   });
@@ -249,7 +249,7 @@ describe('mpcal-ts check', () => {
     expect([code, report['result']]).toEqual([12, 'invariant']);
   });
 
-  it('shortens what was not found breadth-first', async () => {
+  it('minimises a trace that was not found breadth-first', async () => {
     const args = ['check', 'Counter.tla', '--depth-first', '--minimize', '--inv', 'Small'];
     expect((await jsonOf(folderWith(counter), ...args)).report['traceLength']).toBe(5);
   });
@@ -275,7 +275,7 @@ describe('mpcal-ts check', () => {
     expect(out).not.toContain('pc');
   });
 
-  it('follows a trace with an ALIAS again, from JSON and from ITF', async () => {
+  it('replays a trace with an ALIAS from JSON and ITF', async () => {
     const folder = folderWith({ ...counter, 'Counter.cfg': `${counterConfig}ALIAS View\n` });
     const args = ['check', 'Counter.tla', '--inv', 'Small'];
     const { out } = await runIn(folder, ...args, '--json', '--itf', 'trace.itf.json');
@@ -286,14 +286,14 @@ describe('mpcal-ts check', () => {
       expect((await runIn(folder, ...args, '--replay', file)).code).toBe(12);
   });
 
-  it('tells a misspelt ALIAS at its place in the configuration', async () => {
+  it('reports a misspelt ALIAS at its position in the configuration', async () => {
     const folder = folderWith({ ...counter, 'Counter.cfg': `${counterConfig}ALIAS Veiw\n` });
     const { code, error } = await runIn(folder, 'check', 'Counter.tla');
     expect(code).toBe(1);
     expect(error).toMatch(/Counter\.cfg:6:7: error MP201/);
   });
 
-  it('says how often labels were taken', async () => {
+  it('reports label coverage', async () => {
     const { out } = await runIn(folderWith(counter), 'check', 'Counter.tla', '--coverage');
     expect(out).toMatch(/raiser\(1\) put +\d+ taken, \d+ new states +Counter\.tla:15:3/);
     expect(out).toContain('every label was taken');
@@ -322,13 +322,13 @@ describe('mpcal-ts check', () => {
     });
   });
 
-  it('makes the folder that a file is to be written to', async () => {
+  it('creates missing output folders', async () => {
     const folder = folderWith(counter);
     await runIn(folder, 'check', 'Counter.tla', '--inv', 'Small', '--itf', 'new/folder/trace.json');
     expect(existsSync(join(folder, 'new/folder/trace.json'))).toBe(true);
   });
 
-  it('writes no trace where there is none', async () => {
+  it('writes no trace file without a violation', async () => {
     const folder = folderWith(counter);
     await runIn(folder, 'check', 'Counter.tla', '--itf', 'trace.itf.json');
     expect(existsSync(join(folder, 'trace.itf.json'))).toBe(false);
@@ -337,7 +337,7 @@ describe('mpcal-ts check', () => {
   it.each([
     ['its trace', ['--inv', 'Small', '--itf', 'Counter.cfg/trace.json'], 'Invariant Small is violated'],
     ['the graph', ['--dump', 'dot', '--dump-to', 'Counter.cfg/graph.dot'], 'Nothing wrong was found'],
-  ])('tells what it found even if %s cannot be written', async (_, options, found) => {
+  ])('reports its result even if %s cannot be written', async (_, options, found) => {
     const folder = folderWith({ 'Counter.tla': counterSpec, 'Counter.cfg': counterConfig });
     const { code, out, error } = await runIn(folder, 'check', 'Counter.tla', ...options);
     expect(code).toBe(1);
@@ -354,7 +354,7 @@ describe('mpcal-ts check', () => {
     expect(text).toContain('[label="raise(1)"]');
   });
 
-  it('writes the graph as JSON where it is told to', async () => {
+  it('writes the graph as JSON to the given path', async () => {
     const folder = folderWith(counter);
     await runIn(
       folder,
@@ -373,7 +373,7 @@ describe('mpcal-ts check', () => {
     expect(graph['edges']).toContainEqual({ from: 0, to: 1, process: 'raiser', self: '1', label: 'raise' });
   });
 
-  it('is stopped by an interruption, and does not call that ok: exit code 130', async () => {
+  it('stops on an interrupt without reporting ok: exit code 130', async () => {
     const out: string[] = [];
     const code = await runProgram(['check', 'test/oracle/pluscal/BakeryP.tla', '--json', '--no-warnings'], {
       out: (text) => out.push(text),
@@ -392,7 +392,7 @@ describe('mpcal-ts check', () => {
   it.each([
     [true, ['\r\u001b[Kdepth 3, 1,200 distinct, 4,500 generated, 7 queued, 90,000/s', '\r\u001b[K']],
     [false, []],
-  ])('shows how far it is if there is a screen (%s), and leaves the line empty', (isLive, expected) => {
+  ])('shows progress only on a terminal (%s) and clears the line', (isLive, expected) => {
     const error: string[] = [];
     const line = new ProgressLine({
       out: () => undefined,
@@ -412,7 +412,7 @@ describe('mpcal-ts check', () => {
     [75, '75 s'],
     [290, '5 min'],
     [10_000, '3 h'],
-  ])('shows how long it will go on, where that is known (%s seconds)', (secondsLeft, expected) => {
+  ])('shows the remaining time if it is known (%s seconds)', (secondsLeft, expected) => {
     const error: string[] = [];
     const line = new ProgressLine({
       out: () => undefined,
@@ -447,7 +447,7 @@ describe('mpcal-ts check', () => {
     expect(outcome.error).toContain(message);
   });
 
-  it('explains itself with examples and exit codes', async () => {
+  it('has examples and exit codes in its help', async () => {
     const { code, out } = await runIn(temporaryFolder(), 'check', '--help');
     expect(code).toBe(0);
     expect(out).toContain('mpcal-ts check queue.tla');

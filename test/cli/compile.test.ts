@@ -48,7 +48,7 @@ describe('mpcal-ts compile', () => {
     });
   });
 
-  it('writes where it is told to', async () => {
+  it('writes to the given path', async () => {
     const folder = folderWith({ 'Right.tla': right });
     mkdirSync(join(folder, 'out'));
     const { code, out } = await runIn(folder, 'compile', 'Right.tla', '-o', 'out/other.ts');
@@ -56,7 +56,7 @@ describe('mpcal-ts compile', () => {
     expect(read(folder, 'out/other.ts')).toMatch(generated);
   });
 
-  it('names the spec and its modules in the map by their paths from the map', async () => {
+  it('uses paths relative to the source map for the spec and its modules', async () => {
     const folder = folderWith({});
     for (const each of ['my specs', 'library', 'out/src']) mkdirSync(join(folder, each), { recursive: true });
     const extended = right.replace('EXTENDS Integers', 'EXTENDS Steps').replace('x + 1', 'Next(x)');
@@ -82,7 +82,7 @@ describe('mpcal-ts compile', () => {
     expect([code, out, modified()]).toEqual([0, 'Right.ts is up to date\n', [1000, 1000]]);
   });
 
-  it('replaces what it has written before', async () => {
+  it('replaces its own earlier output', async () => {
     const folder = folderWith({ 'Right.tla': right });
     await runIn(folder, 'compile', 'Right.tla');
     writeFileSync(join(folder, 'Right.tla'), right.replace('x + 1', 'x + 2'));
@@ -103,7 +103,7 @@ describe('mpcal-ts compile', () => {
     expect(existsSync(join(folder, 'Right.ts'))).toBe(false);
   });
 
-  it('overwrites it with --force', async () => {
+  it('overwrites any other file with --force', async () => {
     const folder = folderWith({ 'Right.tla': right, 'Right.ts': 'mine\n' });
     expect((await runIn(folder, 'compile', 'Right.tla', '--force')).code).toBe(0);
     expect(read(folder, 'Right.ts')).toMatch(generated);
@@ -142,7 +142,7 @@ describe('mpcal-ts compile', () => {
     });
   });
 
-  it('says as JSON what it has written', async () => {
+  it('reports the written file as JSON', async () => {
     const folder = folderWith({ 'Right.tla': right });
     const { out } = await runIn(folder, 'compile', 'Right.tla', '--json');
     expect(JSON.parse(out)).toEqual({ output: 'Right.ts', diagnostics: [] });
@@ -156,7 +156,7 @@ describe('mpcal-ts compile', () => {
     ]);
   });
 
-  it('makes the folder it is to write to', async () => {
+  it('creates the output folder', async () => {
     const folder = folderWith({ 'Right.tla': right });
     const { code, out } = await runIn(folder, 'compile', 'Right.tla', '-o', 'new/Right.ts');
     expect([code, out]).toEqual([0, 'wrote new/Right.ts\n']);
@@ -175,19 +175,19 @@ describe('mpcal-ts compile', () => {
     expect([code, error]).toEqual([1, expect.stringMatching(/Right\.ts\S*: part of the path is a file/)]);
   });
 
-  it('leaves warnings out when told to', async () => {
+  it('omits warnings with --no-warnings', async () => {
     const folder = folderWith({ 'Right.tla': right.replace('ref x)', 'ref x, ref spare)') });
     const { code, out, error } = await runIn(folder, 'compile', 'Right.tla', '--no-warnings');
     expect([code, out, error]).toEqual([0, 'wrote Right.ts\n', '']);
   });
 
-  it('shows warnings and writes nevertheless', async () => {
+  it('writes the output despite warnings', async () => {
     const folder = folderWith({ 'Right.tla': right.replace('ref x)', 'ref x, unused)') });
     const { code, error } = await runIn(folder, 'compile', 'Right.tla');
     expect([code, error]).toEqual([0, expect.stringContaining('warning MP901')]);
   });
 
-  it('forbids several writes in one step where that is asked for', async () => {
+  it('rejects multiple writes in one step on request', async () => {
     const folder = folderWith({ 'Right.tla': right.replace('x + 1;', 'x + 1; x := 2;') });
     expect((await runIn(folder, 'compile', 'Right.tla')).code).toBe(0);
     const { code, error } = await runIn(folder, 'compile', 'Right.tla', '--no-multiple-writes');
@@ -216,7 +216,7 @@ describe('mpcal-ts compile', () => {
     expect((await runIn(folder, 'compile', 'Right.tla', '--module-path', 'library')).code).toBe(0);
   });
 
-  it('refuses a --module-path that is no folder', async () => {
+  it('rejects a --module-path that is not a folder', async () => {
     const folder = folderWith({ 'Right.tla': right });
     const { code, error } = await runIn(folder, 'compile', 'Right.tla', '--module-path', 'nowhere');
     expect([code, error]).toEqual([1, 'mpcal-ts: --module-path: there is no folder nowhere\n']);
@@ -232,7 +232,7 @@ describe('mpcal-ts compile', () => {
   it('keeps the old output readable while it writes', async () => {
     const folder = folderWith({ 'Right.tla': right });
     await runIn(folder, 'compile', 'Right.tla');
-    // A rename replaces a file that cannot be written to.
+    // A rename can replace a read-only file.
     chmodSync(join(folder, 'Right.ts'), 0o444);
     writeFileSync(join(folder, 'Right.tla'), right.replace('x + 1', 'x + 2'));
     expect((await runIn(folder, 'compile', 'Right.tla')).out).toBe('wrote Right.ts\n');

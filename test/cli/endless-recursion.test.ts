@@ -68,7 +68,7 @@ const places = [
   ['lazy view', 75],
 ] as const;
 
-describe('a recursion without end is told as a failed evaluation', () => {
+describe('infinite recursion is reported as an evaluation error', () => {
   it.each(places)('by check: %s', async (place, code) => {
     const folder = folderWith({ 'Endless.tla': spec, 'Endless.cfg': config(place) });
     const outcome = await runIn(folder, 'check', 'Endless.tla', '--no-warnings');
@@ -90,8 +90,8 @@ describe('a recursion without end is told as a failed evaluation', () => {
   });
 });
 
-describe('an assumption without a value', () => {
-  it('is told with its place', async () => {
+describe('an assumption that fails to evaluate', () => {
+  it('is reported with its position', async () => {
     const folder = folderWith({
       'Endless.tla': spec.replace('ASSUME Assumption', 'ASSUME 1 \\div 0 = 1'),
       'Endless.cfg': config('nothing'),

@@ -24,7 +24,7 @@ async function evaluate(...args: readonly string[]): Promise<Outcome> {
   return runIn(temporaryFolder(), 'eval', ...args);
 }
 
-/** In a folder with the spec above and a configuration. */
+/** Evaluates in the scope of the spec above, with this configuration. */
 async function evaluateInSpec(config: string, ...args: readonly string[]): Promise<Outcome> {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'Spec.tla'), spec);
@@ -42,11 +42,11 @@ describe('eval', () => {
     expect((await evaluate(expression)).out).toBe('<<3, <<2, 1>>, 1, "{\\"a\\":1}">>\n');
   });
 
-  it('lets definitions take the names of modules that nobody has extended', async () => {
+  it('lets definitions reuse names from modules that were not extended', async () => {
     expect((await evaluate('LET Max(a, b) == IF a > b THEN a ELSE b IN Max(1, 2)')).out).toBe('2\n');
   });
 
-  it('has only the modules of --extends in scope where they are given', async () => {
+  it('limits the scope to the modules given with --extends', async () => {
     const { code, error } = await evaluate('Cardinality({1 + 1})', '--extends', 'Integers');
     expect(code).toBe(1);
     expect(error).toContain('expression:1:1: error MP201: Cardinality is not defined.');
@@ -56,19 +56,19 @@ describe('eval', () => {
     ['-7 \\div 2', '-3\n'],
     ['-(3) + -3', '-6\n'],
     ['-1..1', '-1..1\n'],
-  ])('takes %s for an expression and not for options', async (text, value) => {
+  ])('treats %s as an expression, not as options', async (text, value) => {
     expect((await evaluate(text)).out).toBe(value);
   });
 
-  it('takes everything behind -- for the expression', async () => {
+  it('treats everything after -- as the expression', async () => {
     expect((await evaluate('--', '-7')).out).toBe('-7\n');
   });
 
-  it('reads expressions of several lines, where columns count', async () => {
+  it('respects columns in multi-line expressions', async () => {
     expect((await evaluate('/\\ TRUE\n/\\ \\/ FALSE\n   \\/ FALSE')).out).toBe('FALSE\n');
   });
 
-  it('reads standard input where the expression is -', async () => {
+  it('reads standard input when the expression is -', async () => {
     const out: string[] = [];
     const code = await runProgram(['eval', '-'], {
       out: (text) => out.push(text),
@@ -80,7 +80,7 @@ describe('eval', () => {
     expect([code, ...out]).toEqual([0, '3\n']);
   });
 
-  it('shows where an expression makes no sense', async () => {
+  it('points to the error in an invalid expression', async () => {
     expect(await evaluate('1 + Foo')).toEqual({
       code: 1,
       out: '',
@@ -90,7 +90,7 @@ describe('eval', () => {
     });
   });
 
-  it('shows which part of an expression has no value', async () => {
+  it('points to the subexpression that fails to evaluate', async () => {
     expect(await evaluate('LET x == Head(<<>>) IN\n 1 + x')).toEqual({
       code: 1,
       out: '',
@@ -100,7 +100,7 @@ describe('eval', () => {
     });
   });
 
-  it('ends an endless recursion with an error', async () => {
+  it('reports infinite recursion as an error', async () => {
     const { code, error } = await evaluate('LET RECURSIVE f(_) f(n) == 1 + f(n + 1) IN f(0)');
     expect([code, error]).toEqual([
       1,
@@ -108,11 +108,11 @@ describe('eval', () => {
     ]);
   });
 
-  it('prints what the expression prints', async () => {
+  it('shows the printed output of an expression', async () => {
     expect((await evaluate('PrintT(<<"x", 1>>)')).out).toBe('<<"x", 1>>\nTRUE\n');
   });
 
-  it('gives a value as JSON', async () => {
+  it('prints a value as JSON', async () => {
     expect(JSON.parse((await evaluate('{2, 1}', '--json')).out)).toEqual({
       value: '{1, 2}',
       failure: null,
@@ -120,7 +120,7 @@ describe('eval', () => {
     });
   });
 
-  it('gives a failure as JSON', async () => {
+  it('prints a failure as JSON', async () => {
     const { code, out, error } = await evaluate('<<1,\n 1 \\div 0>>', '--json');
     expect([code, error]).toEqual([1, '']);
     expect(JSON.parse(out)).toMatchObject({
@@ -130,7 +130,7 @@ describe('eval', () => {
     });
   });
 
-  it('gives problems as JSON', async () => {
+  it('prints diagnostics as JSON', async () => {
     const { out } = await evaluate('1 +', '--json');
     expect(JSON.parse(out)).toMatchObject({ value: null, failure: null, diagnostics: [{ code: 'MP103' }] });
   });
@@ -139,7 +139,7 @@ describe('eval', () => {
 describe('eval in a spec', () => {
   const config = 'CONSTANTS N = 3\n Unused = 0\n Cost <- Price';
 
-  it('knows its definitions, with the constants of the configuration', async () => {
+  it('uses its definitions and the configured constants', async () => {
     expect(await evaluateInSpec(config, '<<All, Total, Twice(4)>>')).toEqual({
       code: 0,
       out: '<<1..3, 36, 8>>\n',
@@ -147,13 +147,13 @@ describe('eval in a spec', () => {
     });
   });
 
-  it('lets definitions stand for constants and for other definitions', async () => {
+  it('lets definitions replace constants and other definitions', async () => {
     const replaced = 'CONSTANTS N <- Five\n Unused = 0\n Cost <- Price\n Price <- Twice';
-    // As in a check, Price as it is defined stands for Cost.
+    // As in a check, the original definition of Price replaces Cost.
     expect((await evaluateInSpec(replaced, '<<N, All, Cost(1)>>')).out).toBe('<<5, 1..5, 10>>\n');
   });
 
-  it('shows a failure where it stands in the spec', async () => {
+  it('reports a failure at its position in the spec', async () => {
     const { code, error } = await evaluateInSpec(config, 'Bad + 1');
     expect(code).toBe(1);
     expect(error).toMatch(/^Spec\.tla:9:8: error: .*\n9 \| Bad == 1 \+ TRUE\n {2}\| {8}\^{8}\n$/);
@@ -167,13 +167,13 @@ describe('eval in a spec', () => {
     ]);
   });
 
-  it('refuses to replace what is not there, or does not fit', async () => {
+  it('rejects unknown or mismatched replacements', async () => {
     const { error } = await evaluateInSpec('CONSTANTS N <- Nothing\n Cost <- Five', 'All');
     expect(error).toContain('Spec.cfg:1:16: error MP201');
     expect(error).toContain('Spec.cfg:2:2: error MP202: Cost takes 1 argument, but Five takes no arguments.');
   });
 
-  it('refuses what depends on a state', async () => {
+  it('rejects state-level expressions', async () => {
     const { code, error } = await evaluateInSpec(config, 'State');
     expect(code).toBe(1);
     expect(error).toContain('MP801');
@@ -195,7 +195,7 @@ describe('eval in a spec', () => {
     expect((await runIn(folder, 'eval', 'One + 1', '-s', 'Top.tla')).out).toBe('2\n');
   });
 
-  it('takes a configuration only together with a spec', async () => {
+  it('rejects a configuration without a spec', async () => {
     expect((await runIn(temporaryFolder(), 'eval', '1', '-c', 'x.cfg')).code).toBe(2);
   });
 });

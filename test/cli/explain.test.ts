@@ -4,7 +4,7 @@ import { runIn } from './harness.ts';
 const explain = (...args: readonly string[]): ReturnType<typeof runIn> => runIn('.', 'explain', ...args);
 
 describe('mpcal-ts explain', () => {
-  it('says what a code means, with a wrong and a right example', async () => {
+  it('explains a code with a wrong and a right example', async () => {
     const { code, out } = await explain('MP206');
     expect(code).toBe(0);
     expect(out).toBe(`MP206: RECURSIVE without a definition
@@ -24,17 +24,17 @@ Right:
 `);
   });
 
-  it('takes a code in small letters', async () => {
+  it('accepts a lower-case code', async () => {
     expect((await explain('mp301')).out).toMatch(/^MP301: label required\n/);
   });
 
-  it('lists all codes without one', async () => {
+  it('lists all codes by default', async () => {
     const { code, out } = await explain();
     expect(code).toBe(0);
     expect(out.split('\n')).toContain('MP201  unknown name');
   });
 
-  it('refuses a code that does not exist as wrong usage', async () => {
+  it('rejects an unknown code as a usage error', async () => {
     expect(await explain('MP000')).toMatchObject({
       code: 2,
       out: '',

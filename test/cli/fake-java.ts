@@ -3,10 +3,10 @@ import { delimiter, join } from 'node:path';
 import { vi } from 'vitest';
 import { folderWith } from './check-spec.ts';
 
-/** A message of TLC's tool mode; `inner` is one inside of it, at its end. */
+/** A message in TLC's tool mode. `inner` is nested at its end. */
 export type Message = readonly [code: number, text: string, inner?: Message];
 
-/** How severe TLC calls a message, by its code: 4 is a state, 1 an error, 0 all else. */
+/** Returns TLC's severity for a code: 4 for a state, 1 for an error, otherwise 0. */
 function severityOf(code: number): number {
   if ([2122, 2217, 2218].includes(code)) return 4;
   const errors = [1000, 2103, 2121, 2147, 2178, 2179, 2181, 2184, 2229, 2264, 2404, 3002];
@@ -23,7 +23,7 @@ export function toolOutput(messages: readonly Message[]): string {
 
 const at = '2026-01-02 03:04:05';
 
-/** What TLC prints before it looks at states; `complaint` is what its parser prints of a spec that is not in order. */
+/** TLC's start-up output. `complaint` is the parser's error for an invalid spec. */
 export function begin(complaint = ''): string {
   return [
     toolOutput([
@@ -56,7 +56,7 @@ export const noError: Message = [
     '  because two distinct states had the same fingerprint:\n  calculated (optimistic):  val = 2.7E-19',
 ];
 
-/** How far TLC is. */
+/** TLC's progress message. */
 export function progress(generated: string, distinct: string, depth: number): Message {
   const [states, found] = [`${generated} states generated`, `${distinct} distinct states found`];
   return [
@@ -65,7 +65,7 @@ export function progress(generated: string, distinct: string, depth: number): Me
   ];
 }
 
-/** What TLC tells at its end. */
+/** TLC's final statistics. */
 export function figures(generated: string, distinct: string, depth: number): readonly Message[] {
   return [
     progress(generated, distinct, depth),
@@ -78,8 +78,8 @@ export function figures(generated: string, distinct: string, depth: number): rea
 export const finished: Message = [2186, `Finished in 5749ms at (${at})`];
 
 /**
- * A folder with files and an empty jar, where `java` is a script of a shell: lines that know the folder as $FOLDER, and the arguments as "$*". Until
- * vi.unstubAllEnvs.
+ * Creates a folder with the files, an empty jar and a shell script called `java`. The script sees the folder as $FOLDER
+ * and its arguments as "$*". The fake stays active until vi.unstubAllEnvs.
  */
 export function folderWithJava(files: Readonly<Record<string, string>>, script: readonly string[]): string {
   const folder = folderWith({ ...files, 'tla2tools.jar': '' });

@@ -40,13 +40,13 @@ function folderWith(text: string): string {
 
 const read = (folder: string): string => readFileSync(join(folder, 'Sum.tla'), 'utf8');
 
-test('lays out the algorithm and leaves the rest of the file as it is', async () => {
+test('format changes only the algorithm', async () => {
   const folder = folderWith(untidy);
   expect(await runIn(folder, 'format', 'Sum.tla')).toMatchObject({ code: 0, out: 'laid out Sum.tla\n' });
   expect(read(folder)).toBe(tidy);
 });
 
-test('does not write a read-only file', async () => {
+test('format does not write a read-only file', async () => {
   const folder = folderWith(untidy);
   chmodSync(join(folder, 'Sum.tla'), 0o444);
   const outcome = await runIn(folder, 'format', 'Sum.tla');
@@ -55,7 +55,7 @@ test('does not write a read-only file', async () => {
   expect(read(folder)).toBe(untidy);
 });
 
-test('has nothing to do the second time', async () => {
+test('format is idempotent', async () => {
   const folder = folderWith(tidy);
   expect(await runIn(folder, 'format', 'Sum.tla')).toMatchObject({
     code: 0,
@@ -64,7 +64,7 @@ test('has nothing to do the second time', async () => {
   expect(read(folder)).toBe(tidy);
 });
 
-test('tells with --check whether the file would change, and does not change it', async () => {
+test('format --check reports a needed change without making it', async () => {
   const folder = folderWith(untidy);
   expect(await runIn(folder, 'format', 'Sum.tla', '--check')).toMatchObject({
     code: 1,
@@ -74,25 +74,25 @@ test('tells with --check whether the file would change, and does not change it',
   expect(await runIn(folderWith(tidy), 'format', 'Sum.tla', '--check')).toMatchObject({ code: 0 });
 });
 
-test('only shows the result with --stdout', async () => {
+test('format --stdout leaves the file unchanged', async () => {
   const folder = folderWith(untidy);
   expect(await runIn(folder, 'format', 'Sum.tla', '--stdout')).toMatchObject({ code: 0, out: tidy });
   expect(read(folder)).toBe(untidy);
 });
 
-test('does not take --check and --stdout together', async () => {
+test('format rejects --check with --stdout', async () => {
   expect(await runIn(folderWith(untidy), 'format', 'Sum.tla', '--check', '--stdout')).toMatchObject({
     code: 2,
   });
 });
 
-test('keeps the line ends of Windows', async () => {
+test('format keeps Windows line endings', async () => {
   const folder = folderWith(untidy.replaceAll('\n', '\r\n'));
   await runIn(folder, 'format', 'Sum.tla');
   expect(read(folder)).toBe(tidy.replaceAll('\n', '\r\n'));
 });
 
-test('leaves a spec that cannot be read alone', async () => {
+test('format leaves an unparsable spec unchanged', async () => {
   const broken = untidy.replace('x:=x+1', 'x:=x+');
   const folder = folderWith(broken);
   const outcome = await runIn(folder, 'format', 'Sum.tla');
@@ -101,7 +101,7 @@ test('leaves a spec that cannot be read alone', async () => {
   expect(read(folder)).toBe(broken);
 });
 
-test('leaves a file without an algorithm alone', async () => {
+test('format leaves a file without an algorithm unchanged', async () => {
   const folder = folderWith('---- MODULE Sum ----\n====\n');
   expect(await runIn(folder, 'format', 'Sum.tla')).toMatchObject({ code: 0 });
 });

@@ -11,7 +11,7 @@ export interface Schema {
   readonly additionalProperties?: Schema | false;
 }
 
-/** What is wrong with a value, by JSON pointers; empty if it is as the schema says. */
+/** Lists a value's schema violations with their JSON pointers. */
 export function violations(
   schema: Schema,
   value: unknown,

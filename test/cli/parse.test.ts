@@ -9,7 +9,7 @@ function folderWith(text: string): string {
   return folder;
 }
 
-test('prints the syntax tree with positions as JSON', async () => {
+test('parse --json prints the syntax tree with positions', async () => {
   const { code, out } = await runIn(
     folderWith('---- MODULE M ----\nTwo == 2\n====\n'),
     'parse',
@@ -36,7 +36,7 @@ test('prints the syntax tree with positions as JSON', async () => {
   });
 });
 
-test('prints what can be read of a broken spec, and what is wrong with it', async () => {
+test('parse --json prints a partial tree and the errors of a broken spec', async () => {
   const { code, out } = await runIn(
     folderWith('---- MODULE M ----\nA == \nB == 2\n====\n'),
     'parse',
@@ -49,7 +49,7 @@ test('prints what can be read of a broken spec, and what is wrong with it', asyn
   expect(module.units).toHaveLength(2);
 });
 
-test('gives no tree where it is nested too deeply', async () => {
+test('parse --json omits a tree that is nested too deeply', async () => {
   const deep = `${'('.repeat(3000)}1${')'.repeat(3000)}`;
   const { code, out } = await runIn(
     folderWith(`---- MODULE M ----\nA == ${deep}\n====\n`),
@@ -61,7 +61,7 @@ test('gives no tree where it is nested too deeply', async () => {
   expect(JSON.parse(out)).toMatchObject({ module: null, diagnostics: [{ code: 'MP109' }] });
 });
 
-test('says in a line what the file holds', async () => {
+test('parse summarises the file in one line', async () => {
   const text = '---- MODULE M ----\nA == 1\n(* --algorithm Q { { l: skip; } } *)\n====\n';
   expect(await runIn(folderWith(text), 'parse', 'M.tla')).toMatchObject({
     code: 0,
@@ -69,7 +69,7 @@ test('says in a line what the file holds', async () => {
   });
 });
 
-test('shows problems with their places', async () => {
+test('parse reports errors with their positions', async () => {
   const outcome = await runIn(folderWith('---- MODULE M ----\nA == (1\n====\n'), 'parse', 'M.tla');
   expect(outcome).toMatchObject({ code: 1, out: '' });
   expect(outcome.error).toContain('M.tla:2:7: error MP103');

@@ -44,7 +44,7 @@ const form = `--algorithm Counter {
 }
 `;
 
-test('writes the PlusCal between markers that it puts into the comment behind the Modular PlusCal', async () => {
+test('pluscal adds markers and the translation after the Modular PlusCal, in the same comment', async () => {
   const folder = folderWith(specText('*)\n'));
   expect(await runIn(folder, 'pluscal', 'Counter.tla')).toMatchObject({
     code: 0,
@@ -55,7 +55,7 @@ test('writes the PlusCal between markers that it puts into the comment behind th
   );
 });
 
-test('puts the PlusCal into a comment of its own where the markers stand outside of one', async () => {
+test('pluscal wraps the translation in a comment if the markers are outside one', async () => {
   const folder = folderWith(specText(`*)\n${markers}`));
   await runIn(folder, 'pluscal', 'Counter.tla');
   expect(read(folder)).toBe(
@@ -68,7 +68,7 @@ test.each([
   ['with markers in the comment', specText(`${markers}*)\n`)],
   ['with markers behind the comment', specText(`*)\n${markers}`)],
   ['with the line ends of Windows', specText(`*)\n${markers}`).replaceAll('\n', '\r\n')],
-])('changes nothing the second time: %s', async (_, text) => {
+])('pluscal is idempotent: %s', async (_, text) => {
   const folder = folderWith(text);
   await runIn(folder, 'pluscal', 'Counter.tla');
   const once = read(folder);
@@ -80,7 +80,7 @@ test.each([
   expect(read(folder)).toBe(once);
 });
 
-test('replaces what an earlier run has written', async () => {
+test('pluscal replaces an earlier translation', async () => {
   const stale = '\\* BEGIN PLUSCAL TRANSLATION\n--algorithm Old { }\n\\* END PLUSCAL TRANSLATION\n*)\n';
   const folder = folderWith(specText(stale));
   await runIn(folder, 'pluscal', 'Counter.tla');
@@ -88,14 +88,14 @@ test('replaces what an earlier run has written', async () => {
   expect(read(folder)).toContain(form);
 });
 
-test('only shows the PlusCal with --stdout', async () => {
+test('pluscal --stdout leaves the file unchanged', async () => {
   const text = specText('*)\n');
   const folder = folderWith(text);
   expect(await runIn(folder, 'pluscal', 'Counter.tla', '--stdout')).toMatchObject({ code: 0, out: form });
   expect(read(folder)).toBe(text);
 });
 
-test('leaves a spec with errors alone', async () => {
+test('pluscal leaves a spec with errors unchanged', async () => {
   const text = specText('*)\n').replace('c + 1', 'd + 1');
   const folder = folderWith(text);
   const outcome = await runIn(folder, 'pluscal', 'Counter.tla');
@@ -104,7 +104,7 @@ test('leaves a spec with errors alone', async () => {
   expect(read(folder)).toBe(text);
 });
 
-test('leaves a spec with markers in the wrong order alone', async () => {
+test('pluscal leaves a spec with misordered markers unchanged', async () => {
   const text = specText('*)\n\\* END PLUSCAL TRANSLATION\n\\* BEGIN PLUSCAL TRANSLATION\n');
   const folder = folderWith(text);
   const outcome = await runIn(folder, 'pluscal', 'Counter.tla');
@@ -113,14 +113,14 @@ test('leaves a spec with markers in the wrong order alone', async () => {
   expect(read(folder)).toBe(text);
 });
 
-test('says that there is nothing to write where there is no Modular PlusCal', async () => {
+test('pluscal reports a spec without Modular PlusCal', async () => {
   const folder = folderWith('---- MODULE Counter ----\n====\n');
   const outcome = await runIn(folder, 'pluscal', 'Counter.tla');
   expect(outcome.code).toBe(1);
   expect(outcome.error).toContain('there is no Modular PlusCal in this module');
 });
 
-test('does not write a read-only file', async () => {
+test('pluscal does not write a read-only file', async () => {
   const text = specText('*)\n');
   const folder = folderWith(text);
   chmodSync(join(folder, 'Counter.tla'), 0o444);
@@ -130,7 +130,7 @@ test('does not write a read-only file', async () => {
   expect(read(folder)).toBe(text);
 });
 
-test('does not write a file that has changed since it was read, and leaves nothing behind', () => {
+test('rewriting refuses a file that changed after it was read, and leaves no temporary file', () => {
   const folder = folderWith('old');
   const spec = readForRewriting(join(folder, 'Counter.tla'));
   writeFileSync(join(folder, 'Counter.tla'), 'changed');
@@ -141,7 +141,7 @@ test('does not write a file that has changed since it was read, and leaves nothi
   expect(readdirSync(folder)).toEqual(['Counter.tla']);
 });
 
-test('writes what a link points to and keeps its permissions', () => {
+test('pluscal follows symbolic links and keeps permissions', () => {
   const folder = folderWith('old');
   mkdirSync(join(folder, 'links'));
   chmodSync(join(folder, 'Counter.tla'), 0o640);
@@ -151,7 +151,7 @@ test('writes what a link points to and keeps its permissions', () => {
   expect(statSync(join(folder, 'Counter.tla')).mode & 0o777).toBe(0o640);
 });
 
-test('refuses a file that is no text', async () => {
+test('pluscal rejects a binary file', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'Counter.tla'), Buffer.from([0x2d, 0xff, 0xfe, 0x00]));
   const outcome = await runIn(folder, 'pluscal', 'Counter.tla');
@@ -159,7 +159,7 @@ test('refuses a file that is no text', async () => {
   expect(outcome.error).toContain('it is no text in UTF-8');
 });
 
-test('says which file it cannot read', async () => {
+test('pluscal names a file that it cannot read', async () => {
   const outcome = await runIn(temporaryFolder(), 'pluscal', 'Missing.tla');
   expect(outcome.code).toBe(1);
   expect(outcome.error).toContain('Missing.tla');

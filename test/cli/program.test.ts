@@ -17,7 +17,7 @@ describe('mpcal-ts', () => {
     expect(out).toContain('mpcal-ts compile raftkvs.tla');
   });
 
-  it("tells the package's version", async () => {
+  it("prints the package version", async () => {
     const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
       readonly version: string;
     };
@@ -43,7 +43,7 @@ describe('mpcal-ts', () => {
     expect(error).toContain('--help');
   });
 
-  it('takes a spec without its ending, and suggests the file that was probably meant', async () => {
+  it('accepts a spec without its extension and suggests a similar file name', async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'queue.tla'), '---- MODULE queue ----\n====\n');
     expect((await runIn(folder, 'parse', 'queue')).code).toBe(0);
@@ -58,7 +58,7 @@ describe('mpcal-ts', () => {
     [['check', 'queue.tla', '-c', 'queu.cfg'], 'did you mean queue.cfg?'],
     [['--verson'], 'Did you mean --version?'],
     [['check', 'queue.tla', '--module-path', 'queue.tla/modules'], 'there is no folder queue.tla/modules'],
-  ])('%j names what was probably meant', async (args, expected) => {
+  ])('suggests a correction for %j', async (args, expected) => {
     const folder = temporaryFolder();
     for (const name of ['queue.tla', 'queue.cfg']) writeFileSync(join(folder, name), '');
     const { error } = await runIn(folder, ...args);

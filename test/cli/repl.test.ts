@@ -6,7 +6,7 @@ import { runProgram } from '../../cli/program.ts';
 import type { Outcome } from './harness.ts';
 import { temporaryFolder } from './harness.ts';
 
-/** Runs what the lines say, as a script. */
+/** Runs the lines as a non-interactive script. */
 async function script(lines: readonly string[], ...args: readonly string[]): Promise<Outcome> {
   return scriptIn(temporaryFolder(), lines, ...args);
 }
@@ -29,7 +29,7 @@ async function scriptIn(
 }
 
 describe('repl', () => {
-  it('answers one expression after the other, and ends with the input', async () => {
+  it('evaluates each expression and exits at the end of the input', async () => {
     expect(await script(['1 + 1', '{2, 1}'])).toEqual({ code: 0, out: '2\n{1, 2}\n', error: '' });
   });
 
@@ -44,20 +44,20 @@ describe('repl', () => {
     expect((await script(lines)).out).toBe('40\n');
   });
 
-  it('reads on up to an empty line where a line is not all', async () => {
+  it('continues an incomplete line up to an empty line', async () => {
     expect((await script(['f(n) ==', '  LET m == n', '  IN  m + 1', '', 'f(1)'])).out).toBe('2\n');
   });
 
-  it('reads bullets up to an empty line', async () => {
+  it('reads a junction list up to an empty line', async () => {
     expect((await script(['/\\ TRUE', '/\\ FALSE', '', '\\/ FALSE', '\\/ TRUE'])).out).toBe('FALSE\nTRUE\n');
   });
 
-  it('reads a recursive definition with its announcement', async () => {
+  it('reads a RECURSIVE declaration together with its definition', async () => {
     const lines = ['RECURSIVE F(_)', 'F(n) == IF n = 0 THEN 1 ELSE n * F(n - 1)', '', 'F(5)'];
     expect((await script(lines)).out).toBe('120\n');
   });
 
-  it('lets a new definition take the place of an old one, for those that use it too', async () => {
+  it('applies a redefinition to the definitions that use it', async () => {
     expect((await script(['x == 1', 'y == x + 1', 'x == 10', 'y'])).out).toBe('11\n');
   });
 
@@ -65,13 +65,13 @@ describe('repl', () => {
     expect((await script(['x == 1', 'z == 2', 'x == z * 3', 'x'])).out).toBe('6\n');
   });
 
-  it('keeps the old definition where the new one makes no sense', async () => {
+  it('keeps the old definition if the new one is invalid', async () => {
     const { out, error } = await script(['x == 1', 'x == nothing', 'x']);
     expect(out).toBe('1\n');
     expect(error).toContain('input 2:1:6: error MP201: nothing is not defined.');
   });
 
-  it('goes on after an error, and says in the end that there was one', async () => {
+  it('continues after an error and exits with a failure code', async () => {
     const { code, out, error } = await script(['Head(<<>>)', '1 +)', '7']);
     expect([code, out]).toEqual([1, '7\n']);
     expect(error).toContain('input 1:1:1: error: Attempted to apply Head to the empty sequence.');
@@ -86,18 +86,18 @@ describe('repl', () => {
     expect((await script(['x == 1', 'f(a) == a', ':definitions'])).out).toBe('x == 1\nf(a) == a\n');
   });
 
-  it('explains itself', async () => {
+  it('prints help', async () => {
     expect((await script([':help'])).out).toContain(':quit');
   });
 
-  it('says which commands there are not', async () => {
+  it('reports unknown commands', async () => {
     expect(await script([':nothing'])).toMatchObject({
       code: 1,
       error: 'there is no :nothing; :help says what there is\n',
     });
   });
 
-  it('passes over comments', async () => {
+  it('skips comments', async () => {
     expect(await script(['\\* nothing', '1 \\* one'])).toEqual({ code: 0, out: '1\n', error: '' });
   });
 
@@ -112,7 +112,7 @@ describe('repl', () => {
     expect((await scriptIn(folder, lines, '-s', 'S.tla', '-c', 'S.cfg')).out).toBe('{1, 2, 3}\n');
   });
 
-  it('prompts on a terminal, shows where an input goes on, and ends with Ctrl-D', async () => {
+  it('shows prompts and continuation prompts on a terminal, and exits on Ctrl-D', async () => {
     const input = new PassThrough();
     const screen = new PassThrough();
     const out: string[] = [];
@@ -135,7 +135,7 @@ describe('repl', () => {
     expect(shown).toContain('...> ');
   });
 
-  it('remembers what was typed from one session to the next', async () => {
+  it('keeps its history between sessions', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'history');
     writeFileSync(path, '1 + 1\n20 + 20\n');
@@ -152,14 +152,14 @@ describe('repl', () => {
       workingDirectory: folder,
       keyboard: { input, screen: new PassThrough() },
     });
-    // The line before, by the arrow up.
+    // The up arrow recalls the previous line.
     input.write('\u001b[A\r');
     expect(await ended).toBe(0);
     expect(out.slice(1)).toEqual(['40\n', '7\n']);
     expect(readFileSync(path, 'utf8')).toBe('1 + 1\n20 + 20\n7\n');
   });
 
-  it('leaves the history alone where a script speaks', async () => {
+  it('leaves the history unchanged when running a script', async () => {
     const folder = temporaryFolder();
     expect((await scriptIn(folder, ['1 + 1'], '--history', 'history')).out).toBe('2\n');
     expect(existsSync(join(folder, 'history'))).toBe(false);

@@ -7,7 +7,7 @@ import { runIn, temporaryFolder } from './harness.ts';
 const counter = { 'Counter.tla': counterSpec, 'Counter.cfg': counterConfig };
 
 describe('mpcal-ts simulate', () => {
-  it('walks, says how far and with which seed, and proves nothing', async () => {
+  it('reports its walks and seed, with an incomplete result', async () => {
     const args = ['simulate', 'Counter.tla', '--num', '50', '--depth', '30', '--seed', '7'];
     const { code, out } = await runIn(folderWith(counter), ...args);
     expect(code).toBe(0);
@@ -21,12 +21,12 @@ describe('mpcal-ts simulate', () => {
     });
   });
 
-  it('prints a seed of its own if none is given', async () => {
+  it('picks and prints a seed by default', async () => {
     const { report } = await jsonOf(folderWith(counter), 'simulate', 'Counter.tla', '--num', '3');
     expect(report['seed']).toBeTypeOf('number');
   });
 
-  it('finds a violation, and the same one again with the same seed', async () => {
+  it('finds a violation and reproduces it with the same seed', async () => {
     const args = ['simulate', 'Counter.tla', '--const', 'Broken=TRUE', '--seed', '5'];
     const [first, second] = [
       await jsonOf(folderWith(counter), ...args),
@@ -40,7 +40,7 @@ describe('mpcal-ts simulate', () => {
     expect(second.report['trace']).toEqual(first.report['trace']);
   });
 
-  it('finds the same with two threads', async () => {
+  it('finds the same violation with two threads', async () => {
     const args = ['simulate', 'Counter.tla', '--const', 'Broken=TRUE', '--seed', '5'];
     const [alone, together] = [
       await jsonOf(folderWith(counter), ...args),
@@ -50,12 +50,12 @@ describe('mpcal-ts simulate', () => {
     expect(together.report['workers']).toBe(2);
   });
 
-  it('shortens what it found', async () => {
+  it('minimises its trace', async () => {
     const args = ['simulate', 'Counter.tla', '--const', 'Broken=TRUE', '--seed', '5', '--minimize'];
     expect((await jsonOf(folderWith(counter), ...args)).report['traceLength']).toBe(9);
   });
 
-  it('gives traces that check follows again', async () => {
+  it('produces traces that check can replay', async () => {
     const folder = folderWith(counter);
     const { out } = await jsonOf(folder, 'simulate', 'Counter.tla', '--const', 'Broken=TRUE', '--seed', '5');
     writeFileSync(join(folder, 'trace.json'), out);
@@ -63,12 +63,12 @@ describe('mpcal-ts simulate', () => {
     expect((await runIn(folder, ...args)).code).toBe(12);
   });
 
-  it('says how often labels were taken', async () => {
+  it('reports label coverage', async () => {
     const { out } = await runIn(folderWith(counter), 'simulate', 'Counter.tla', '--coverage', '--seed', '1');
     expect(out).toMatch(/raiser\(2\) put +[\d,]+ taken +Counter\.tla:15:3/);
   });
 
-  it('says that it does not look at liveness properties', async () => {
+  it('notes that it does not check liveness', async () => {
     const { out } = await runIn(folderWith(counter), 'simulate', 'Counter.tla', '--num', '2');
     expect(out).toContain(
       'Note: Walks check invariants and what steps may do, not what must happen some time',
@@ -85,7 +85,7 @@ describe('mpcal-ts simulate', () => {
     expect(error).toContain(message);
   });
 
-  it('explains itself with examples', async () => {
+  it('has examples in its help', async () => {
     const { code, out } = await runIn(temporaryFolder(), 'simulate', '--help');
     expect(code).toBe(0);
     expect(out).toContain('mpcal-ts simulate raftkvs.tla');

@@ -64,14 +64,14 @@ describe('names of subexpressions', () => {
     expect(outcome).toEqual({ code: 0, out: `${value}\n`, error: '' });
   });
 
-  it('may stand in an algorithm and in invariants', async () => {
+  it('work in algorithms and invariants', async () => {
     const folder = folderWithSpec('INVARIANT Small\nPROPERTY Grows');
     const { code, out } = await runIn(folder, 'check', 'Parts.tla');
     expect(out).toContain('Nothing wrong was found');
     expect(code).toBe(0);
   });
 
-  it('of an invariant that fails is found to fail', async () => {
+  it('can select a violated part of an invariant', async () => {
     const folder = folderWithSpec('INVARIANT Smaller');
     const { code, out, error } = await runIn(folder, 'check', 'Parts.tla');
     expect(code).not.toBe(0);

@@ -11,7 +11,7 @@ async function rulesBrokenBy(path: string, text: string): Promise<readonly (stri
   return (result?.messages ?? []).map((message) => message.ruleId);
 }
 
-describe('the architecture is lint', () => {
+describe('the architecture lint', () => {
   it.each([
     ['compiler/emit/x.ts', '../../runtime/kernel/index.ts'],
     ['runtime/kernel/x.ts', '../../compiler/source/index.ts'],

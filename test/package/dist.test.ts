@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
-/** What `make build` wrote, and what of it is in the package. */
+/** These tests inspect the output of `make build`. */
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 const run = (command: string, ...args: readonly string[]): string =>
@@ -27,7 +27,7 @@ interface Loaded {
   readonly libraries: readonly string[];
 }
 
-/** What a built file imports itself: of ours, and of others. */
+/** Returns the files and libraries that a built file imports directly. */
 function importsOf(file: string, pattern: RegExp): Loaded {
   const text = readFileSync(join(root, file), 'utf8');
   const targets = [...text.matchAll(pattern)].map(([, target = '']) => target);
@@ -41,7 +41,7 @@ function importsOf(file: string, pattern: RegExp): Loaded {
 const statically = /^(?:import|export|\}) .*?"([^"\n]+)";$/gmu;
 const anyhow = /(?:^(?:import|export|\}) .*?|\bimport\()"([^"\n]+)"/gmu;
 
-/** Everything that is loaded with a built file, itself included. */
+/** Returns a built file and its transitive static imports. */
 function loadedWith(file: string): Loaded {
   const files = new Set([file]);
   const libraries = new Set<string>();
@@ -53,7 +53,7 @@ function loadedWith(file: string): Loaded {
   return { files: [...files], libraries: [...libraries] };
 }
 
-/** The modules that a built file was made of, from the root. */
+/** Returns the source modules of a built file, relative to the root. */
 function modulesIn(file: string): readonly string[] {
   const { sources } = JSON.parse(readFileSync(join(root, `${file}.map`), 'utf8')) as {
     readonly sources: readonly string[];
@@ -61,14 +61,14 @@ function modulesIn(file: string): readonly string[] {
   return sources.map((source) => join(dirname(file), source));
 }
 
-/** Names exports that are classes with other names. Runs where `mpcal-ts` is what is built. */
+/** Prints the exported name and the actual name of each class in the build. */
 const misnamed = `
 for (const door of ['mpcal-ts', 'mpcal-ts/runtime', 'mpcal-ts/checker', 'mpcal-ts/raftkvs'])
   for (const [name, value] of Object.entries(await import(door)))
     if (typeof value === 'function' && /^class\\b/u.test(String(value))) console.log(name, value.name);
 `;
 
-/** A value in a counterexample of the checker, put beside one that the runtime made, and names that two doors lead to. */
+/** Checks that classes and functions are identical across entry points. */
 const identities = `
 import { Source } from 'mpcal-ts';
 import { checkModel, prepareModel } from 'mpcal-ts/checker';
@@ -97,7 +97,7 @@ console.log(JSON.stringify([
 ]));
 `;
 
-describe('what is built', () => {
+describe('the build', () => {
   it('is in the package wherever package.json names a file', () => {
     const [packed] = JSON.parse(run('npm', 'pack', '--ignore-scripts', '--dry-run', '--json')) as readonly [
       { readonly files: readonly { readonly path: string }[] },
@@ -113,7 +113,7 @@ describe('what is built', () => {
     expect(built.filter((file) => !loaded.has(file))).toEqual([]);
   });
 
-  it('loads only what exists', () => {
+  it('imports only files that exist', () => {
     const targets = built.flatMap((file) => importsOf(file, anyhow).files);
     expect(targets.length).toBeGreaterThan(0);
     expect(targets.filter((file) => !existsSync(join(root, file)))).toEqual([]);
@@ -125,18 +125,18 @@ describe('what is built', () => {
     expect(modules.filter((module, index) => modules.indexOf(module) !== index)).toEqual([]);
   });
 
-  it('makes the same values behind every door', () => {
+  it('shares classes between entry points', () => {
     const found = run(process.execPath, '--input-type=module', '--eval', identities);
     expect(JSON.parse(found)).toEqual([true, '<<3, 4>>', true, true]);
   });
 
-  it('calls classes as the sources do', () => {
+  it('preserves class names', () => {
     const lines = run(process.execPath, '--input-type=module', '--eval', misnamed).trim().split('\n');
     expect(lines).toContain('TlaTuple TlaTuple');
     expect(lines.filter((line) => !/^(\w+) \1$/u.test(line))).toEqual([]);
   });
 
-  it('loads for the command line alone no phase of the compiler, no checker and no runtime', () => {
+  it('starts the command line without loading compiler phases, the checker or the runtime', () => {
     const { files, libraries } = loadedWith('dist/cli/main.js');
     const folders = new Set(
       files.flatMap(modulesIn).map((module) => module.split('/').slice(0, 2).join('/')),
@@ -147,7 +147,7 @@ describe('what is built', () => {
     expect(libraries).toEqual(['yargs']);
   });
 
-  it('loads for the checker no resources and nothing that listens', () => {
+  it('loads the checker without resources or networking', () => {
     const { files, libraries } = loadedWith('dist/checker/index.js');
     const modules = files.flatMap(modulesIn);
     expect(modules).toContain('checker/parallel/thread.ts');

@@ -21,7 +21,7 @@ const [readme, checking] = ['README.md', 'docs/checking.md'].map((name) =>
   readFileSync(join(root, name), 'utf8'),
 ) as [string, string];
 
-/** The examples of the documentation: what a newcomer types. */
+/** Extracts a marked example from a page of the documentation. */
 function example(name: string, page = readme): string {
   const marker = `<!-- example: ${name} -->`;
   const text = page.slice(page.indexOf(marker) + marker.length);
@@ -35,7 +35,7 @@ const spec = example('countdown.tla');
 const run = (command: string, ...args: readonly string[]): string =>
   execFileSync(command, args, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 
-/** Throws if the files in the folder are wrong under strict options. */
+/** Type-checks files with strict options, and throws on errors. */
 function typeCheck(...files: readonly string[]): void {
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   const strict = ['--strict', '--noUncheckedIndexedAccess', '--exactOptionalPropertyTypes', '--skipLibCheck'];
@@ -44,7 +44,7 @@ function typeCheck(...files: readonly string[]): void {
   run(process.execPath, tsc, ...strict, ...types, ...modules, ...files);
 }
 
-/** A folder below the user's, with a spec of that text and the README's unit test. */
+/** Creates a subfolder with this spec and the documented unit test. */
 function projectWith(name: string, text: string): string {
   mkdirSync(join(folder, name));
   writeFileSync(join(folder, name, 'countdown.tla'), text);
@@ -66,7 +66,7 @@ function vitestIn(name: string): readonly RunTest[] {
   try {
     execFileSync(process.execPath, args, { cwd: place, stdio: 'ignore' });
   } catch {
-    // It failed; the report says what.
+    // The report describes the failures.
   }
   const report = JSON.parse(readFileSync(join(place, 'found.json'), 'utf8')) as {
     readonly testResults: readonly { readonly assertionResults: readonly RunTest[] }[];
@@ -86,7 +86,7 @@ describe('the npm package, in an empty folder', () => {
     writeFileSync(join(folder, 'countdown.tla'), spec);
     writeFileSync(join(folder, 'main.ts'), example('main.ts'));
     writeFileSync(join(folder, 'countdown.test.ts'), example('countdown.test.ts', checking));
-    // The reader has vitest; ours will do.
+    // Reuse our vitest instead of installing it.
     symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));
   }, 240_000);
 
@@ -100,7 +100,7 @@ describe('the npm package, in an empty folder', () => {
     expect(run(process.execPath, tsx, 'main.ts').split('\n')).toEqual(['3', '2', '1', '"liftoff"', '']);
   }, 60_000);
 
-  it('is bundled with a program into one file that runs elsewhere, without the native code of LevelDB', () => {
+  it('bundles with a program into one standalone file, without the native code of LevelDB', () => {
     const elsewhere = join(folder, 'elsewhere');
     const esbuild = join(root, 'node_modules/esbuild/bin/esbuild');
     const bundled = join(elsewhere, 'main.mjs');
@@ -128,7 +128,7 @@ describe('the npm package, in an empty folder', () => {
     ]);
   });
 
-  it('checks a spec in a unit test of vitest, as the documentation has it', () => {
+  it('checks a spec in the documented vitest test', () => {
     typeCheck('--noEmit', 'countdown.test.ts');
     const tests = vitestIn(projectWith('right', spec));
     expect(tests.map(({ title, status }) => [title, status])).toEqual([
@@ -146,7 +146,7 @@ describe('the npm package, in an empty folder', () => {
     );
   }, 60_000);
 
-  it('checks with several threads from whatever way of starting a program', () => {
+  it('checks with several threads in a program started by node --eval', () => {
     const counters = `---- MODULE Counters ----
 EXTENDS Integers
 (* --algorithm Counters

@@ -6,7 +6,7 @@ import { removeIfPossible } from '../../files.ts';
 const magic = Buffer.from('mpcal-ts checkpoint 1\n');
 const lengthBytes = 8;
 
-/** Writes the pieces of a saved search to a file; the file is whole or not there. Throws InputProblem. */
+/** Writes a checkpoint atomically. Throws InputProblem. */
 export async function writeCheckpoint(path: string, pieces: CheckpointPieces): Promise<void> {
   const temporary = `${path}.${process.pid}.tmp`;
   let file: number | undefined;
@@ -34,7 +34,7 @@ function writeAll(file: number, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.byteLength;) at += writeSync(file, bytes, at, bytes.byteLength - at);
 }
 
-/** The pieces of a file that writeCheckpoint wrote, read one by one. Throws InputProblem if it is none. */
+/** Reads a checkpoint one piece at a time. Throws InputProblem if the file is not a checkpoint. */
 export function* readCheckpoint(path: string): Generator<Uint8Array> {
   let file: number;
   try {
@@ -59,7 +59,7 @@ export function* readCheckpoint(path: string): Generator<Uint8Array> {
   }
 }
 
-/** Of one piece: what an array can hold. */
+/** A piece must fit in one typed array. */
 const mostBytes = 2 ** 33;
 
 function readUpTo(file: number, count: number): Buffer {

@@ -2,7 +2,7 @@ import { OUTSIDE } from '../../../checker/index.ts';
 import type { Model, ModelStep, StateGraph } from '../../../checker/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 
-/** More states are of no use to a person, and more than the programs that draw graphs take. */
+/** Larger graphs are unreadable, and drawing tools cannot handle them. */
 export const mostDumped = 100_000;
 
 interface Edge {
@@ -49,7 +49,7 @@ export function graphToDot(model: Model, graph: StateGraph): string {
   return ['digraph states {', '  node [shape=box];', ...nodes, ...arrows, '}', ''].join('\n');
 }
 
-/** The state graph as data: values in TLA+'s notation, states by their place. */
+/** Serialises the state graph, with values in TLA+ notation and states identified by index. */
 export function graphToJson(model: Model, graph: StateGraph): string {
   return `${JSON.stringify(
     {

@@ -2,15 +2,15 @@ import { tmpdir } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { BlockStore, CheckOptions, Spill } from '../../../checker/index.ts';
 
-/** Of a heap's limit: beyond it the collector would work without end. */
+/** The usable share of the heap limit. Beyond it, the garbage collector thrashes. */
 const heapShare = 0.6;
-/** Of the memory a user grants: what heaps may grow to; the visited states are outside them. */
+/** The share of `--memory` available to heaps. The set of visited states lives outside them. */
 const grantedToHeap = 0.7;
 const megabyte = 2 ** 20;
 
 /**
- * Lets states that wait go to disk when the heap, or the memory granted (in bytes), is nearly used. Files are made in the system's temporary
- * folder when they are needed, and are gone with the process.
+ * Spills the frontier to disk when the heap or the granted memory (in bytes) is nearly full. Spill files are created on
+ * demand in the temporary folder and disappear with the process.
  */
 export async function stateMemory(
   granted: number | undefined,

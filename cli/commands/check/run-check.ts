@@ -34,11 +34,10 @@ export interface CheckRequest extends ModelRequest {
   readonly replay: string | undefined;
   readonly initCfg: boolean;
   readonly engine: string;
-  /** Of TLC's distributed mode; undefined: the usual one. */
+  /** Settings for TLC's distributed mode, if it was requested. */
   readonly distributed: DistributedRequest | undefined;
 }
 
-/** Does what `check` was asked to do. */
 export async function runCheck(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
   return reportingProblems(request, terminal, () => checkAsAsked(request, terminal));
 }
@@ -55,7 +54,7 @@ async function checkAsAsked(request: CheckRequest, terminal: Terminal): Promise<
   }
 }
 
-/** Whether several threads may search, as far as the command line tells. */
+/** True if the options allow a parallel search. */
 function mayUseThreads({ engine, replay, depthFirst, dump }: CheckRequest): boolean {
   return engine === 'own' && replay === undefined && !depthFirst && dump === undefined;
 }
@@ -190,7 +189,8 @@ async function followTrace(
     const recorded = readTrace(text);
     const expressions = traceExpressions(model, config, request.traceExpr);
     const strict = replay(model, recorded);
-    // Locals of one name have been told apart in another order, so traces written then say the same values of other names.
+    // Earlier versions disambiguated same-named locals in another order, so their traces have the same values under
+    // other names.
     const [, onValues] = agreementsWith(recorded, model.variables);
     const renamed = strict.kind === 'notABehaviour' ? replay(model, recorded, onValues) : strict;
     const outcome = renamed.kind === 'notABehaviour' ? strict : renamed;

@@ -14,7 +14,7 @@ interface ReplArguments extends SessionArguments {
   readonly history: string | undefined;
 }
 
-/** `mpcal-ts repl`: expressions and definitions, one after the other. */
+/** `mpcal-ts repl` evaluates expressions and definitions interactively. */
 export const replCommand: Command<ReplArguments> = {
   usage: 'repl',
   summary: 'Evaluate TLA+ expressions as you type them',
@@ -40,7 +40,7 @@ async function run(args: ArgumentsCamelCase<ReplArguments>, terminal: Terminal):
     await renderOutcome(problems, terminal);
     return exitCode.inputProblem;
   }
-  // It needs the compiler, which takes a while to load.
+  // Imported on demand, because it loads the compiler.
   const { Repl } = await import('./repl.ts');
   const repl = new Repl(
     session,
@@ -48,11 +48,11 @@ async function run(args: ArgumentsCamelCase<ReplArguments>, terminal: Terminal):
     historyIn(args.history ?? process.env['MPCAL_TS_HISTORY'], terminal),
   );
   await repl.run();
-  // A person has seen what went wrong; a script's caller has only the exit code.
+  // An interactive user has seen the errors. A script's caller has only the exit code.
   return repl.failures > 0 && terminal.keyboard?.screen === undefined ? exitCode.inputProblem : exitCode.ok;
 }
 
-/** The history that a file keeps, a line of it for each; none without a name. */
+/** Opens a history file, which has one input line per line. Returns undefined if no file is named. */
 function historyIn(name: string | undefined, { workingDirectory }: Terminal): History | undefined {
   if (name === undefined || name === '') return undefined;
   const path = resolve(workingDirectory, name);

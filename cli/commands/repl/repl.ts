@@ -15,7 +15,6 @@ What is not complete goes on in the next line, up to an empty one; so does what 
 :quit         the end; so is Ctrl-D. Ctrl-C drops what has been typed.
 `;
 
-/** How many lines are remembered. */
 const historyLines = 1000;
 
 /** The lines of earlier sessions, oldest first. */
@@ -26,9 +25,9 @@ export interface History {
 
 const prompts = { first: 'tla> ', more: '...> ' } as const;
 
-/** Reads expressions and definitions line by line and answers them. Without a screen it prints answers only, so that it runs scripts. */
+/** Reads and evaluates expressions and definitions. Without a screen it prints only results, so it can run scripts. */
 export class Repl {
-  /** How many inputs had no value or made no sense. */
+  /** The number of inputs that failed to compile or evaluate. */
   failures = 0;
   private readonly session: ExpressionSession;
   private readonly terminal: Terminal;
@@ -36,14 +35,14 @@ export class Repl {
   private inputs = 0;
   private readonly history: History | undefined;
 
-  /** `history` is for a person: scripts neither see nor change it. */
+  /** Only interactive sessions read or change `history`. */
   constructor(session: ExpressionSession, terminal: Terminal, history?: History) {
     this.session = session;
     this.history = history;
     this.terminal = terminal;
   }
 
-  /** Until the input ends or says so. */
+  /** Runs until `:quit` or the end of the input. */
   async run(): Promise<void> {
     const { keyboard } = this.terminal;
     if (keyboard === undefined) return;
@@ -69,7 +68,7 @@ export class Repl {
     }
     for await (const line of lines) {
       if (this.pending.length === 0 && /^\s*:q(uit)?\s*$/.test(line)) break;
-      // An evaluation without end must be interruptible, which a raw terminal is not.
+      // Leave raw mode so that Ctrl-C can interrupt an endless evaluation.
       if (screen !== undefined) input.setRawMode?.(false);
       await this.line(line);
       if (screen !== undefined) {
@@ -96,7 +95,7 @@ export class Repl {
       this.command(command);
       return;
     }
-    // Comments alone are passed over, like nothing at all.
+    // Treat a comment-only line as empty.
     if (/^\s*(\\\*.*)?$/.test(line)) {
       if (this.pending.length > 0 && line.trim() === '') await this.answer();
       return;
@@ -115,7 +114,7 @@ export class Repl {
     }
   }
 
-  /** Evaluates or defines what has been typed. */
+  /** Evaluates the pending input, or adds it as a definition. */
   private async answer(): Promise<void> {
     const text = this.pending.splice(0).join('\n');
     this.inputs += 1;
@@ -134,18 +133,18 @@ export class Repl {
   }
 }
 
-/** Whether a first line is all there is to it. A bullet may have others below it. */
+/** True if the line needs no continuation. A junction list may always continue. */
 function isComplete(line: string): boolean {
   if (/^\s*(\/\\|\\\/|∧|∨)/.test(line)) return false;
   const problem = problemIn(line);
   if (problem === undefined) return !isAnnouncement(line);
   if (problem.code === 'MP102') return false;
-  // With more text the problem goes away, or there is one in that text only.
+  // The line is incomplete if appending text removes the error or moves it into the appended text.
   const further = problemIn(`${line}\n${' '.repeat(line.length)}0`);
   return further !== undefined && further.span.start < line.length;
 }
 
-/** `RECURSIVE` says that a definition follows. */
+/** A `RECURSIVE` declaration is followed by a definition. */
 function isAnnouncement(line: string): boolean {
   const source = new Source('text', line);
   return isDefinition(source) && parseUnits(source).value.at(-1)?.kind === 'recursive';
@@ -156,7 +155,7 @@ function problemIn(text: string): Diagnostic | undefined {
   return (isDefinition(source) ? parseUnits(source) : parseExpression(source)).diagnostics[0];
 }
 
-/** What is no expression is a definition if it reads as one, or gets further as one. */
+/** Input that is not an expression counts as a definition if it parses as one, or if the parser gets further that way. */
 function isDefinition(source: Source): boolean {
   const [asExpression] = parseExpression(source).diagnostics;
   if (asExpression === undefined) return false;

@@ -7,12 +7,11 @@ import type { ExitCode, Terminal } from '../../terminal.ts';
 export interface SimulateRequest extends ModelRequest {
   readonly num: number;
   readonly depth: number;
-  /** Undefined: one is made up. */
+  /** Random by default. */
   readonly seed: number | undefined;
   readonly workers: number;
 }
 
-/** Does what `simulate` was asked to do. */
 export async function runSimulate(request: SimulateRequest, terminal: Terminal): Promise<ExitCode> {
   return reportingProblems(request, terminal, () => simulateAsAsked(request, terminal));
 }

@@ -26,17 +26,16 @@ import type { Lane } from './request-pool.ts';
 import { RequestTimer } from './request-timer.ts';
 import type { Backlog } from './request-timer.ts';
 
-/** Who a client of the cluster is. */
 export interface ClientIdentity {
   /** Its node id. */
   readonly node: number;
   readonly start: Start;
 }
 
-/** What the clients of one process share. */
+/** Resources shared by the clients of one process. */
 export interface ClientResources {
   readonly config: RaftkvsConfig;
-  /** Has the client's mailbox. */
+  /** Contains the client's mailbox. */
   readonly net: Mailboxes;
   readonly failureDetector: Resource;
   readonly versions: Resource;
@@ -87,7 +86,7 @@ export class ClientLane implements Lane<Request, Answer> {
     );
   }
 
-  /** Runs the client until it is stopped; `onFailure` is called if it cannot go on. */
+  /** Runs the client until it is stopped. Calls `onFailure` on a fatal error. */
   start(onFailure: (error: RaftkvsError) => void): void {
     this.context.run().catch((cause: unknown) => {
       this.broken = new RaftkvsError('RAFTKVS_FAILED', 'a client failed', { cause });
@@ -127,8 +126,8 @@ export class ClientLane implements Lane<Request, Answer> {
   }
 
   /**
-   * Whether a request whose session had been ended has not taken effect. One that was sent once has not: the cluster found its only entry in the log
-   * behind the end of the session.
+   * True if a request rejected for an expired session certainly had no effect. That holds if it was sent only once,
+   * because its only log entry then follows the expiry.
    */
   private hasNoEffect(): boolean {
     return this.timer.resets === this.resetsBefore + 1;

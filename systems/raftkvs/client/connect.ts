@@ -23,44 +23,46 @@ const mostGuests = 4_000;
 
 export interface ConnectOptions {
   /**
-   * Which clients of the configuration this process is: it can have as many requests under way. They share one address. Unless given, all
-   * that share the address of client 1. One process at a time may use an id. With an empty list, or if the configuration lists no clients, the
-   * process needs neither id nor address, and any number of processes can connect; all servers must be of this version then.
+   * The configured clients that this process acts as, with one request in flight each. They must share an address, and
+   * only one process may use an id at a time. Defaults to all clients that share client 1's address.
+   *
+   * If the list is empty or the configuration has no clients, the process needs no id or address, and any number of
+   * processes can connect. This does not work with first-version servers.
    */
   readonly clientIds?: readonly number[];
-  /** Without client ids: requests that are under way at the same time, at most. Others queue. 256 unless given. */
+  /** The maximum number of requests in flight when there are no client ids. Others queue. Defaults to 256. */
   readonly concurrentRequests?: number;
-  /** A request without an answer for so long is rejected with RAFTKVS_NO_ANSWER; without it, requests wait until they are answered. */
+  /** Unanswered requests reject with RAFTKVS_NO_ANSWER after this time. By default they wait indefinitely. */
   readonly requestTimeoutMilliseconds?: number | undefined;
-  /** Clock, chance and event loop; Node's unless given. */
+  /** The clock, randomness and event loop. Defaults to Node's. */
   readonly environment?: Environment;
-  /** Unless given, archetypes use their resources directly. */
+  /** Wraps each resource, for tests. */
   readonly interpose?: Interpose;
 }
 
 /**
- * A connection to a cluster, for any number of concurrent requests. All are linearizable. If one that changes something rejects with
- * RAFTKVS_NO_ANSWER, it may still take effect, once.
+ * A connection to a cluster. It accepts any number of concurrent requests, all linearizable. A write that rejects with
+ * RAFTKVS_NO_ANSWER may still take effect, at most once.
  */
 export interface RaftkvsClient {
-  /** The value of a key; undefined when it has none. */
+  /** Returns undefined if the key does not exist. */
   get(key: string): Promise<string | undefined>;
   /** Resolves once the value is on the disks of a majority. */
   put(key: string, value: string): Promise<void>;
-  /** Removes a key with its value; answers whether it had one. */
+  /** Returns true if the key existed. */
   delete(key: string): Promise<boolean>;
-  /** Puts a value if the key has the value `expected`, or has none if that is undefined; answers whether it did. */
+  /** Stores `value` if the current value is `expected`, where undefined means absent. Returns true on success. */
   compareAndSet(key: string, expected: string | undefined, value: string): Promise<boolean>;
   /**
-   * Keys with their values, in the order of the keys by code points. Up to 10,000 pairs or 1 MB are read at one moment; for more there are several requests,
-   * between which others may change something.
+   * Lists pairs in code point order of their keys. Up to 10,000 pairs or 1 MB are read atomically. Longer lists take
+   * several requests, and other clients may write between them.
    */
   list(options?: ListOptions): Promise<KeyValue[]>;
   /** Adds a server to the cluster. Resolves once the cluster has committed that; the server becomes a voter when it has caught up. */
   addServer(id: number, addresses: ServerAddresses): Promise<void>;
   /** Removes a server from the cluster. Resolves once the cluster has committed that. */
   removeServer(id: number): Promise<void>;
-  /** Rejects what is under way and gives up the address. May be called more than once. */
+  /** Rejects pending requests and releases the address. Idempotent. */
   close(): Promise<void>;
 }
 
@@ -105,14 +107,14 @@ export async function connect(
   };
 }
 
-/** Throws RAFTKVS_BAD_REQUEST if there is a server of the first version. */
+/** Throws RAFTKVS_BAD_REQUEST if a server still runs the first version. */
 function requireUpgrade(old: number | undefined): void {
   if (old === undefined) return;
   const message = `server ${old} runs the first version, which knows only get and put from clients with an id: upgrade it`;
   throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
 }
 
-/** The requests of a client in terms of one function that sends them. */
+/** Builds the client's methods on top of one function that sends requests. */
 function operations(
   config: RaftkvsConfig,
   submit: (request: Request) => Promise<Answer>,
@@ -144,14 +146,17 @@ function configOf(cluster: RaftkvsConfig | ClusterAddresses | string): RaftkvsCo
   return 'numServers' in cluster ? cluster : configOfAddresses(cluster);
 }
 
-/** The clients of the configuration that a process is: where they listen, and who they are. */
+/** The address and identities of the configured clients that this process acts as. */
 interface OwnClients {
   readonly address: string;
   readonly owner: string;
   readonly identities: readonly ClientIdentity[];
 }
 
-/** Undefined for a process that needs no client id. Throws RAFTKVS_CANNOT_START for ids that do not exist or share no address. */
+/**
+ * Returns undefined if the process needs no client id. Throws RAFTKVS_CANNOT_START if the ids do not exist or have
+ * different addresses.
+ */
 function clientsOf(
   config: RaftkvsConfig,
   wanted: readonly number[] | undefined,

@@ -17,11 +17,11 @@ import type { ClientIdentity } from './bind-client.ts';
 export interface ClientLanesOptions {
   readonly environment: Environment;
   readonly interpose?: Interpose | undefined;
-  /** Called if a client cannot go on. */
+  /** Called when a client hits a fatal error. */
   readonly onFailure: (error: RaftkvsError) => void;
 }
 
-/** The clients of one process, with their place in the network. */
+/** The clients of one process and their shared hub. */
 export class ClientLanes {
   readonly versions: PeerVersions;
   private readonly config: RaftkvsConfig;
@@ -50,7 +50,7 @@ export class ClientLanes {
     this.versions = new PeerVersions(this.newMailboxes([]), config.numServers, environment.clock);
   }
 
-  /** Rejects with RAFTKVS_CANNOT_START if `listen` names an address that cannot be used; without it, no port is opened. */
+  /** Opens a port only if `listen` is set. Rejects with RAFTKVS_CANNOT_START if that address is unusable. */
   static async open(
     config: RaftkvsConfig,
     listen: { readonly address: string; readonly owner: string } | undefined,
@@ -68,7 +68,7 @@ export class ClientLanes {
     return this.lanes.length;
   }
 
-  /** Starts clients, which take requests from now on. */
+  /** Starts configured clients. */
   start(identities: readonly ClientIdentity[]): readonly ClientLane[] {
     const { config, failureDetector, scheduler, versions, backlog } = this;
     const { environment, interpose, onFailure } = this.options;
@@ -91,7 +91,7 @@ export class ClientLanes {
     return lanes;
   }
 
-  /** Starts a client that no configuration names. */
+  /** Starts a guest, which is a client without an entry in the configuration. */
   startGuest(): ClientLane {
     const node = lowestGuest + Math.floor(this.options.environment.random() * guestCount);
     return this.start([{ node, start: guestStart }])[0] as ClientLane;
@@ -116,7 +116,7 @@ export class ClientLanes {
     return net;
   }
 
-  /** Checks a message, and notes the addresses of servers if it has any. */
+  /** Validates a message and records any server addresses in it. */
   private admit(message: Value): boolean {
     if (!this.isMessage(message)) return false;
     const servers = asFunction(message).get('mservers');
@@ -125,6 +125,6 @@ export class ClientLanes {
   }
 }
 
-/** The node ids of guests are drawn from these: far above those of any configuration, and so many that no two are the same. */
+/** Guests draw random node ids from a range far above configured ids, and large enough to make collisions negligible. */
 const lowestGuest = 2 ** 40;
 const guestCount = Number.MAX_SAFE_INTEGER - lowestGuest;

@@ -3,12 +3,12 @@ import type { ServerAddresses } from '../config/config.ts';
 
 /** The language of raftkvs-client: one command per line. */
 
-/** What a line asks the cluster. */
+/** A command that is sent to the cluster. */
 export type StoreCommand =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
   | { readonly kind: 'delete'; readonly key: string }
-  /** `expected` is undefined for a key that must have no value. */
+  /** An undefined `expected` requires the key to be absent. */
   | {
       readonly kind: 'cas';
       readonly key: string;
@@ -29,16 +29,16 @@ export type ClientCommand =
   | { readonly kind: 'help' }
   | { readonly kind: 'quit' }
   | { readonly kind: 'nothing' }
-  /** The line is no command; `message` says why, in words for the person who typed it. */
+  /** An invalid line. `message` explains the mistake to the user. */
   | { readonly kind: 'unreadable'; readonly message: string };
 
 interface Verb {
-  /** Its words, those that may be left out in brackets. */
+  /** The syntax, with optional arguments in brackets. */
   readonly usage: string;
   readonly help: string;
-  /** The least and the largest number of words behind the verb. */
+  /** The minimum and maximum number of arguments. */
   readonly words: readonly [number, number];
-  /** The command, or a message that says what is wrong. */
+  /** Returns the command or an error message. */
   readonly read: (words: readonly string[]) => StoreCommand | string;
 }
 
@@ -169,7 +169,7 @@ const escapes: Readonly<Record<string, string>> = {
   f: '\f',
 };
 
-/** The words of a line; a text that says what is wrong when it has none. */
+/** Splits a line into words. Returns an error message if the quoting is invalid. */
 function splitWords(line: string): string[] | string {
   const words: string[] = [];
   let position = 0;

@@ -1,21 +1,21 @@
 import type { Environment, Timer } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 
-/** One client of the cluster: takes a request at a time. */
+/** A client of the cluster, which handles one request at a time. */
 export interface Lane<Request, Answer> {
-  /** Sends a request; the answer comes when the cluster gives it, however long that takes. Rejects when the lane is broken for good. */
+  /** Sends a request and waits indefinitely for the response. Rejects if the lane has failed permanently. */
   send(request: Request): Promise<Answer>;
 }
 
 export interface RequestPoolOptions {
   readonly environment: Environment;
-  /** A request without an answer for so long is given up; without it, requests wait for ever. */
+  /** Unanswered requests are abandoned after this time. By default they wait indefinitely. */
   readonly requestTimeoutMilliseconds?: number | undefined;
-  /** Requests beyond this many waiting for a free lane are refused. */
+  /** The maximum number of requests waiting for a free lane. Further ones are rejected. */
   readonly longestQueue?: number;
 }
 
-/** Makes another lane, for a request that finds all busy; undefined when there are enough. */
+/** Creates a lane when all are busy. Returns undefined once the limit is reached. */
 export type NewLane<Request, Answer> = () => Lane<Request, Answer> | undefined;
 
 interface Waiting<Request, Answer> {
@@ -28,8 +28,8 @@ interface Waiting<Request, Answer> {
 }
 
 /**
- * Hands requests to free lanes, in order of arrival. A request that is given up while a lane works on it leaves the lane busy until its
- * answer comes: a client of the cluster has at most one request under way, and what becomes of an abandoned one is not known.
+ * Assigns requests to free lanes in order of arrival. An abandoned request keeps its lane busy until the response
+ * arrives, because it may still be in flight and a client may have only one.
  */
 export class RequestPool<Request, Answer> {
   private readonly free: Lane<Request, Answer>[];
@@ -52,7 +52,7 @@ export class RequestPool<Request, Answer> {
     this.longestQueue = options.longestQueue ?? 100_000;
   }
 
-  /** Resolves with the answer. Rejects with a RaftkvsError: no answer in time, too many waiting, or the pool was closed. */
+  /** Resolves with the response. Rejects with a RaftkvsError on a timeout, a full queue or a closed pool. */
   submit(request: Request): Promise<Answer> {
     return new Promise((resolve, reject) => {
       if (this.closedBy !== undefined) {
@@ -71,7 +71,7 @@ export class RequestPool<Request, Answer> {
     });
   }
 
-  /** Refuses everything that waits and everything to come. */
+  /** Rejects all pending and future requests. */
   close(error = new RaftkvsError('RAFTKVS_CLOSED', 'the connection was closed')): void {
     if (this.closedBy !== undefined) return;
     this.closedBy = error;

@@ -1,20 +1,20 @@
 import { TimerResource } from 'mpcal-ts/runtime';
 import type { Attempt, CommitScope, Environment, Value } from 'mpcal-ts/runtime';
 
-/** Clients that time out together do not all ask again at the same moment: this part of the time-out is random. */
+/** The random share of the timeout, which keeps clients from retrying in lockstep. */
 const timeoutJitter = 0.1;
 
-/** The slowest line on which large requests are not sent twice: 2 Mbit/s. */
+/** Large requests are not retransmitted on links of at least 2 Mbit/s. */
 const slowestBytesPerMillisecond = 250;
 
-/** The size of the requests that the clients of one process have under way. */
+/** The total size of this process's requests in flight. */
 export interface Backlog {
   bytes: number;
 }
 
 /**
- * The time-out of a client's requests. It grows with the backlog: sending large values again would only clog a slow line. `AClient` resets it
- * whenever it sends something, so the resets count what was sent.
+ * A client's request timeout. It grows with the backlog, because retransmitting large values would clog a slow link.
+ * `AClient` resets it on every send, so resets count transmissions.
  */
 export class RequestTimer extends TimerResource {
   resets = 0;

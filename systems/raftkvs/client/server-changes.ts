@@ -4,7 +4,7 @@ import { RaftkvsError } from '../errors.ts';
 import { removedServer } from '../protocol/requests.ts';
 import type { Answer, Request } from '../protocol/requests.ts';
 
-/** Cause and remedy, by the word that `Refusal` of the specification gives. */
+/** The cause and remedy for each result of the spec's `Refusal`. */
 const refusals: Readonly<Record<string, string>> = {
   id: 'ids go up to six times numServers; use the id of a removed server',
   member: 'it is a member already; to replace it, start it with an empty data directory',

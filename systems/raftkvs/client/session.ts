@@ -4,19 +4,19 @@ import type { RaftkvsClient } from './connect.ts';
 import { commandHelp, parseClientLine, quoteWord } from './lines.ts';
 import type { StoreCommand } from './lines.ts';
 
-/** What a session asks a cluster. */
+/** The operations that a session needs. */
 export type KeyValueStore = Omit<RaftkvsClient, 'close'>;
 
 export interface SessionOptions {
-  /** Answers. */
+  /** Prints results. */
   readonly print: (line: string) => void;
-  /** Everything else: messages about lines that are no commands, and about waiting. */
+  /** Prints errors and notices about slow requests. */
   readonly complain: (line: string) => void;
-  /** After so long without an answer, and each time as long again, the session says that it waits. */
+  /** The interval between notices that a request is still unanswered. */
   readonly patienceMilliseconds: number;
-  /** Sets a repeated timer; answers how to stop it. */
+  /** Starts a repeating timer and returns a function that stops it. */
   readonly every: (milliseconds: number, action: () => void) => () => void;
-  /** Whether messages name the number of the line, as for a file. */
+  /** Prefix messages with the line number. */
   readonly numberLines: boolean;
   /** Called when the session is ready for the next line. */
   readonly prompt?: () => void;
@@ -26,11 +26,14 @@ export interface SessionSummary {
   readonly answered: number;
   /** Requests that got no answer. */
   readonly unanswered: number;
-  /** Lines that were no commands. */
+  /** Lines that could not be parsed. */
   readonly unreadable: number;
 }
 
-/** Obeys commands, one after the other, until the lines end or one says `quit`. Never throws for what a line says or a store answers. */
+/**
+ * Runs commands in order until `quit` or the end of the input. Invalid lines and failed requests are reported, never
+ * thrown.
+ */
 export async function runSession(
   lines: AsyncIterable<string>,
   store: KeyValueStore,
@@ -61,7 +64,7 @@ export async function runSession(
   return { answered, unanswered, unreadable };
 }
 
-/** The lines that answer a command. */
+/** Runs a command and returns its output lines. */
 async function answerTo(command: StoreCommand, store: KeyValueStore): Promise<string> {
   switch (command.kind) {
     case 'get': {
@@ -101,7 +104,7 @@ function pairLine(key: string, value: string): string {
   return `${quoteWord(key)} ${quoteWord(value)}`;
 }
 
-/** Says from time to time that there is no answer yet. */
+/** Prints a periodic notice while `work` is pending. */
 async function patiently<T>(options: SessionOptions, place: string, work: () => Promise<T>): Promise<T> {
   let waited = 0;
   const stop = options.every(options.patienceMilliseconds, () => {

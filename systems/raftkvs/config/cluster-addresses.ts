@@ -4,19 +4,25 @@ import { RaftkvsError } from '../errors.ts';
 import type { RaftkvsConfig } from './config.ts';
 import { configSchema } from './schema.ts';
 
-/** Where a client finds the servers, if it has no configuration file. */
+/** Server addresses for a client without a configuration file. */
 export interface ClusterAddresses {
-  /** In the order of the servers' ids, from 1: `mailboxAddr`, or both addresses. With `monitorAddr`, a client notices sooner that a server is gone. */
+  /**
+   * One entry per server in id order, starting at 1. A string is a `mailboxAddr`. With `monitorAddr`, the client
+   * detects a failed server sooner.
+   */
   readonly servers: readonly (string | { readonly mailboxAddr: string; readonly monitorAddr?: string })[];
 }
 
-/** Suits servers at any distance. */
+/** These timeouts suit both nearby and distant servers. */
 const settings = {
   fd: { pullInterval: '500ms', timeout: '1s' },
   mailboxes: { dialTimeout: '2s', writeTimeout: '5s' },
 };
 
-/** What a client needs of a configuration; servers without monitor have an empty `monitorAddr`. Throws RAFTKVS_CANNOT_START for bad addresses. */
+/**
+ * Builds a minimal client configuration. Servers without a monitor get an empty `monitorAddr`. Throws
+ * RAFTKVS_CANNOT_START for invalid addresses.
+ */
 export function configOfAddresses({ servers }: ClusterAddresses): RaftkvsConfig {
   if (servers.length === 0) throw new RaftkvsError('RAFTKVS_CANNOT_START', 'servers must name at least one');
   const addresses = servers.map((entry, index) => {

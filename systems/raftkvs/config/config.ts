@@ -24,38 +24,38 @@ export interface ServerAddresses {
   readonly monitorAddr: string;
 }
 
-/** What a cluster and its clients are run with. Durations are in milliseconds. */
+/** The configuration of a cluster and its clients. Durations are in milliseconds. */
 export interface RaftkvsConfig {
-  /** The servers that founded the cluster. The number never changes, whichever servers are added or removed. */
+  /** The number of founding servers. It stays the same when servers are added or removed. */
   readonly numServers: number;
-  /** Clients with an id of their own; others need no entry. */
+  /** The number of clients with a configured id. Other clients need no entry. */
   readonly numClients: number;
   readonly debug: boolean;
-  /** Whether term, vote and log survive the process. */
+  /** Keep the term, vote and log on disk. */
   readonly persist: boolean;
   /** Each server keeps its data in `server-<id>` below this directory. */
   readonly dataDir: string;
-  /** A server takes a snapshot when its log has so many entries: 20,000 unless given. */
+  /** The log length that triggers a snapshot. Defaults to 20,000. */
   readonly snapshotEntries?: number | undefined;
   readonly clientRequestTimeout: number;
   readonly fd: { readonly pullInterval: number; readonly timeout: number };
   readonly mailboxes: {
     readonly receiveChanSize: number;
     readonly dialTimeout: number;
-    /** Accepted for the sake of existing files: reading parks until a message arrives. */
+    /** Accepted for compatibility and ignored. A read parks until a message arrives. */
     readonly readTimeout: number;
     readonly writeTimeout: number;
   };
   readonly leaderElection: { readonly timeout: number; readonly timeoutOffset: number };
   /** Interval of a leader's heartbeats; entries are sent at once. */
   readonly appendEntriesSendInterval: number;
-  /** Accepted for the sake of existing files: a section that finds a shared resource busy parks until it is free. */
+  /** Accepted for compatibility and ignored. A section parks until a busy resource is free. */
   readonly sharedResourceTimeout: number;
-  /** Accepted for the sake of existing files: a section that finds an input channel empty parks until it has a value. */
+  /** Accepted for compatibility and ignored. A section parks until its input channel has a value. */
   readonly inputChanReadTimeout: number;
   /** By server id: the founders, from 1 to numServers, and the file's `addedServers`. */
   readonly servers: ReadonlyMap<number, ServerAddresses>;
-  /** Mailbox address by client id, from 1 to numClients. Clients of one range share one. */
+  /** Mailbox addresses by client id, from 1 to numClients. Clients in a range share an address. */
   readonly clients: ReadonlyMap<number, string>;
 }
 
@@ -70,7 +70,7 @@ export function loadConfig(path: string): RaftkvsConfig {
   }
   const text = bytes.toString('utf8');
   if (!isUtf8(bytes)) {
-    // Where the first byte is that is no UTF-8, or a little before.
+    // Locates the first invalid UTF-8 byte, or an earlier replacement character.
     const before = text.slice(0, text.indexOf('\uFFFD')).split('\n');
     const place = { line: before.length, column: (before.at(-1)?.length ?? 0) + 1 };
     const found = text.split('\n')[before.length - 1]?.trim();
@@ -98,12 +98,12 @@ export function parseConfig(text: string, fileName: string): RaftkvsConfig {
   return toConfig(parsed.data);
 }
 
-/** Which clients a configuration has, for messages about one that it has not. */
+/** Describes the configured client ids, for messages about an unknown id. */
 export function clientsInWords({ numClients }: RaftkvsConfig): string {
   return numClients === 0 ? 'no clients: leave out the id' : `clients 1 to ${numClients}`;
 }
 
-/** The ids of a configuration's servers, for messages about one that it has not. */
+/** Describes the configured server ids, for messages about an unknown id. */
 export function serversInWords({ numServers, servers }: RaftkvsConfig): string {
   return [`1 to ${numServers}`, ...[...servers.keys()].filter((id) => id > numServers)].join(', ');
 }
@@ -140,7 +140,7 @@ function expectedGroup(path: readonly PropertyKey[]): string {
   return known === undefined ? 'one entry per id' : `a group of the keys ${known.join(', ')}`;
 }
 
-/** The group a path names in `knownKeys`: ids become `N`. */
+/** Converts a path to a key of `knownKeys`, replacing ids with `N`. */
 function groupName(path: readonly PropertyKey[]): string {
   return path.length === 2 ? `${String(path[0])}.N` : path.map(String).join('.');
 }
@@ -155,7 +155,7 @@ function groupAt(value: unknown): Readonly<Record<string, unknown>> {
     : {};
 }
 
-/** What no single key can tell: counts against entries, addresses against each other, intervals against time-outs. */
+/** Checks constraints that span keys: counts against entries, duplicate addresses, and intervals against timeouts. */
 function crossFindings(content: unknown): Finding[] {
   const file = groupAt(content);
   return [
@@ -198,7 +198,7 @@ function addedServerFindings(count: unknown, servers: unknown): Finding[] {
     }));
 }
 
-/** A file may leave out both, if no client is to have an id of its own. */
+/** Both keys may be omitted if no client needs a configured id. */
 function clientFindings(count: unknown, clients: unknown): Finding[] {
   if (count === undefined && clients !== undefined) {
     const expected = 'the number of clients that `clients` lists';
@@ -278,7 +278,7 @@ function heartbeatFindings(file: Readonly<Record<string, unknown>>): Finding[] {
   ];
 }
 
-/** Milliseconds of a key that may be left out; undefined when it holds no duration. */
+/** Reads an optional duration in milliseconds. Returns undefined if it is invalid. */
 function durationOr(value: unknown, byDefault: number): number | undefined {
   if (value === undefined) return byDefault;
   return typeof value === 'string' ? parseDuration(value) : undefined;
@@ -296,7 +296,7 @@ function missingIds(count: number, present: ReadonlySet<number>): number[] {
   return Array.from({ length: count }, (_, index) => index + 1).filter((id) => !present.has(id));
 }
 
-/** `7` or `1-100`; undefined when it is neither. */
+/** Parses `7` or `1-100`. Returns undefined for anything else. */
 function clientRange(key: string): { readonly first: number; readonly last: number } | undefined {
   const match = /^([1-9]\d{0,6})(?:-([1-9]\d{0,6}))?$/u.exec(key);
   const first = Number(match?.[1]);

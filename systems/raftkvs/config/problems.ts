@@ -2,22 +2,22 @@ import { isMap, isNode, isPair, isScalar, LineCounter, parseDocument, visit } fr
 import type { Document, Node, Pair } from 'yaml';
 import { messageOf, showValue } from '../../shared/text.ts';
 
-/** One thing wrong with a configuration file. */
+/** An error in a configuration file. */
 export interface ConfigProblem {
   /** Path of the key, such as `servers.2.mailboxAddr`; empty for the file as a whole. */
   readonly key: string;
-  /** What the file has there; undefined when the key is missing. */
+  /** The value found, or undefined if the key is missing. */
   readonly value: unknown;
-  /** What was expected, completing "expected ...". */
+  /** Completes the phrase "expected ...". */
   readonly expected: string;
-  /** A way out, where there is one to suggest. */
+  /** A suggested fix. */
   readonly hint?: string;
-  /** Place in the file, both from 1. */
+  /** Lines and columns start at 1. */
   readonly line: number;
   readonly column: number;
 }
 
-/** A configuration that cannot be used; names everything that is wrong with it. */
+/** Lists every problem in an invalid configuration. */
 export class ConfigError extends Error {
   readonly code = 'RAFTKVS_CONFIG';
   readonly problems: readonly ConfigProblem[];
@@ -35,12 +35,12 @@ function describe(fileName: string, { key, value, expected, hint, line, column }
   return `${fileName}:${line}:${column}: ${subject}expected ${expected}, ${found}${hint === undefined ? '' : ` (${hint})`}`;
 }
 
-/** A parsed file that knows where its keys stand. */
+/** A parsed file with the positions of its keys. */
 export interface ConfigText {
-  /** The file's content as plain data; undefined when it is no YAML, and then `problems` says why. */
+  /** The content as plain data. Undefined if the YAML is invalid; see `problems`. */
   readonly content: unknown;
   readonly problems: readonly ConfigProblem[];
-  /** Place of the key at `path`, or of the innermost enclosing key that exists. */
+  /** Returns the position of the key at `path`, or of its nearest existing ancestor. */
   position(path: readonly PropertyKey[]): { readonly line: number; readonly column: number };
 }
 
@@ -52,7 +52,7 @@ export function readConfigText(text: string): ConfigText {
     strict: true,
     uniqueKeys: true,
     prettyErrors: false,
-    // Or keys that are lists are warned of on standard error, beside what is said of them here.
+    // Otherwise the library prints its own warning about keys that are lists, which we already report.
     logLevel: 'error',
   });
   const place = (offset: number): { line: number; column: number } => {
@@ -63,7 +63,7 @@ export function readConfigText(text: string): ConfigText {
     const { line, column } = place(offset);
     return { key: '', value: lineAt(text, line), expected: `well-formed YAML: ${reason}`, line, column };
   };
-  // A tag that means nothing here would change the value in silence.
+  // Warnings count as errors, because an unknown tag would silently change a value.
   const faults = [...document.errors, ...document.warnings].map(({ code, pos, message }) =>
     problemAt(pos[0], code === 'MULTIPLE_DOCS' ? 'only one document' : message),
   );
@@ -77,7 +77,7 @@ export function readConfigText(text: string): ConfigText {
     try {
       content = document.toJS();
     } catch (error) {
-      // Aliases of aliases stand for more than memory can hold.
+      // Nested aliases can expand beyond the available memory.
       problems.push(problemAt(aliases[0]?.offset ?? 0, messageOf(error)));
     }
   }
@@ -86,7 +86,7 @@ export function readConfigText(text: string): ConfigText {
 
 interface AliasUse {
   readonly offset: number;
-  /** Why it stands for nothing; undefined if it does. */
+  /** The reason the alias cannot be resolved, if any. */
   readonly fault: string | undefined;
 }
 

@@ -3,11 +3,11 @@ import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { durationExpectation, parseDuration } from '../../shared/duration.ts';
 
 /**
- * The shape of a configuration file, one leaf per key of the user's document. A leaf's issue carries as its message what was expected;
- * config.ts adds key, value and position.
+ * The schema of a configuration file, with one leaf per key. A leaf's error message describes the expected value.
+ * config.ts adds the key, the actual value and the position.
  */
 
-/** A key that must be there: `parse` answers undefined for what is not acceptable. */
+/** A required key. `parse` returns undefined for invalid values. */
 function leaf<T>(expected: string, parse: (raw: unknown) => T | undefined) {
   return z.unknown().transform((raw, context): T => {
     const value = parse(raw);
@@ -41,7 +41,7 @@ const pathLeaf = leaf('the path of a directory', (raw) =>
   typeof raw === 'string' && raw.trim() !== '' ? raw : undefined,
 );
 
-/** A group of keys that may be left out altogether. */
+/** An optional group of keys. */
 function group<Shape extends z.ZodRawShape>(shape: Shape) {
   return z.strictObject(shape).prefault({} as z.input<z.ZodObject<Shape, z.core.$strict>>);
 }
@@ -64,7 +64,7 @@ const mailboxesShape = {
   writeTimeout: durationLeaf(50),
 };
 
-/** The largest cluster and the largest number of clients a file may ask for. */
+/** Upper limits for numServers and numClients. */
 const mostServers = 99;
 const mostClients = 100_000;
 
@@ -89,7 +89,7 @@ export const configSchema = z.strictObject({
 
 export type ConfigFile = z.infer<typeof configSchema>;
 
-/** The keys a file may have at its top (`''`) and below each group; `N` stands for the ids. */
+/** The keys allowed at the top level (`''`) and in each group. `N` stands for any id. */
 export const knownKeys: Readonly<Record<string, readonly string[]>> = {
   '': Object.keys(configSchema.shape),
   fd: Object.keys(detectorShape),

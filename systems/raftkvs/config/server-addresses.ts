@@ -2,7 +2,7 @@ import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { ServerAddresses } from './config.ts';
 
-/** The addresses of a server as the members of a cluster have them: one text, both addresses with a space between them. */
+/** Encodes a server's addresses for the membership record, separated by a space. */
 export function serverAddressesText({ mailboxAddr, monitorAddr }: ServerAddresses): string {
   for (const address of [mailboxAddr, monitorAddr]) {
     if (typeof address !== 'string' || parseAddress(address) === undefined) {
@@ -13,7 +13,7 @@ export function serverAddressesText({ mailboxAddr, monitorAddr }: ServerAddresse
   return `${mailboxAddr} ${monitorAddr}`;
 }
 
-/** Reads what `serverAddressesText` wrote; undefined for any other text. */
+/** The inverse of `serverAddressesText`. Returns undefined for invalid text. */
 export function readServerAddresses(text: string): ServerAddresses | undefined {
   const [mailboxAddr = '', monitorAddr = '', ...rest] = text.split(' ');
   const areAddresses = [mailboxAddr, monitorAddr].every((address) => parseAddress(address) !== undefined);

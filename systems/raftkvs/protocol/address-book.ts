@@ -4,7 +4,7 @@ import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { readServerAddresses } from '../config/server-addresses.ts';
 import { NodeIds } from './node-ids.ts';
 
-/** The addresses that a process knows: those of its configuration, and those that the cluster has told it of other servers. */
+/** The addresses known to a process, from its configuration and from the cluster. */
 export class AddressBook {
   private readonly config: RaftkvsConfig;
   private readonly onChange: (server: number) => void;
@@ -15,14 +15,14 @@ export class AddressBook {
     this.onChange = onChange;
   }
 
-  /** The ids of the known servers that are no founders. */
+  /** The ids of known servers other than the founders. */
   get addedServers(): number[] {
     return [...this.config.servers.keys(), ...this.learned.keys()].filter(
       (id) => id > this.config.numServers,
     );
   }
 
-  /** The options of mailboxes that send to these addresses. Messages to other nodes return on those nodes' own connections. */
+  /** Mailbox options for these addresses. Messages to other nodes use the connections that those nodes opened. */
   get mailboxesOptions(): Omit<MailboxesOptions, 'hub' | 'local'> {
     const { receiveChanSize, dialTimeout, writeTimeout } = this.config.mailboxes;
     return {
@@ -39,7 +39,10 @@ export class AddressBook {
     return this.config.servers.get(id) ?? readServerAddresses(this.learned.get(id) ?? '');
   }
 
-  /** Notes the addresses that the cluster has for its servers, a sequence of texts. The file wins: it may name another route to a server. */
+  /**
+   * Records the cluster's server addresses, a sequence of strings. The configuration file takes precedence, because it
+   * may name another route.
+   */
   learn(servers: Value): void {
     for (const [position, addresses] of ([...asTuple(servers)] as string[]).entries()) {
       const id = position + 1;

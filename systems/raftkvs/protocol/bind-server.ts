@@ -17,15 +17,15 @@ import {
 } from '../../../generated/raftkvs/raftkvs.ts';
 import type { NodeIds } from './node-ids.ts';
 
-/** Stands between the archetypes and the resource of the parameter `name`: for tests that disturb what they do. */
+/** Wraps the resource bound to parameter `name`, so that tests can inject delays and faults. */
 export type Interpose = (name: string, resource: Resource) => Resource;
 
-/** `AServer.net` gives `net`. */
+/** Turns `AServer.net` into `net`. */
 function shortName(qualified: string): string {
   return qualified.slice(qualified.indexOf('.') + 1);
 }
 
-/** Binds the parameters of one archetype of a server to the resources that `serverParameters` gives. */
+/** Binds an archetype's parameters to the resources from `serverParameters`. */
 export function boundParameters(
   archetype: MPCalArchetype,
   server: number,
@@ -42,7 +42,7 @@ export function boundParameters(
 }
 
 /**
- * The contexts of one server, one for each of its archetypes but the crasher: outside a model, crashes come by themselves.
+ * Creates a context for each server archetype except the crasher, which only models need.
  * @param shared Constants, scheduler and store.
  */
 export function bindServer(

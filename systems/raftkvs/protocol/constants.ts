@@ -10,13 +10,13 @@ import type { MPCalContextConfig, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { fittingEntries, listing, snapshotPart } from './portions.ts';
 
-/** The commands a persistent log is written with. */
+/** Command tags of the persistent log. */
 export const logConcat = 'log_concat';
 export const logPop = 'log_pop';
 export const logDrop = 'log_drop';
 export const logReset = 'log_reset';
 
-/** What an archetype writes to the timer resource to reset it. */
+/** The value that an archetype writes to reset a timer. */
 export const LeaderTimeoutConstantDefs: MPCalContextConfig = ensureMPCalContextConfigs(
   defineConstantValue('LeaderTimeoutReset', true),
 );
@@ -27,15 +27,15 @@ export const PersistentLogConstantDefs: MPCalContextConfig = ensureMPCalContextC
   defineConstantValue('LogPop', logPop),
 );
 
-/** Log entries in one message, at most. */
+/** The maximum number of log entries per message. */
 const maxAppendEntries = 1024;
-/** The same for the first version of the specification, which does not bound messages by bytes. */
+/** The first version needs a lower limit, because it does not bound messages by size. */
 const firstMaxAppendEntries = 128;
 
-/** Log entries a server applies in one step, at most: between two steps it handles messages. */
+/** The maximum number of entries applied in one step. The server handles messages between steps. */
 const maxApply = 256;
 
-/** Sessions of clients that are kept when a snapshot is taken, unless they were used since the last one. */
+/** The number of client sessions kept in a snapshot. Sessions used since the previous snapshot are always kept. */
 const maxSessions = 10_000;
 
 /** The constants of both versions of the specification. Those that only models read need no value. */
@@ -52,7 +52,7 @@ function commonConstants(config: RaftkvsConfig): MPCalContextConfig {
   );
 }
 
-/** The constants for the archetypes that `mpcal-ts/raftkvs` exports, which are those of the first version. */
+/** The constants for the first-version archetypes that `mpcal-ts/raftkvs` exports. */
 export function raftkvsConstants(config: RaftkvsConfig): MPCalContextConfig {
   return ensureMPCalContextConfigs(
     commonConstants(config),
@@ -60,7 +60,7 @@ export function raftkvsConstants(config: RaftkvsConfig): MPCalContextConfig {
   );
 }
 
-/** The constants of the specification, for a process that knows these servers beside the founders. */
+/** The spec's constants for a process that knows the founders and `addedServers`. */
 export function clusterConstants(config: RaftkvsConfig, addedServers: readonly number[]): MPCalContextConfig {
   return ensureMPCalContextConfigs(
     commonConstants(config),

@@ -2,23 +2,23 @@ import { RaftkvsError } from '../errors.ts';
 import { checkRequest } from './requests.ts';
 import type { Answer, KeyValue, Request } from './requests.ts';
 
-/** Which keys a list has: all, unless something is given. */
+/** Filters for a listing. By default it includes all keys. */
 export interface ListOptions {
-  /** Keys that begin with this. */
+  /** Only keys with this prefix. */
   readonly prefix?: string | undefined;
-  /** Keys from this one on, whether it exists or not. */
+  /** An inclusive lower bound. The key need not exist. */
   readonly from?: string | undefined;
-  /** Keys behind this one: given the last key of a page, the list is the next page. Not together with `from`. */
+  /** An exclusive lower bound. Pass the last key of a page to get the next page. Cannot be combined with `from`. */
   readonly after?: string | undefined;
-  /** At most so many keys. */
+  /** The maximum number of keys. */
   readonly limit?: number | undefined;
 }
 
-/** An answer of the cluster ends after so many pairs, or with the pair that brings it to so many characters. */
+/** A response ends with the pair that reaches either the pair limit or the character limit. */
 export const pairsPerAnswer = 10_000;
 export const longAnswerCharacters = 1024 * 1024;
 
-/** Lists pairs in the order of the keys, with as many requests as it takes. Throws RAFTKVS_BAD_REQUEST for options that make no sense. */
+/** Lists pairs in key order, using as many requests as needed. Throws RAFTKVS_BAD_REQUEST for invalid options. */
 export async function list(
   options: ListOptions,
   ask: (request: Request) => Promise<Answer>,
@@ -51,7 +51,7 @@ function firstKey({ prefix = '', from, after, limit = Infinity }: ListOptions): 
   return after === undefined ? (from ?? '') : keyBehind(after);
 }
 
-/** The first text behind another one. */
+/** Returns the smallest string greater than `key`. */
 function keyBehind(key: string): string {
   return `${key}\0`;
 }

@@ -36,7 +36,7 @@ export function emptySnapshot(numServers: number): Value {
   });
 }
 
-/** The last configuration of the cluster in a log; `known` if there is none in it. */
+/** Returns the latest membership in a log, or `known` if the log has none. */
 export function membersOf(log: Value, known: Value): Value {
   const entries = asTuple(fieldOf(log, 'entries'));
   for (let position = entries.length - 1; position >= 0; position -= 1) {
@@ -47,7 +47,7 @@ export function membersOf(log: Value, known: Value): Value {
   return known;
 }
 
-/** The servers of a configuration by id, each with the text of its addresses. That is empty for founders. */
+/** Maps each member's id to its encoded addresses, which are empty for founders. */
 export function serversOf(members: Value): Map<number, string> {
   const all = [...asTuple(fieldOf(members, 'servers'))].map(
     (text, index) => [index + 1, text as string] as const,

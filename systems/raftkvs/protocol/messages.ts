@@ -23,16 +23,16 @@ import { isStorable } from './requests.ts';
 import { nil } from './server-variables.ts';
 
 /**
- * The shapes of the specification's messages. A process takes from the network only what the archetypes can work with: anything else would
- * be an evaluation error there, and a peer must not be able to stop a server.
+ * Validates incoming messages against the shapes in the spec. A malformed message would cause an evaluation error in an
+ * archetype, and a peer must not be able to crash a server.
  */
 
-/** The fields of all commands. Sessions below 0 are those of guests. */
+/** The fields common to all commands. Guests have negative sessions. */
 const common = { session: integer, idx: natural, type: text, key: text, value: text };
 
 const plainCommand = record(common);
 
-/** Commands of clients that servers of the first version do not know. */
+/** Client commands that first-version servers do not support. */
 const clientCommands = {
   delete: plainCommand,
   open: plainCommand,
@@ -41,7 +41,7 @@ const clientCommands = {
   server: record({ ...common, server: natural }),
 };
 
-/** A key and a value that fit into a message. */
+/** True if the key and value fit in a message. */
 function isSmall(command: Value): boolean {
   return isRecord(command) && isStorable(command.get('key') as string, command.get('value') as string);
 }
@@ -53,7 +53,7 @@ const command: Check = (value) =>
 const otherCommand = byField('type', clientCommands);
 const anyCommand: Check = (value) => otherCommand(value) && isSmall(value);
 
-/** A configuration has voters, all of them members, and an incarnation for each server. */
+/** A valid membership has at least one voter, only members as voters, and an incarnation for each server. */
 function isCoherent(members: Value): boolean {
   const [servers, voters] = [serversOf(members), votersOf(members)];
   const lengthOf = (name: string): number => asTuple(fieldOf(members, name)).length;
@@ -64,10 +64,10 @@ function isCoherent(members: Value): boolean {
   );
 }
 
-/** Whether a message may go into the mailbox of server `id`. */
+/** Returns the validator for messages to server `id`. */
 export function serverMessageCheck(config: RaftkvsConfig, id: number): Check {
   const ids = new NodeIds(config.numServers);
-  // A cluster may get more servers than the configuration of this one names, and clients that none names.
+  // The cluster may gain servers and clients that this configuration does not list.
   const server = within(1, ids.lastServer);
   const client = within(ids.client(1), Number.MAX_SAFE_INTEGER);
   const peer: Check = (value) => value !== id && server(value);
@@ -139,7 +139,7 @@ export function serverMessageCheck(config: RaftkvsConfig, id: number): Check {
   });
 }
 
-/** Whether a message may go into the mailbox of a client of this process. */
+/** Returns the validator for messages to this process's clients. */
 export function clientMessageCheck(config: RaftkvsConfig): Check {
   const ids = new NodeIds(config.numServers);
   const server = within(1, ids.lastServer);
@@ -152,7 +152,7 @@ export function clientMessageCheck(config: RaftkvsConfig): Check {
       mtype: text,
       msuccess: boolean,
       mresponse: check,
-      // Nil, if the session is not open any more.
+      // Nil if the session has expired.
       mleaderHint: either(server, within(nil, nil)),
       msource: server,
       mdest: within(ids.client(1), Number.MAX_SAFE_INTEGER),

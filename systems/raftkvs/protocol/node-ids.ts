@@ -1,6 +1,6 @@
 /**
- * The numbers of the processes of a cluster of n servers, as the specification has them: server i is i, its helpers come in blocks of n
- * after the servers, then the crashers, then the clients.
+ * The spec's process ids for a cluster of n servers. Server i has id i. The helpers follow in blocks of n, then the
+ * crashers, then the clients.
  */
 export class NodeIds {
   private readonly servers: number;
@@ -46,7 +46,7 @@ export class NodeIds {
     return 6 * this.servers + client;
   }
 
-  /** The client with this node id; 0 or less for the others. */
+  /** Converts a node id to a client id. The result is 0 or less for other nodes. */
   clientOf(node: number): number {
     return node - 6 * this.servers;
   }

@@ -6,12 +6,12 @@ import { Gauge } from '../../shared/gauge.ts';
 export const versionFeature = 'raftkvs/2';
 
 const askIntervalMilliseconds = 100;
-/** A server of the first version is recognised by its silence, within this time. */
+/** A first-version server is recognised within this time, because it announces no features. */
 const recognitionMilliseconds = 400;
 /** A server that was just upgraded is dialled again within this time. */
 const redialMilliseconds = 2_000;
 
-/** `versions` of the specification: the founders that are known to be of the first version, and those known not to be. */
+/** The spec's `versions`: the founders known to run the first version, and those known to be upgraded. */
 export class PeerVersions extends Gauge {
   private old: readonly number[] = [];
   private readonly net: Mailboxes;
@@ -32,7 +32,7 @@ export class PeerVersions extends Gauge {
     this.ask();
   }
 
-  /** Some server is of the first version, or it is too early to tell. */
+  /** True if a server runs the first version, or if some versions are still unknown. */
   get mayHaveOld(): boolean {
     if (this.areAllNew) return false;
     return (
@@ -40,7 +40,7 @@ export class PeerVersions extends Gauge {
     );
   }
 
-  /** A server that is of the first version and stays so for some seconds; undefined if there is none. */
+  /** Returns a server that still runs the first version after a few seconds, if any. */
   async findOld(): Promise<number | undefined> {
     const end = this.clock.nowMilliseconds() + redialMilliseconds;
     while (this.mayHaveOld && this.clock.nowMilliseconds() < end) {

@@ -19,26 +19,26 @@ import type { Value } from 'mpcal-ts/runtime';
 import { longAnswerCharacters, pairsPerAnswer } from './listing.ts';
 
 /**
- * The constants of the specification that depend on sizes in bytes and on the order of keys: how much of a log, of a state machine or of the
- * keys goes into one message.
+ * Implements the spec's constant operators that depend on byte sizes and key order. They decide how much of a log,
+ * snapshot or listing fits in one message.
  */
 
-/** A message is not made larger than this, but for a single entry that is. */
+/** The size limit of a message. Only a single oversized entry may exceed it. */
 const portionBytes = 1024 * 1024;
 
-/** Bytes of an entry or a session beside its texts, about. */
+/** The approximate size of an entry or session, excluding its strings. */
 const overheadBytes = 64;
 
-/** Texts up to this length count by their characters, which is quicker than counting their bytes. */
+/** Short strings are measured in characters, which is faster than counting bytes. */
 const shortTextLength = 256;
 
-/** About the bytes that a value takes in a message. Only texts can be long. */
+/** Estimates a value's encoded size. Only strings can be large. */
 function sizeOf(value: Value | undefined): number {
   if (typeof value !== 'string') return overheadBytes;
   return overheadBytes + (value.length <= shortTextLength ? value.length : Buffer.byteLength(value));
 }
 
-/** About the bytes of a log entry. */
+/** Estimates a log entry's encoded size. */
 export function sizeOfEntry(entry: Value): number {
   const command = asFunction(fieldOf(entry, 'cmd'));
   const expected = command.get('expected');
@@ -46,7 +46,7 @@ export function sizeOfEntry(entry: Value): number {
   return expected !== undefined && isTuple(expected) ? bytes + sizeOf(expected.at(0)) : bytes;
 }
 
-/** `Fitting(entries)`: how many entries, from the first, fit into one message; at least one. */
+/** `Fitting(entries)` returns the number of leading entries that fit in one message, at least one. */
 export function fittingEntries(entries: Value): Value {
   let bytes = 0;
   let count = 0;
@@ -58,7 +58,7 @@ export function fittingEntries(entries: Value): Value {
   return count;
 }
 
-/** The first position, from 0, at which a condition holds that then holds for all behind it; `size` if there is none. */
+/** Binary search for the first index at which a monotonic condition holds. Returns `size` if there is none. */
 function firstPosition(size: number, holds: (position: number) => boolean): number {
   let [low, high] = [0, size];
   while (low < high) {
@@ -70,8 +70,8 @@ function firstPosition(size: number, holds: (position: number) => boolean): numb
 }
 
 /**
- * `SnapshotPart(sm, after)`: the data behind a key, and when there are no more, the sessions. `after` is where the part before ended:
- * `<<>>` in the beginning, then `<<"data", key>>` or `<<"sessions", client>>`.
+ * `SnapshotPart(sm, after)` returns the next chunk of a snapshot: data first, then sessions. The cursor `after` starts
+ * as `<<>>` and continues as `<<"data", key>>` or `<<"sessions", client>>`.
  */
 export function snapshotPart(stateMachine: Value, after: Value): Value {
   const [kind = 'data', last] = [...asTuple(after)];
@@ -101,7 +101,7 @@ function part(parts: Readonly<Record<string, Value>>, last: Value, isLast: boole
   return makeRecordFromObject({ ...parts, last, isLast });
 }
 
-/** `Listing(cmd, data, keys)`: the first pairs whose keys have a prefix and are not before `from`, as many as fit into one answer. */
+/** `Listing(cmd, data, keys)` returns the pairs with the given prefix, starting at `from`, that fit in one response. */
 export function listing(command: Value, data: Value, keys: Value): Value {
   const { size } = asSet(keys);
   const [prefix, from] = [asString(fieldOf(command, 'key')), fieldOf(command, 'from')];

@@ -3,50 +3,51 @@ import type { Value } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import type { Start } from './sessions.ts';
 
-/** What a client asks of the cluster. */
 export type Request =
   | { readonly type: 'get'; readonly key: string }
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'delete'; readonly key: string }
-  /** Puts `value` if the key has the value `expected`, or if it has none and `expected` is undefined. */
+  /** Stores `value` if the current value is `expected`, where undefined means absent. */
   | {
       readonly type: 'cas';
       readonly key: string;
       readonly expected: string | undefined;
       readonly value: string;
     }
-  /** The first keys that begin with `key`, from `from` on, at most `limit`. */
+  /** Lists up to `limit` keys with the prefix `key`, starting at `from`. */
   | { readonly type: 'list'; readonly key: string; readonly from: string; readonly limit: number }
   /** Adds server `server` at `value`, or removes it if `value` is `removedServer`. */
   | { readonly type: 'server'; readonly key: ''; readonly server: number; readonly value: string };
 
-/** Stands for the address of a server that is to leave the cluster. */
+/** Replaces the address in a request to remove a server. */
 export const removedServer = 'removed';
 
-/** A key with its value. */
 export type KeyValue = readonly [key: string, value: string];
 
-/** What the cluster answers. */
+/** The cluster's response. */
 export interface Answer {
-  /** Whether there was such a key; for `cas`, whether the value was put. */
+  /** True if the key existed. For `cas`, true if the value was stored. */
   readonly ok: boolean;
   /** The value of the key; empty if it has none. */
   readonly value: string;
-  /** What a `list` found, in the order of the keys. */
+  /** The result of a `list`, in key order. */
   readonly found: readonly KeyValue[];
-  /** The cluster had ended the session of the client: the request may have taken effect, or not. */
+  /** True if the client's session had expired. The request may or may not have taken effect. */
   readonly isEnded: boolean;
 }
 
-/** The largest key and value of one request, together, in bytes of UTF-8. */
+/** The maximum combined size of a key and its value, in UTF-8 bytes. */
 export const requestLimitBytes = 1_572_864;
 
-/** The largest message, in bytes: servers of the first version send 128 of the largest requests at once. The same in all processes. */
+/**
+ * The maximum message size, which must match in all processes. First-version servers send up to 128 maximal requests at
+ * once.
+ */
 export const frameLimitBytes = 256 * 1024 * 1024;
 
 const loneSurrogate = /\p{Surrogate}/u;
 
-/** Throws RAFTKVS_BAD_REQUEST for what cannot be stored, or is no request. */
+/** Throws RAFTKVS_BAD_REQUEST if the request is malformed or cannot be stored. */
 export function checkRequest(request: Request): void {
   checkText('key', request.key);
   if ('value' in request) checkText('value', request.value);
@@ -71,9 +72,9 @@ function checkSize(key: string, value: string): void {
   );
 }
 
-/** Whether a key and a value are small enough to be stored. */
+/** True if the key and value are within the size limit. */
 export function isStorable(key: string, value: string): boolean {
-  // A code unit has at most three bytes.
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
   if ((key.length + value.length) * 3 <= requestLimitBytes) return true;
   return Buffer.byteLength(key) + Buffer.byteLength(value) <= requestLimitBytes;
 }
@@ -96,7 +97,7 @@ const swapRequest = recordMaker([...common, 'expected']);
 const listRequest = recordMaker([...common, 'from', 'limit']);
 const serverRequest = recordMaker([...common, 'server']);
 
-/** A request as `AClient` reads it. */
+/** Encodes a request for `AClient`. */
 export function encodeRequest({ session, nonce }: Start, request: Request): Value {
   const { type, key } = request;
   switch (type) {
@@ -123,7 +124,7 @@ export function encodeRequest({ session, nonce }: Start, request: Request): Valu
   }
 }
 
-/** Reads what `AClient` writes to its response channel. */
+/** Decodes a value from the response channel of `AClient`. */
 export function decodeAnswer(answer: Value): Answer {
   const found = isRecord(answer) ? answer.get('found') : undefined;
   return {

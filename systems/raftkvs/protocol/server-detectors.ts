@@ -3,7 +3,7 @@ import type { Attempt, Environment, FailureDetectorOptions, Value } from 'mpcal-
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { AddressBook } from './address-book.ts';
 
-/** `fd` of the specification, for servers that come and go. A server without a known monitor is never suspected. */
+/** The spec's `fd`, with support for membership changes. A server without a known monitor is never suspected. */
 export class ServerDetectors extends Resource {
   private readonly addresses: AddressBook;
   private readonly options: FailureDetectorOptions;
@@ -16,7 +16,7 @@ export class ServerDetectors extends Resource {
     this.options = {
       environment,
       pullIntervalMilliseconds: config.fd.pullInterval,
-      // Giving up on a silent leader is of no use before another one can be elected. A refused connection counts at once.
+      // Suspecting a silent leader is pointless until another can be elected. A refused connection counts immediately.
       timeoutMilliseconds: Math.max(config.fd.timeout, config.leaderElection.timeout),
     };
   }
@@ -39,11 +39,11 @@ export class ServerDetectors extends Resource {
   }
 
   override commit(): void {
-    // The elements take part in sections themselves.
+    // Each detector commits itself.
   }
 
   override abort(): void {
-    // The elements take part in sections themselves.
+    // Each detector aborts itself.
   }
 
   override async close(): Promise<void> {

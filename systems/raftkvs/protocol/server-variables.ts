@@ -37,10 +37,10 @@ type VariableName =
   | 'reachable'
   | 'transfers';
 
-/** The variables that the archetypes of one server share, but for the durable ones. */
+/** The volatile variables shared by one server's archetypes. */
 export type ServerVariables = Readonly<Record<VariableName, LocalSharedVariable>>;
 
-/** By variable, a function that is called with each newly committed value. */
+/** Callbacks by variable name. Each receives every newly committed value. */
 export type VariableObservers = Readonly<
   Partial<Record<VariableName, (value: Value, before: Value) => void>>
 >;
@@ -50,7 +50,7 @@ export function lastIndexOf(log: Value): number {
   return (fieldOf(log, 'index') as number) + asTuple(fieldOf(log, 'entries')).length;
 }
 
-/** The variables of a server that starts with this log and this snapshot, both as the specification has them. */
+/** Creates a server's variables from its recovered log and snapshot, both in the spec's representation. */
 export function newServerVariables(
   log: Value,
   snapshot: Value,

@@ -38,27 +38,27 @@ import type { ServerStorage } from './storage.ts';
 
 export interface ServerOptions {
   readonly logger: Logger;
-  /** Clock, chance and event loop; Node's unless given. */
+  /** The clock, randomness and event loop. Defaults to Node's. */
   readonly environment?: Environment;
-  /** Unless given, archetypes use their resources directly. */
+  /** Wraps each resource, for tests. */
   readonly interpose?: Interpose;
-  /** The incarnation of a data directory that is to count although the cluster has not accepted it. May lose acknowledged writes. */
+  /** Lets the data directory with this incarnation vote before the cluster accepts it. May lose acknowledged writes. */
   readonly trustData?: string | undefined;
 }
 
 /** A server that runs in this process. */
 export interface RunningServer extends Observable {
   readonly id: number;
-  /** Rejects with RAFTKVS_FAILED when the server cannot go on; it is still to be stopped then. Never resolves. */
+  /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
   readonly failed: Promise<never>;
-  /** Writes everything to disk and gives up addresses and directory. May be called more than once. */
+  /** Flushes to disk and releases the addresses and the directory. Idempotent. */
   stop(): Promise<void>;
 }
 
 /** Every client process holds a connection. */
 const connectionLimit = 65_536;
 
-/** How often connections dropped for what peers did are reported, in milliseconds. */
+/** Milliseconds between reports of connections dropped because of misbehaving peers. */
 const dropReportInterval = 10_000;
 
 /**
@@ -170,7 +170,7 @@ class Server implements RunningServer {
     );
     this.log.recovered();
     this.failed = this.run();
-    // Whoever starts a server need not wait for its failure.
+    // Callers need not await `failed`.
     this.failed.catch(() => undefined);
     this.reports = [
       setInterval(() => this.reportDrops(), dropReportInterval).unref(),
@@ -257,7 +257,7 @@ class Server implements RunningServer {
     for (const report of this.reports) clearInterval(report);
     this.reportDrops();
     await Promise.all([monitor.close(), ...this.contexts.map((context) => context.stop())]);
-    // What was committed leaves once it is on disk; after a failure of the storage, nothing does.
+    // Committed messages are sent once the disk has synced. After a storage failure, none are sent.
     if (storage.store.failure === undefined) await storage.store.whenIdle();
     await this.network.close();
     await hub.close();

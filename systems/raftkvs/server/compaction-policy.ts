@@ -3,31 +3,31 @@ import type { Clock, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
 import { sizeOfEntry } from '../protocol/portions.ts';
 
-/** A snapshot is due when the log has this many bytes, however few entries. */
+/** A snapshot is due when the log reaches this size, regardless of its length. */
 const longestLogBytes = 32 * 1024 * 1024;
-/** This share of the longest log stays for followers that are a little behind. */
+/** The share of the maximum log kept for followers that lag slightly. */
 const keptShare = 0.25;
 /** The log may grow to this many bytes for a follower that is catching up. */
 const longestHeldLogBytes = 256 * 1024 * 1024;
-/** A follower that has made no progress for so long is not waited for. */
+/** The log is no longer held for a follower that makes no progress for this long. */
 const patienceMilliseconds = 5_000;
 
 interface Progress {
-  /** The follower needs the entries behind this index. */
+  /** The follower needs the entries after this index. */
   readonly index: number;
   readonly atMilliseconds: number;
 }
 
 /**
- * `compaction[srvId]` of the specification. Reads block until a snapshot pays, and then give the index up to which entries should go. The log is held
- * for followers that are catching up: under load, they would otherwise need the next snapshot as soon as they have one.
+ * The spec's `compaction[srvId]`. Reads block until a snapshot is worthwhile, then return the last index to discard.
+ * The log is held for followers that are catching up. Under load, they would otherwise need one snapshot after another.
  */
 export class CompactionPolicy extends Gauge {
   private readonly longestLogEntries: number;
   private readonly clock: Clock;
   private readonly followers = new Map<Value, Progress>();
   private start = 0;
-  /** For each index from `start` on, the bytes of the entries up to it, from an arbitrary origin. */
+  /** Prefix sums of entry sizes from index `start`, with an arbitrary origin. */
   private sums = [0];
 
   constructor(longestLogEntries: number, clock: Clock) {
@@ -36,7 +36,7 @@ export class CompactionPolicy extends Gauge {
     this.clock = clock;
   }
 
-  /** To be called with every log that is committed. An entry that replaces another one is taken to be as large. */
+  /** Call with every committed log. A replacement entry is assumed to be the same size as the original. */
   observeLog(log: Value): void {
     const start = fieldOf(log, 'index') as number;
     const entries = asTuple(fieldOf(log, 'entries'));
@@ -53,12 +53,12 @@ export class CompactionPolicy extends Gauge {
     if (this.reading === undefined) this.decide();
   }
 
-  /** To be called with the leader's `matchIndex`, and its value before. */
+  /** Call with the new and previous values of the leader's `matchIndex`. */
   observeMatches(matches: Value, before: Value): void {
     this.noteProgress(matches, before, (index) => index as number);
   }
 
-  /** To be called with the leader's `transfers`, and their value before. */
+  /** Call with the new and previous values of the leader's `transfers`. */
   observeTransfers(transfers: Value, before: Value): void {
     this.noteProgress(
       transfers,
@@ -92,7 +92,7 @@ export class CompactionPolicy extends Gauge {
     this.show(this.start + Math.min(dropped, free));
   }
 
-  /** The lowest index behind which an active follower needs entries that the log still has. */
+  /** Returns the lowest index after which an active follower needs entries that are still in the log. */
   private firstNeeded(): number {
     const since = this.clock.nowMilliseconds() - patienceMilliseconds;
     const active = [...this.followers.values()].filter(

@@ -3,8 +3,8 @@ import { basename, dirname, join } from 'node:path';
 import { codeOf } from '../../shared/text.ts';
 
 /**
- * Counts how often a server's data directory was exchanged, in a note beside the directory. The note shows what the directory cannot: that an empty
- * one is not the server's first, or that an earlier one was moved back. Answers undefined if the parent directory may not be written.
+ * Counts replacements of a server's data directory in a file beside it. The directory alone cannot reveal that it is
+ * not the first, or that an older one was moved back. Returns undefined if the parent directory is not writable.
  */
 export async function countExchanges(directory: string, incarnation: string): Promise<number | undefined> {
   const path = join(dirname(directory), `.${basename(directory)}.last`);

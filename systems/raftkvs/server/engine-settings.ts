@@ -8,7 +8,7 @@ export function tuneEngine(): void {
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--interrupt-budget=15000');
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
-  // Young objects are few here: waking other threads to collect them costs more than it saves.
+  // Few young objects survive, so waking other threads to collect them costs more than it saves.
   setFlagsFromString('--no-parallel-scavenge');
   setFlagsFromString('--semi-space-growth-factor=16');
 }

@@ -4,13 +4,13 @@ import { serversOf, votersOf } from '../protocol/members.ts';
 import { lastIndexOf, nil } from '../protocol/server-variables.ts';
 import type { ServerStorage } from './storage.ts';
 
-/** Ends of connections that an operator need not hear of: they belong to stops, restarts and reconnects. */
+/** Disconnects that are normal during stops, restarts and reconnects, and are not logged. */
 const ordinaryCauses: ReadonlySet<string> = new Set(['ended', 'reset', 'local', 'superseded']);
 
-/** A learner explains why it waits at the third report, and again after so many. */
+/** A learner explains its wait at the third report, then repeats the explanation at this interval. */
 const reportsBetweenReminders = 60;
 
-/** Tells an operator what a server does, one entry per thing that happened. */
+/** Writes the operator's log, one entry per event. */
 export class ServerLog {
   private readonly logger: Logger;
   private readonly storage: ServerStorage;
@@ -49,7 +49,7 @@ export class ServerLog {
     this.standing();
   }
 
-  /** To be called every second. Reports that the server is a learner, that it remains one, and that it counts again. */
+  /** Call every second. Logs when the server becomes a learner, stays one, or can vote again. */
   standing(): void {
     const { isLearner, incarnation, recovered } = this.storage;
     if (isLearner.value === false) {
@@ -116,7 +116,7 @@ export class ServerLog {
     }
   }
 
-  /** Reports connections dropped for what their peers did, since the last report. */
+  /** Logs connections dropped because of misbehaving peers since the last report. */
   drops(counters: NetworkCounters, port: string): void {
     for (const [cause, count] of Object.entries(counters.droppedConnections)) {
       const key = `${port} ${cause}`;

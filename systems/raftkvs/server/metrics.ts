@@ -7,17 +7,19 @@ export interface MeteredServer {
   networkCounters(): NetworkCounters;
 }
 
-/** Counters that only the server itself can keep. */
+/** Counters that the server increments itself. */
 export interface ServerMetrics {
   electionStarted(): void;
   leadershipWon(): void;
-  /** In Prometheus' text format. Everything but the counters above is read at this moment: a server that nobody asks spends nothing. */
+  /**
+   * Renders the metrics in Prometheus' text format. All but the counters above are computed on demand, so they cost
+   * nothing until scraped.
+   */
   text(): Promise<string>;
 }
 
 const roles = ['follower', 'candidate', 'leader'] as const;
 
-/** Sets up the metrics of one server. */
 export function newServerMetrics(server: MeteredServer): ServerMetrics {
   const registry = new Registry();
   const registers = [registry];

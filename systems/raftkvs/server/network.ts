@@ -9,7 +9,7 @@ import type { ServerLog } from './log.ts';
 import type { ServerResources } from './parameters.ts';
 import type { ServerStorage } from './storage.ts';
 
-/** A server whose disk has not answered for so long stops its pulses, so that another one can lead. */
+/** A server stops its pulses when its disk hangs for this long, so that another can lead. */
 const hungDiskMilliseconds = 5_000;
 
 interface NetworkParts {
@@ -18,7 +18,7 @@ interface NetworkParts {
   readonly storage: ServerStorage;
 }
 
-/** The resources by which a server reaches other servers and clients. */
+/** A server's resources for talking to peers and clients. */
 export class ServerNetwork {
   readonly addresses: AddressBook;
   private readonly net: Mailboxes;
@@ -57,7 +57,7 @@ export class ServerNetwork {
     return { net, netLen: mailboxLength(net), fd, versions };
   }
 
-  /** Takes the addresses of added servers from a configuration of the cluster. */
+  /** Records the addresses of added servers from a membership. */
   learn(members: Value): void {
     this.addresses.learn(fieldOf(members, 'servers'));
   }

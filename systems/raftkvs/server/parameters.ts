@@ -9,11 +9,11 @@ import type { Environment, Resource } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 
-/** The resources of one server that reach beyond its memory. */
+/** A server's resources that depend on the outside world. */
 export interface ServerResources {
   readonly net: Resource;
   readonly netLen: Resource;
-  /** By server id: suspected to have failed? */
+  /** The failure detector, indexed by server id. */
   readonly fd: Resource;
   readonly versions: Resource;
   readonly compaction: Resource;
@@ -23,25 +23,25 @@ export interface ServerResources {
     readonly incarnation: string;
     readonly exchanges?: number | undefined;
   };
-  /** An operator has said that the data directory is to count as it is. */
+  /** True if an operator has chosen to trust the data directory. */
   readonly isVouchedFor: boolean;
 }
 
-/** Signals that may wait in a channel between two archetypes of a server; there are never more than a few. */
+/** The capacity of the channels between a server's archetypes. In practice they hold only a few signals. */
 const signalCapacity = 65_536;
 
-/** A majority of new servers waits so many election time-outs for the others before it founds a cluster. */
+/** The number of election timeouts that a majority of new servers waits for the rest before founding a cluster. */
 const foundingTimeouts = 10;
 
-/** A follower that the last commit did not need gets its entries at most so much later. */
+/** The maximum extra delay of entries to a follower that the last commit did not need. */
 const bulkMilliseconds = 10;
 
-/** A leader counts the followers it has heard at most this often: a busy machine pauses a process for less. */
+/** The minimum interval between a leader's quorum checks. It exceeds the usual pauses on a busy machine. */
 const shortestQuorumMilliseconds = 1_000;
 
 /**
- * The resource of each reference parameter of a server's archetypes, by name; `Archetype.name` overrides `name`. `x[srvId]` of the specification is
- * the server's own `x`.
+ * Maps each reference parameter of the server's archetypes to its resource. `Archetype.name` overrides `name`. The
+ * spec's `x[srvId]` is this server's `x`.
  */
 export function serverParameters(
   timing: Pick<RaftkvsConfig, 'leaderElection' | 'appendEntriesSendInterval'>,
@@ -69,7 +69,7 @@ export function serverParameters(
     appendEntriesCh: signals,
     'AServerAppendEntries.appendEntriesCh': newCustomInChan(signals, heartbeat, {
       environment,
-      // A busy leader signals all the time, but for a follower that lost a message only a heartbeat sets things right.
+      // A busy leader signals constantly, but only a heartbeat repairs a follower that lost a message.
       signalsRestartInterval: false,
     }),
     becomeLeaderCh: newChannel(signalCapacity),

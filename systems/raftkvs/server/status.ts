@@ -4,44 +4,44 @@ import { canonicalAddress, parseAddress } from '../../shared/address.ts';
 import { messageOf } from '../../shared/text.ts';
 import { startFailure } from '../start-failure.ts';
 
-/** Where a server stands in the protocol, as far as it knows itself. */
+/** A server's own view of its protocol state. */
 export interface ServerStatus {
   readonly id: number;
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly term: number;
-  /** The server it takes for the leader; null when it knows of none. */
+  /** The presumed leader, or null if none is known. */
   readonly leader: number | null;
   readonly commitIndex: number;
   /** The index of the last entry, including those that a snapshot has replaced. */
   readonly logLength: number;
   /** Keys in the state machine. */
   readonly keys: number;
-  /** The index up to which the snapshot reaches; 0 if there is none. */
+  /** The last index covered by the snapshot, or 0 without a snapshot. */
   readonly snapshotIndex: number;
   /** The name of the cluster; null until all its servers are upgraded. */
   readonly cluster: string | null;
   /** The name of the server's data directory. */
   readonly incarnation: string;
-  /** The server does not count in elections and commits: it is no voter, or its data directory is not accepted yet. */
+  /** True if the server is excluded from quorums, because it is not a voter or its data directory is not yet accepted. */
   readonly isLearner: boolean;
   readonly servers: readonly number[];
   readonly voters: readonly number[];
 }
 
-/** What an operator may look at. */
+/** The information that a server exposes to operators. */
 export interface Observable {
   status(): ServerStatus;
   /** In Prometheus' text format. */
   metrics(): Promise<string>;
 }
 
-/** Answers GET /status (JSON) and GET /metrics (Prometheus) over HTTP. */
+/** Serves GET /status (JSON) and GET /metrics (Prometheus) over HTTP. */
 export interface StatusServer {
   /** Closes the port and every connection to it. */
   close(): Promise<void>;
 }
 
-/** Starts to answer at `address` (`host:port`). Rejects with RAFTKVS_CANNOT_START when it cannot listen there. */
+/** Listens at `address` (`host:port`). Rejects with RAFTKVS_CANNOT_START if that fails. */
 export function serveStatus(address: string, server: Observable): Promise<StatusServer> {
   const place = parseAddress(address);
   if (place === undefined) return Promise.reject(new RangeError(`no address: ${address}`));

@@ -26,26 +26,26 @@ import { nil } from '../protocol/server-variables.ts';
 import { startFailure } from '../start-failure.ts';
 import { countExchanges } from './directory-note.ts';
 
-/** What a server must not forget: with it, a killed server takes up where it was. */
+/** The durable state from which a server recovers after a crash. */
 export interface ServerStorage {
   readonly store: DurableStore;
   readonly currentTerm: PersistentValue;
   readonly votedFor: PersistentValue;
   readonly log: PersistentLog;
-  /** The log as the specification has it, when it was opened: its entries, and where they begin. */
+  /** The log at start-up in the spec's representation: its entries and their starting index. */
   readonly recovered: Value;
   readonly snapshot: PersistentStructure;
   /** The name of the cluster; empty until it is known. */
   readonly cluster: PersistentValue;
   /** TRUE in a new or copied directory, until the cluster has accepted it. */
   readonly isLearner: PersistentValue;
-  /** Tells the data directory from others that the server had or will have. */
+  /** Distinguishes this data directory from the server's earlier and later ones. */
   readonly incarnation: string;
-  /** The number of times the server's directory was exchanged on this machine; undefined if that cannot be noted. */
+  /** The number of times the directory was replaced on this machine. Undefined if that cannot be recorded. */
   readonly exchanges: number | undefined;
-  /** A write that a power failure cut short, and that was left out. */
+  /** Describes a write that was torn by a power failure and discarded. */
   readonly interrupted: string | undefined;
-  /** Where it is on disk; undefined if the configuration says that nothing is kept. */
+  /** Undefined if persistence is off. */
   readonly directory: string | undefined;
 }
 

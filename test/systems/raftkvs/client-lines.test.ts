@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseClientLine, quoteWord } from '../../../systems/raftkvs/client/lines.ts';
 
-describe('a line of the client', () => {
+describe('the command parser of the client', () => {
   it.each([
     ['get color', { kind: 'get', key: 'color' }],
     ['  GET\tcolor  ', { kind: 'get', key: 'color' }],
@@ -29,7 +29,7 @@ describe('a line of the client', () => {
     ['# a remark with "half a quote', { kind: 'nothing' }],
     ['help', { kind: 'help' }],
     ['exit', { kind: 'quit' }],
-  ])('%j is understood', (line, command) => {
+  ])('accepts %j', (line, command) => {
     expect(parseClientLine(line)).toEqual(command);
   });
 
@@ -50,11 +50,11 @@ describe('a line of the client', () => {
     ['get a"b"', 'a double quote inside a word at column 6: quote the whole word'],
     ['get "\\q"', 'unknown escape \\q at column 6'],
     ['get "\\u{110000}"', 'unknown escape \\u at column 6'],
-  ])('%j gets a message', (line, message) => {
+  ])('explains the mistake in %j', (line, message) => {
     expect(parseClientLine(line)).toEqual({ kind: 'unreadable', message });
   });
 
-  it('gives back every key and value that quoteWord wrote', () => {
+  it('round-trips every key and value through quoteWord', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), fc.string({ unit: 'binary' }), (key, value) => {
         expect(parseClientLine(`put ${quoteWord(key)} ${quoteWord(value)}`)).toEqual({
@@ -67,7 +67,7 @@ describe('a line of the client', () => {
     );
   });
 
-  it('is never too much for the parser', () => {
+  it('never throws', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 50 }), (line) => {
         expect(parseClientLine(line).kind).toMatch(
@@ -78,7 +78,7 @@ describe('a line of the client', () => {
     );
   });
 
-  it('may hold a value of a megabyte', () => {
+  it('accepts a value of one megabyte', () => {
     const value = 'é'.repeat(1_000_000);
     expect(parseClientLine(`put k "${value}"`)).toEqual({ kind: 'put', key: 'k', value });
   });

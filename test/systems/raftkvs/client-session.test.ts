@@ -35,25 +35,25 @@ async function run(
   return { printed, complaints, summary };
 }
 
-describe('a session', () => {
-  it('answers puts and gets in the order of the lines', async () => {
+describe('a client session', () => {
+  it('runs puts and gets in input order', async () => {
     const { printed } = await run('put a 1\nget a\nput a 2\nget a\nget b', new MapStore());
     expect(printed).toEqual(['a 1', 'a 1', 'a 2', 'a 2', 'key not found']);
   });
 
-  it('quotes answers that would not be one word', async () => {
+  it('quotes results that are not a single word', async () => {
     const { printed } = await run('put "a key" "two\\nlines"\nget "a key"', new MapStore());
     expect(printed[1]).toBe('"a key" "two\\nlines"');
   });
 
-  it('goes on after a line it does not understand, and names it', async () => {
+  it('reports an invalid line and continues', async () => {
     const { printed, complaints, summary } = await run('fetch a\nput a 1', new MapStore());
     expect(complaints).toEqual(['line 1: no such command: fetch; type help for a list']);
     expect(printed).toEqual(['a 1']);
     expect(summary).toEqual({ answered: 1, unanswered: 0, unreadable: 1 });
   });
 
-  it('answers every command', async () => {
+  it('supports every command', async () => {
     const { printed } = await run(
       [
         'cas a 1',
@@ -92,7 +92,7 @@ describe('a session', () => {
     expect(printed).toEqual(['a 1']);
   });
 
-  it('goes on after a request that failed, and counts it', async () => {
+  it('counts a failed request and continues', async () => {
     const store = Object.assign(new MapStore(), {
       put: () => Promise.reject(new Error('no answer in 5 ms')),
     });
@@ -101,7 +101,7 @@ describe('a session', () => {
     expect(summary).toEqual({ answered: 1, unanswered: 1, unreadable: 0 });
   });
 
-  it('says that no majority can be reached while it waits, and stops saying so with the answer', async () => {
+  it('reports an unreachable majority until the response arrives', async () => {
     let tick: (() => void) | undefined;
     const every = (_milliseconds: number, action: () => void): (() => void) => {
       tick = action;

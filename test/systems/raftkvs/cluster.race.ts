@@ -7,8 +7,8 @@ import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster } from './cluster.ts';
 
 /**
- * The runs of the quick tests under random delays around every read, write and commit of every archetype. The seed is printed; SEED=n asks for
- * it again. Real sockets and disks have a say in the schedule, too, so that a seed repeats the delays, not the whole run.
+ * Repeats the quick cluster tests with random delays around every read, write and commit. SEED=n replays a printed
+ * seed. A seed reproduces the delays but not the whole run, because real sockets and disks also affect the schedule.
  */
 const firstSeed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1_000_000));
 const seeds = process.env['SEED'] === undefined ? [0, 1, 2].map((offset) => firstSeed + offset) : [firstSeed];
@@ -34,7 +34,7 @@ async function start(
   servers: number,
   clients: number,
 ): Promise<readonly [TestCluster, RaftkvsClient]> {
-  // Elections have to be rarer than the delays are long.
+  // Election timeouts must exceed the delays.
   const settings =
     'leaderElection: { timeout: 600ms, timeoutOffset: 600ms }\nappendEntriesSendInterval: 100ms';
   cluster = await TestCluster.start({ servers, clients, settings, interpose: disruption(seed) });
@@ -50,7 +50,7 @@ describe.each(seeds)('under disruption with seed %d, a cluster', (seed) => {
     }
   });
 
-  it('of three servers goes on without its leader, and has lost nothing', async () => {
+  it('of three servers survives the loss of its leader with all data', async () => {
     const [running, store] = await start(seed, 3, 1);
     await store.put('key', 'before');
     await running.stopServer((await running.leader()).id);

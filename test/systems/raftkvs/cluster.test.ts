@@ -21,7 +21,7 @@ async function putAndGet(store: RaftkvsClient, first: number, count: number): Pr
   }
 }
 
-/** Every server has applied all that is committed, and has the same keys. */
+/** Waits until every server has applied all committed entries and has the same number of keys. */
 async function untilLevel({ servers }: TestCluster): Promise<void> {
   await until('all servers applying the same entries', () => {
     const statuses = [...servers.values()].map((server) => server.status());
@@ -40,14 +40,14 @@ describe('a cluster', () => {
     await untilLevel(running);
   });
 
-  it('says that a key is not there until it is put', async () => {
+  it('reports a key as absent until it is stored', async () => {
     const [, store] = await start(3, 1);
     expect(await store.get('nothing')).toBeUndefined();
     await store.put('nothing', '');
     expect(await store.get('nothing')).toBe('');
   });
 
-  it('of three servers goes on without its leader, and has lost nothing', async () => {
+  it('of three servers survives the loss of its leader with all data', async () => {
     const [running, store] = await start(3, 1);
     await putAndGet(store, 0, 5);
     await running.stopServer((await running.leader()).id);
@@ -55,7 +55,7 @@ describe('a cluster', () => {
     await putAndGet(store, 5, 5);
   });
 
-  it('of three servers goes on without one of its followers', async () => {
+  it('of three servers survives the loss of a follower', async () => {
     const [running, store] = await start(3, 1);
     await putAndGet(store, 0, 5);
     const leader = await running.leader();
@@ -63,7 +63,7 @@ describe('a cluster', () => {
     await putAndGet(store, 5, 5);
   });
 
-  it('brings a server that comes back up to date, and recovers what it had', async () => {
+  it('lets a restarted server recover its log and catch up', async () => {
     const [running, store] = await start(3, 1);
     await putAndGet(store, 0, 5);
     const { id } = await running.leader();
@@ -75,7 +75,7 @@ describe('a cluster', () => {
     expect(server.status().keys).toBe(3);
   });
 
-  it('has all its data when all its servers come back', async () => {
+  it('keeps its data when all servers restart', async () => {
     const [running, store] = await start(3, 1);
     await putAndGet(store, 0, 3);
     for (const id of [1, 2, 3]) await running.stopServer(id);
@@ -111,7 +111,7 @@ describe('a cluster', () => {
     expect(await store.get('ключ 値 😀')).toBe('');
   });
 
-  it('refuses what is no text or too large, and goes on', async () => {
+  it('rejects invalid or oversized strings and keeps serving', async () => {
     const [, store] = await start(1, 1);
     await expect(store.put('\ud800', '')).rejects.toMatchObject({ code: 'RAFTKVS_BAD_REQUEST' });
     await expect(store.put('key', 'x'.repeat(1_600_000))).rejects.toMatchObject({
@@ -121,7 +121,7 @@ describe('a cluster', () => {
     expect(await store.get('key')).toBe('value');
   });
 
-  it('without a majority leaves requests unanswered, and says so after the time limit', async () => {
+  it('without a majority lets requests time out', async () => {
     const [running, store] = await start(3, 1);
     await store.put('key', '1');
     await running.stopServer(1);

@@ -15,14 +15,14 @@ import { silentLogger } from '../../../systems/shared/log.ts';
 export interface TestClusterOptions {
   readonly servers: number;
   readonly clients: number;
-  /** The servers to start; all unless given. */
+  /** The servers to start. Defaults to all. */
   readonly running?: readonly number[];
   readonly interpose?: Interpose;
-  /** Lines of the configuration about time; such as suit a busy machine unless given. */
+  /** Configuration lines for timeouts. The defaults suit a busy machine. */
   readonly settings?: string;
 }
 
-/** Servers and a client of theirs in the test's own process, over real sockets and a real disk. */
+/** Runs servers and clients in the test's process, with real sockets and a real disk. */
 export class TestCluster {
   readonly config: RaftkvsConfig;
   readonly servers = new Map<number, RunningServer>();
@@ -82,7 +82,7 @@ export class TestCluster {
     return join(this.config.dataDir, `server-${id}`);
   }
 
-  /** Waits until all running servers know their cluster, count, and have applied the same entries. */
+  /** Waits until all running servers know their cluster, can vote, and have applied the same entries. */
   async settled(): Promise<void> {
     await until('agreement', () => {
       const statuses = [...this.servers.values()].map((server) => server.status());
@@ -93,7 +93,7 @@ export class TestCluster {
     });
   }
 
-  /** The server that most of those running follow. */
+  /** Waits for a leader that a majority follows. */
   async leader(): Promise<RunningServer> {
     let found: RunningServer | undefined;
     await until('an election', () => {
@@ -113,11 +113,11 @@ export class TestCluster {
   }
 }
 
-/** The test shares its machine with others: no elections for want of a core. */
+/** Long timeouts, so that CPU contention does not trigger elections. */
 const sharedMachineSettings =
   'leaderElection: { timeout: 400ms, timeoutOffset: 400ms }\nappendEntriesSendInterval: 100ms';
 
-/** For tests that wait for many elections and do not mind one more. */
+/** Short timeouts for tests that tolerate spurious elections. */
 export const quickSettings =
   'leaderElection: { timeout: 150ms, timeoutOffset: 150ms }\nappendEntriesSendInterval: 30ms\nclientRequestTimeout: 300ms\nsnapshotEntries: 40';
 

@@ -29,7 +29,7 @@ function planFrom(random: () => number, serial: string): Plan {
 }
 
 describe('a client of three servers', () => {
-  it('gets answers to all commands that are linearizable', async () => {
+  it('gets linearizable results for all commands', async () => {
     const run = async (client: number): Promise<Operation[]> => {
       const random = seededRandom(client);
       const operations: Operation[] = [];
@@ -46,7 +46,7 @@ describe('a client of three servers', () => {
       0,
     );
     expect(isLinearizable(history)).toBe(true);
-    // The same with one answer changed could not have been.
+    // Changing one result must make the history non-linearizable.
     const [first = [], ...others] = history;
     const changed = first.map((operation) =>
       operation.kind === 'get' ? { ...operation, answer: 'never put' } : operation,
@@ -54,7 +54,7 @@ describe('a client of three servers', () => {
     expect(isLinearizable([changed, ...others])).toBe(false);
   });
 
-  it('removes a key, and says whether there was one', async () => {
+  it('deletes a key and reports whether it existed', async () => {
     await store.put('gone', '');
     expect([await store.delete('gone'), await store.delete('gone')]).toEqual([true, false]);
     expect(await store.get('gone')).toBeUndefined();
@@ -68,7 +68,7 @@ describe('a client of three servers', () => {
     expect(await store.get('swapped')).toBe('1');
   });
 
-  it('lists more keys than fit into one answer, in order and page by page', async () => {
+  it('lists more keys than fit in one response, in order and page by page', async () => {
     const keys = Array.from({ length: 300 }, (_, index) => `page/${String(index).padStart(3, '0')}`);
     await Promise.all(keys.map((key) => store.put(key, key)));
     const pairs = keys.map((key) => [key, key]);
@@ -88,7 +88,7 @@ describe('a client of three servers', () => {
     expect(await store.list({ prefix: 'odd/' })).toEqual(names.map((name) => [`odd/${name}`, name]));
   });
 
-  it('has an empty key, and compares and lists large values', async () => {
+  it('supports the empty key, and compares and lists large values', async () => {
     const value = 'é'.repeat(500_000);
     expect(await store.compareAndSet('', undefined, value)).toBe(true);
     expect(await store.list({ limit: 1 })).toEqual([['', value]]);
@@ -108,7 +108,7 @@ describe('a client of three servers', () => {
     ['two beginnings', () => store.list({ from: 'a', after: 'b' })],
     ['a server without address', () => store.addServer(4, { mailboxAddr: 'here', monitorAddr: '' })],
     ['a server without id', () => store.removeServer(0)],
-  ])('is refused %s', async (_what, request) => {
+  ])('rejects %s', async (_what, request) => {
     await expect(request()).rejects.toMatchObject({ code: 'RAFTKVS_BAD_REQUEST' });
   });
 });

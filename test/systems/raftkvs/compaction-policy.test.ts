@@ -5,7 +5,7 @@ import { CompactionPolicy } from '../../../systems/raftkvs/server/compaction-pol
 import { VirtualClock } from '../../specs/simulated-kernel.ts';
 
 class Policy extends CompactionPolicy {
-  /** The index up to which a log of `length` entries behind `index` is to be replaced. */
+  /** Returns the compaction index for a log with `length` entries after `index`. */
   upTo(index: number, length: number, value = ''): Value | undefined {
     const entry = makeRecordFromObject({ cmd: makeRecordFromObject({ key: '', value }) });
     this.observeLog(
@@ -15,7 +15,7 @@ class Policy extends CompactionPolicy {
   }
 }
 
-it('a long log is cut to a quarter, again and again', () => {
+it('compaction repeatedly cuts a long log to a quarter', () => {
   const policy = new Policy(100, new VirtualClock());
   expect([policy.upTo(0, 99), policy.upTo(0, 100), policy.upTo(75, 25), policy.upTo(75, 100)]).toEqual([
     undefined,
@@ -25,7 +25,7 @@ it('a long log is cut to a quarter, again and again', () => {
   ]);
 });
 
-it('a log of few large entries is cut by its bytes', () => {
+it('compaction cuts a log of a few large entries by size', () => {
   const policy = new Policy(1_000, new VirtualClock());
   const value = 'x'.repeat(1024 * 1024);
   expect([policy.upTo(0, 31, value), policy.upTo(0, 32, value)]).toEqual([undefined, 25]);

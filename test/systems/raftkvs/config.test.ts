@@ -27,7 +27,7 @@ function problemsOf(text: string): readonly string[] {
   throw new Error('the configuration was accepted');
 }
 
-describe('a sound configuration', () => {
+describe('a valid configuration', () => {
   it('gives durations in milliseconds', () => {
     expect(parseConfig(sound, 'c.yaml').fd).toEqual({ pullInterval: 200, timeout: 100 });
   });
@@ -40,7 +40,7 @@ describe('a sound configuration', () => {
     ]);
   });
 
-  it('has the documented values for keys left out', () => {
+  it('uses the documented defaults', () => {
     const { clientRequestTimeout, persist, dataDir, appendEntriesSendInterval } = parseConfig(
       sound,
       'c.yaml',
@@ -62,17 +62,17 @@ describe('a sound configuration', () => {
   const directory = fileURLToPath(new URL('../../../systems/raftkvs/configs/', import.meta.url));
   const shipped = readdirSync(directory);
 
-  it('is what the package ships, in several sizes', () => {
+  it('ships with the package in several sizes', () => {
     expect(shipped).toEqual(expect.arrayContaining(['local-1.yaml', 'local-3.yaml', 'local-5.yaml']));
   });
 
-  it.each(shipped)('is what %s holds', (name) => {
+  it.each(shipped)('is loaded from %s', (name) => {
     const config = loadConfig(directory + name);
     expect(config.servers.size).toBe(config.numServers);
   });
 });
 
-/** [what is wrong, a text of the sound file, its replacement, the message] */
+/** Each row has a description, text in the valid file, its replacement and the expected message. */
 const badInputs: readonly (readonly [string, string, string, string])[] = [
   [
     'an unknown key',
@@ -232,7 +232,7 @@ const badInputs: readonly (readonly [string, string, string, string])[] = [
   ],
 ];
 
-describe('a bad configuration', () => {
+describe('an invalid configuration', () => {
   it.each(badInputs)(
     'with %s is refused with key, value and expectation',
     (_what, text, replacement, message) => {
@@ -241,7 +241,7 @@ describe('a bad configuration', () => {
     },
   );
 
-  it('has all its problems reported at once, in the order of the file', () => {
+  it('has all its problems reported at once, in file order', () => {
     const text = sound
       .replace('numClients: 3', 'numClients: none')
       .replace('timeout: 100ms', 'timeout: soon')
@@ -253,11 +253,11 @@ describe('a bad configuration', () => {
     ]);
   });
 
-  it('that is empty names the keys it must have', () => {
+  it('is reported with the required keys if it is empty', () => {
     expect(problemsOf('').map((line) => line.split(': ')[1])).toEqual(['numServers', 'servers']);
   });
 
-  it('with aliases of aliases that would fill the memory is refused', () => {
+  it('is rejected if nested aliases would exhaust memory', () => {
     const levels = Array.from({ length: 12 }, (_, index) => {
       const inner = index === 0 ? '1' : `*a${index - 1}`;
       return `a${index}: &a${index} [${Array.from({ length: 9 }, () => inner).join(', ')}]`;
@@ -267,13 +267,13 @@ describe('a bad configuration', () => {
     ]);
   });
 
-  it('that is no UTF-8 names the line', () => {
+  it('is reported with a line number if it is not UTF-8', () => {
     const path = join(temporaryFolder(), 'c.yaml');
     writeFileSync(path, Buffer.from(`${sound}dataDir: d\u00E4t\n`, 'latin1'));
     expect(() => loadConfig(path)).toThrow(/c\.yaml:11:11: expected text in UTF-8/u);
   });
 
-  it('that cannot be read names the file', () => {
+  it('is reported by file name if it cannot be read', () => {
     expect(() => loadConfig('/nonexistent/c.yaml')).toThrow(
       /^\/nonexistent\/c\.yaml:1:1: expected a readable file/u,
     );

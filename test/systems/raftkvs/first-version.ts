@@ -4,7 +4,7 @@ import * as first from '../../../systems/raftkvs/index.ts';
 import { boundParameters } from '../../../systems/raftkvs/protocol/bind-server.ts';
 import { logConcat, logPop } from '../../../systems/raftkvs/protocol/constants.ts';
 
-/** Any of these in a message makes a server of the first version refuse it. */
+/** A first-version server rejects messages that match this pattern. */
 const laterWords = /mcluster|mtype \|-> "(?!rv|ap|ri|cpq|cgq)| type \|-> "(?!put|get)|session \|-> -/;
 
 export interface FirstVersionServer {
@@ -13,7 +13,7 @@ export interface FirstVersionServer {
   stop(): Promise<void>;
 }
 
-/** A server made of the archetypes of the first version, as `mpcal-ts/raftkvs` exports them. It announces no features. */
+/** Starts a server built from the first-version archetypes that `mpcal-ts/raftkvs` exports. It announces no features. */
 export async function startFirstVersion(
   config: first.RaftkvsConfig,
   id: number,

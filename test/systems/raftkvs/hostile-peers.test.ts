@@ -30,7 +30,7 @@ async function counterOf(running: TestCluster, text: string): Promise<number> {
 }
 
 describe('a server', () => {
-  it('drops and counts connections that bring garbage, on every port, and goes on', async () => {
+  it('drops and counts connections that send garbage to any port, and keeps serving', async () => {
     cluster = await TestCluster.start({ servers: 1, clients: 1 });
     const store = await cluster.connect();
     await store.put('key', '1');
@@ -48,7 +48,7 @@ describe('a server', () => {
     expect(dropped).toBeGreaterThanOrEqual(2);
   });
 
-  it('drops and counts peers whose messages no archetype understands, and goes on', async () => {
+  it('drops and counts peers that send malformed messages, and keeps serving', async () => {
     cluster = await TestCluster.start({ servers: 1, clients: 1 });
     const store = await cluster.connect();
     await store.put('key', '1');

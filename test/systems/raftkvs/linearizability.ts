@@ -1,6 +1,6 @@
 import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
 
-/** A request as its user saw it. */
+/** A request as its caller observed it. */
 export interface Operation {
   readonly kind: 'get' | 'put' | 'delete' | 'cas' | 'list';
   /** The prefix, for a list. */
@@ -12,7 +12,7 @@ export interface Operation {
   readonly answer: unknown;
 }
 
-/** What a request is before it is made. */
+/** A request that has not been sent yet. */
 export type Plan = Pick<Operation, 'kind' | 'key' | 'value' | 'expected'>;
 
 export function ask(store: KeyValueStore, { kind, key, value, expected }: Plan): Promise<unknown> {
@@ -26,7 +26,7 @@ export function ask(store: KeyValueStore, { kind, key, value, expected }: Plan):
 /** Keys with their values, in order. */
 type Data = readonly (readonly [key: string, value: string])[];
 
-/** What a request should be answered, and the data after it. */
+/** Returns the expected response and the resulting data. */
 function outcome(data: Data, { kind, key, value, expected }: Plan): readonly [answer: unknown, after: Data] {
   const present = data.find(([name]) => name === key)?.[1];
   const others = data.filter(([name]) => name !== key);
@@ -39,8 +39,8 @@ function outcome(data: Data, { kind, key, value, expected }: Plan): readonly [an
 }
 
 /**
- * Whether requests, those of each client in their order, could have been executed one after the other, each between its beginning and its end, with
- * the answers they got (Wing and Gong, Testing and Verifying Concurrent Objects, 1993). Begins with no data.
+ * True if some sequential order explains all responses, starting from an empty store. Each request must take effect
+ * between its start and its end, in its client's order (Wing and Gong, Testing and Verifying Concurrent Objects, 1993).
  */
 export function isLinearizable(clients: readonly (readonly Operation[])[]): boolean {
   const seen = new Set<string>();

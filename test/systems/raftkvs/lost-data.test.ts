@@ -68,7 +68,7 @@ describe.concurrent('data directories', () => {
     expect(await store.get('key')).toBe('kept');
   });
 
-  it('an earlier directory that is moved back does not count at once', async (context) => {
+  it('an older directory that is moved back cannot vote immediately', async (context) => {
     const cluster = await started(context);
     await cluster.stopServer(2);
     renameSync(cluster.directoryOf(2), cluster.directoryOf(99));
@@ -117,7 +117,7 @@ describe.concurrent('data directories', () => {
     await cluster.startServer(3);
     await cluster.settled();
     expect(cluster.statusOf(3).snapshotIndex).toBeGreaterThan(0);
-    // Only the disk of server 3 is left to tell.
+    // The data must now come from the disk of server 3.
     for (const id of [1, 2, 3]) await cluster.stopServer(id);
     for (const id of [1, 2]) rmSync(cluster.directoryOf(id), { recursive: true });
     for (const id of [3, 2, 1]) await cluster.startServer(id);

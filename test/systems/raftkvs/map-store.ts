@@ -1,6 +1,6 @@
 import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
 
-/** A store in the memory of one process: what a cluster should answer. Keys are taken to have no characters above U+FFFF. */
+/** An in-memory reference implementation of the store. Assumes that keys have no characters above U+FFFF. */
 export class MapStore implements KeyValueStore {
   readonly data = new Map<string, string>();
   /** Addresses by server. */

@@ -48,7 +48,7 @@ it('the id of a removed server can be used at another address', async () => {
   expect(cluster.statusOf(2).keys).toBe(1);
 });
 
-it('changes that make no sense are refused with the reason', async () => {
+it('invalid membership changes are rejected with a reason', async () => {
   cluster = await TestCluster.start({ servers: 1, clients: 1, settings: quickSettings });
   const store = await cluster.connect();
   await expect(store.removeServer(1)).rejects.toThrow('no majority of the remaining voters');

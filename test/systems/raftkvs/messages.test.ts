@@ -36,7 +36,7 @@ const serverMessages = [
   `[mtype |-> "app", msuccess |-> FALSE, mmatchIndex |-> 0, mprevLogIndex |-> 2, ${between}]`,
   `[mtype |-> "cpq", mcmd |-> ${command}, msource |-> 13, mdest |-> 1]`,
   `[mtype |-> "cgq", mcmd |-> ${command}, msource |-> 15, mdest |-> 1]`,
-  // Servers of the first version know neither these nor guests, whose ids no configuration has.
+  // First-version servers support neither these messages nor guests, whose ids are not configured.
   `[mtype |-> "cgq", mcmd |-> ${command}, msource |-> 123456789, mdest |-> 1]`,
   `[mtype |-> "ccq", mcmd |-> ${otherCommand('delete')}, msource |-> 15, mdest |-> 1]`,
   `[mtype |-> "ccq", mcmd |-> ${otherCommand('cas', ', expected |-> <<"old">>')}, msource |-> 15, mdest |-> 1]`,
@@ -49,7 +49,7 @@ const serverMessages = [
 const answer = '[session |-> 5, idx |-> 1, key |-> "k", value |-> "v", ok |-> TRUE]';
 const clientMessage = `[mtype |-> "cpp", msuccess |-> TRUE, mresponse |-> ${answer}, mleaderHint |-> 1, msource |-> 1, mdest |-> 14]`;
 
-/** As it comes from the network. */
+/** Round-trips a value through the wire format. */
 const received = (text: string) => decodeValue(encodeValue(parseTlaValue(text)));
 
 const [, vote = '', , appendEntries = '', , put = ''] = serverMessages;
@@ -85,7 +85,7 @@ describe('a message to a server', () => {
     expect(serverMessageCheck(config, 1)(received(text))).toBe(false);
   });
 
-  it('is refused if its value is larger than can be replicated', () => {
+  it('is refused if its value is too large to replicate', () => {
     const withValue = (length: number) => received(put.replace('"v"', `"${'x'.repeat(length)}"`));
     expect(serverMessageCheck(config, 1)(withValue(requestLimitBytes - 1))).toBe(true);
     expect(serverMessageCheck(config, 1)(withValue(requestLimitBytes))).toBe(false);

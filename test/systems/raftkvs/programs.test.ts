@@ -18,7 +18,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-/** Writes the configuration of one server and one client; answers its path and the ports. */
+/** Writes a configuration with one server and one client. Returns its path and the ports. */
 async function writeConfig(lines: readonly string[] = []): Promise<readonly [string, readonly number[]]> {
   const ports = await freePorts(3);
   const [mailbox, monitor, client] = ports;
@@ -105,7 +105,7 @@ describe('raftkvs-client', () => {
     ]);
   });
 
-  it('says that it cannot reach a majority, gives up as told, and exits with 1', async () => {
+  it('reports an unreachable majority, honours --give-up and exits with 1', async () => {
     const [path] = await writeConfig(['clientRequestTimeout: 100ms']);
     const { code, stdout, stderr } = await runProgram(
       'client',
@@ -189,7 +189,7 @@ describe('three server processes', () => {
 });
 
 describe('the demonstration', () => {
-  it('tells its story, ends cleanly, and leaves nothing behind', { timeout: 240_000 }, async () => {
+  it('runs to completion and removes its files', { timeout: 240_000 }, async () => {
     const { code, stdout, stderr } = await runProgram('demo', []);
     expect([code, stderr]).toEqual([0, '']);
     expect(stdout).toMatch(/server \d leads in term \d+/u);

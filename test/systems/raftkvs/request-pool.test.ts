@@ -3,7 +3,7 @@ import type { Environment } from '../../../runtime/kernel/index.ts';
 import { RequestPool } from '../../../systems/raftkvs/client/request-pool.ts';
 import type { Lane } from '../../../systems/raftkvs/client/request-pool.ts';
 
-/** A lane that answers when told to. */
+/** A lane whose responses the test controls. */
 class ManualLane implements Lane<string, string> {
   readonly log: string[] = [];
   private settle: { resolve: (answer: string) => void; reject: (error: Error) => void } | undefined;
@@ -29,7 +29,7 @@ class ManualLane implements Lane<string, string> {
   }
 }
 
-/** Time that passes when told to. */
+/** A clock that the test advances. */
 class ManualClock {
   private now = 0;
   private timers: { due: number; action: () => void }[] = [];
@@ -79,7 +79,7 @@ function lane(lanes: readonly ManualLane[], index: number): ManualLane {
 }
 
 describe('a pool of clients', () => {
-  it('gives each of several requests a client of its own', () => {
+  it('assigns concurrent requests to different clients', () => {
     const { lanes, pool } = setUp(2);
     void pool.submit('a');
     void pool.submit('b');
@@ -94,7 +94,7 @@ describe('a pool of clients', () => {
     expect(lane(lanes, 0).log).toEqual(['a', 'b', 'c']);
   });
 
-  it('serves more requests than the queue is ever trimmed for', async () => {
+  it('serves enough requests to trigger trimming of the queue', async () => {
     const { lanes, pool } = setUp(1);
     const requests = Array.from({ length: 3000 }, (_, index) => String(index));
     const answers = requests.map((request) => pool.submit(request));
@@ -102,7 +102,7 @@ describe('a pool of clients', () => {
     expect(await Promise.all(answers)).toEqual(requests);
   });
 
-  it('gives up a request that gets no answer in time, and says what may have become of it', async () => {
+  it('abandons a request that times out, and warns that it may take effect', async () => {
     const { clock, pool } = setUp(1, { timeout: 100 });
     const answer = pool.submit('a');
     clock.pass(100);
@@ -110,7 +110,7 @@ describe('a pool of clients', () => {
     await expect(answer).rejects.toThrow(/majority of the servers.*may still take effect/u);
   });
 
-  it('never sends a request that was given up in the queue, and says so', async () => {
+  it('reports a request that timed out in the queue, and never sends it', async () => {
     const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const answers = [pool.submit('a'), pool.submit('b')];
     clock.pass(100);
@@ -120,7 +120,7 @@ describe('a pool of clients', () => {
     expect(lane(lanes, 0).log).toEqual(['a']);
   });
 
-  it('uses a client again only when the answer it waits for has come', async () => {
+  it('reuses a client only after its response arrives', async () => {
     const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const first = pool.submit('a');
     clock.pass(100);
@@ -132,7 +132,7 @@ describe('a pool of clients', () => {
     await expect(second).resolves.toBe('B');
   });
 
-  it('leaves no timer behind an answer', async () => {
+  it('cancels the timer when a response arrives', async () => {
     const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const answer = pool.submit('a');
     await lane(lanes, 0).answer('A');
@@ -140,14 +140,14 @@ describe('a pool of clients', () => {
     expect(clock.pending).toBe(0);
   });
 
-  it('refuses what is beyond the longest queue', async () => {
+  it('rejects requests when the queue is full', async () => {
     const { pool } = setUp(1, { longestQueue: 1 });
     void pool.submit('a');
     void pool.submit('b');
     await expect(pool.submit('c')).rejects.toMatchObject({ code: 'RAFTKVS_BUSY' });
   });
 
-  it('refuses everything once it is closed', async () => {
+  it('rejects all requests once it is closed', async () => {
     const { pool } = setUp(1);
     const answers = [pool.submit('a'), pool.submit('b')];
     pool.close();
@@ -155,7 +155,7 @@ describe('a pool of clients', () => {
     for (const answer of answers) await expect(answer).rejects.toMatchObject({ code: 'RAFTKVS_CLOSED' });
   });
 
-  it('passes on why a client failed, and uses that client no more', async () => {
+  it('propagates the failure of a client and stops using it', async () => {
     const { lanes, pool } = setUp(1);
     const first = pool.submit('a');
     await lane(lanes, 0).fail(new Error('assertion'));

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { builtProgram } from '../../../bench/built-program.ts';
 import { programCommand } from '../../../systems/raftkvs/local-cluster.ts';
 
-/** The arguments that make Node run a program: built, if the build is current, else from the sources. */
+/** Returns the Node arguments that run a program: from the build if it is current, otherwise from the sources. */
 export function programArguments(program: 'server' | 'client' | 'demo'): readonly string[] {
   return builtProgram(program) ?? programCommand(program);
 }
@@ -14,7 +14,7 @@ export interface ProgramResult {
   readonly stderr: string;
 }
 
-/** Runs one of raftkvs' programs to its end; `input` is its standard input. */
+/** Runs a raftkvs program to completion, with `input` as its standard input. */
 export async function runProgram(
   program: 'server' | 'client' | 'demo',
   args: readonly string[],

@@ -43,12 +43,12 @@ async function serve(): Promise<string> {
 }
 
 describe('the status port of a server', () => {
-  it('tells where the server stands, in JSON', async () => {
+  it('serves the status as JSON', async () => {
     const response = await fetch(`${await serve()}/status`);
     expect(await response.json()).toEqual(status);
   });
 
-  it('gives metrics to Prometheus', async () => {
+  it('serves Prometheus metrics', async () => {
     const response = await fetch(`${await serve()}/metrics`);
     const text = await response.text();
     for (const line of [
@@ -66,13 +66,13 @@ describe('the status port of a server', () => {
     }
   });
 
-  it('refuses paths and methods it does not know', async () => {
+  it('rejects unknown paths and methods', async () => {
     const address = await serve();
     expect((await fetch(`${address}/secrets`)).status).toBe(404);
     expect((await fetch(`${address}/status`, { method: 'DELETE' })).status).toBe(405);
   });
 
-  it('that is taken stops the start with cause and remedy', async () => {
+  it('fails to start with a cause and remedy if it is in use', async () => {
     const occupant = createServer().listen(0, '127.0.0.1');
     await once(occupant, 'listening');
     const place = occupant.address();

@@ -23,7 +23,7 @@ async function withStoredData({ onTestFinished }: TestContext): Promise<TestClus
 }
 
 describe.concurrent('an upgrade from the first version', () => {
-  it('keeps everything in its data directories, through a snapshot and a restart', async (context) => {
+  it('preserves all data through a snapshot and a restart', async (context) => {
     const cluster = await withStoredData(context);
     for (const id of [1, 2]) await cluster.startServer(id);
     const store = await cluster.connect();
@@ -35,7 +35,7 @@ describe.concurrent('an upgrade from the first version', () => {
     expect(new Map(await store.list())).toEqual(stored);
   });
 
-  it('goes server by server while clients write', async (context) => {
+  it('proceeds one server at a time while clients write', async (context) => {
     const cluster = await withStoredData(context);
     const old = await Promise.all([1, 2, 3].map((id) => startFirstVersion(cluster.config, id)));
     context.onTestFinished(async () => void (await Promise.all(old.map((server) => server.stop()))));

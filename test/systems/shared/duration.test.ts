@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseDuration } from '../../../systems/shared/duration.ts';
 
-describe('a duration', () => {
+describe('parseDuration', () => {
   it.each([
     ['150ms', 150],
     ['2s', 2000],
@@ -17,7 +17,7 @@ describe('a duration', () => {
     ['100\u00B5s', 0.1],
     ['100\u03BCs', 0.1],
     ['1500ns', 0.0015],
-  ])('written %s has %d milliseconds', (text, milliseconds) => {
+  ])('reads %s as %d milliseconds', (text, milliseconds) => {
     expect(parseDuration(text)).toBeCloseTo(milliseconds, 9);
   });
 
@@ -37,7 +37,7 @@ describe('a duration', () => {
     '1.2.3s',
     '0',
     '+',
-  ])('is not what %j says', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 });

@@ -8,19 +8,19 @@ const flags: readonly Flag[] = [
   { name: 'help', aliases: ['h'], kind: 'switch' },
 ];
 
-describe('flags', () => {
+describe('the flag parser', () => {
   it.each([
     [['-srvId', '1', '-c', 'x.yaml']],
     [['-srvId=1', '-c=x.yaml']],
     [['--srv-id', '1', '--config', 'x.yaml']],
     [['--srvId=1', '--config=x.yaml']],
     [['-srv-id', '1', '-config', 'x.yaml']],
-  ])('are read from %j', (argv) => {
+  ])('accepts %j', (argv) => {
     const values = parseFlags(argv, flags);
     expect([idFlag(values, 'srv-id', '-srvId'), requiredFlag(values, 'config', '-c')]).toEqual([1, 'x.yaml']);
   });
 
-  it('that are switches take no value', () => {
+  it('reads switches without a value', () => {
     expect(parseFlags(['-h'], flags).isSet('help')).toBe(true);
   });
 
@@ -29,16 +29,16 @@ describe('flags', () => {
     [['-srvid', '1'], /^unknown flag -srvid; did you mean --srvId\?$/u],
     [['-srvId'], /srv-id/u],
     [['server.yaml'], /Unexpected argument 'server\.yaml'/u],
-  ])('as in %j are refused with a reason', (argv, reason) => {
+  ])('rejects %j with a reason', (argv, reason) => {
     expect(() => parseFlags(argv, flags)).toThrow(reason);
   });
 
-  it.each(['0', '-1', 'one', '1.5', ''])('refuse %j for an id', (text) => {
+  it.each(['0', '-1', 'one', '1.5', ''])('rejects %j as an id', (text) => {
     const values = parseFlags([`-srvId=${text}`], flags);
     expect(() => idFlag(values, 'srv-id', '-srvId')).toThrow(FlagError);
   });
 
-  it('say which flag is missing', () => {
+  it('names a missing flag', () => {
     expect(() => requiredFlag(parseFlags([], flags), 'config', '-c FILE')).toThrow('missing -c FILE');
   });
 });

@@ -2,18 +2,19 @@ import type { ConfigValue } from '../../../../checker/config/index.ts';
 import { ModelValue, TlaFunctionLike, TlaSet, toTlaString } from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 
-/** A configuration that TLC can read, and what has to be defined for it. */
+/** A configuration that TLC can read, with the definitions it needs. */
 export interface ReadableConfig {
   readonly config: string;
-  /** Units for the end of the spec's module; empty if it needs none. */
+  /** Units to append to the spec's module. May be empty. */
   readonly units: string;
-  /** A module beside it, if there are units. */
+  /** The helper module that the units need. */
   readonly module: { readonly name: string; readonly text: string } | undefined;
 }
 
 /**
- * TLC's configurations have names, strings, TRUE, FALSE, numbers without a sign and sets of all these. Any other value (`-2`, `<<1, 2>>`) is defined
- * in a module of its own, since the spec need not extend what it takes to write it, and the constant stands for that definition.
+ * TLC's configurations allow only names, strings, booleans, unsigned numbers and sets of these. Any other value (`-2`,
+ * `<<1, 2>>`) becomes a definition that replaces the constant. The definition goes in a separate module, because the
+ * spec may not extend the modules it needs.
  */
 export function readableConfig(config: string, values: readonly ConfigValue[], spec: string): ReadableConfig {
   const unreadable = values.filter(({ value }) => !isReadable(value));
@@ -57,7 +58,7 @@ function isReadable(value: Value): boolean {
   return !(value instanceof TlaFunctionLike);
 }
 
-/** Larger sets are intervals, which TLC's configurations do not have. */
+/** Larger sets are intervals, which TLC's configurations cannot express. */
 const mostListed = 1000;
 
 function modelValuesIn(value: Value): readonly string[] {

@@ -4,17 +4,17 @@ import { readTlcMessages, wordsOf } from './messages.ts';
 import { lacksCompiler, writeOnLoopback } from './on-loopback.ts';
 import { hasBegunToServe } from './output.ts';
 
-/** What TLC's distributed mode was asked to be like. */
+/** Settings for TLC's distributed mode. */
 export interface DistributedRequest {
-  /** Workers that are started here; there may be others elsewhere if there is a host. */
+  /** The number of workers to start locally. Remote workers can join if `host` is set. */
   readonly localWorkers: number;
-  /** The name of this machine by which others reach it; without one all stays on this machine. */
+  /** The host name at which other machines reach this one. Without it, the run stays local. */
   readonly host: string | undefined;
-  /** Undefined: TLC's own. */
+  /** Defaults to TLC's own port. */
   readonly port: number | undefined;
-  /** Sets of fingerprints that are kept elsewhere, for which TLC waits; 0: it keeps them itself. */
+  /** The number of remote fingerprint sets to wait for. With 0, the coordinator stores the fingerprints. */
   readonly fingerprintSets: number;
-  /** How long the coordinator may take until workers can join, and to end when none is left. */
+  /** The time allowed for the coordinator to start accepting workers, and to exit after the last one. */
   readonly waitSeconds: number;
 }
 
@@ -23,21 +23,21 @@ interface Run extends DistributedRequest {
   readonly folder: string;
   /** A class path. */
   readonly jars: string;
-  /** Threads of each worker that is started here. */
+  /** Threads per local worker. */
   readonly threads: number;
-  /** What the coordinator is told of the spec. */
+  /** The coordinator's arguments that describe the spec. */
   readonly specArguments: readonly string[];
   readonly say: (text: string) => void;
 }
 
-/** TLC's classes take their settings as properties of Java that begin with the class's name. */
+/** TLC's classes read their settings from Java properties prefixed with the class name. */
 const coordinatorClass = 'tlc2.tool.distributed.TLCServer';
 const workerClass = 'tlc2.tool.distributed.TLCWorker';
 const fingerprintSetClass = 'tlc2.tool.distributed.fp.DistributedFPSet';
 
 /**
- * Has a coordinator and workers of TLC check a spec; answers how the coordinator ended. All of `javas` are for the caller to stop. Throws InputProblem
- * if the coordinator does not come up, or no worker is left.
+ * Runs TLC's coordinator and workers, and returns the coordinator's exit. The caller must stop `javas`. Throws
+ * InputProblem if the coordinator does not start or no worker is left.
  */
 export async function runDistributed(javas: Javas, run: Run): Promise<JavaEnd> {
   if (run.host !== undefined) run.say(forOtherMachines(run, run.host));
@@ -83,7 +83,7 @@ function portProperty({ port }: DistributedRequest): readonly string[] {
   return port === undefined ? [] : [`-D${coordinatorClass}.port=${port}`];
 }
 
-/** How the workers end, each on its own; a worker waits by itself for the coordinator to come up. */
+/** Starts the local workers and returns a promise of each one's exit. Workers wait for the coordinator on their own. */
 function startWorkers(
   javas: Javas,
   run: Run,
@@ -104,14 +104,17 @@ function startWorkers(
       host,
     ]);
     const end = able(await worker.ended);
-    // The coordinator ends workers when all is done, with code 0; what it was looking at it gives to another if one dies.
+    // Workers exit with code 0 when the search is done. If one dies, the coordinator reassigns its states.
     if (!end.isSuccess && !end.wasStopped && !finished.aborted)
       run.say(`TLC's worker ${index + 1} ${end.end}\n`);
     return end;
   });
 }
 
-/** Throws InputProblem if a Java says that it cannot begin, which workers do with code 0: no other could either. */
+/**
+ * Throws InputProblem if a process reports that it cannot start, since the others would fail too. Workers report this
+ * with exit code 0.
+ */
 function able(end: JavaEnd): JavaEnd {
   const { wasStopped } = end;
   const out = `${end.out}\n${end.errors}`;
@@ -143,16 +146,16 @@ async function noWorkerLeft(
   finished: AbortSignal,
 ): Promise<never> {
   const ends = await Promise.all(workers);
-  // Others can join; and where all are stopped the coordinator is, too.
+  // Remote workers may still join. If we stopped the workers, we are stopping the coordinator too.
   if (host !== undefined || ends.some(({ wasStopped }) => wasStopped)) return forever();
   const failed = ends.findLast(({ isSuccess }) => !isSuccess) ?? ends.at(-1);
-  // Workers that have ended well were told to, by a coordinator that is about to end.
+  // Workers exit cleanly only when the coordinator is about to finish.
   if (failed?.isSuccess === true) await seconds(waitSeconds, finished);
   const words = failed === undefined ? '' : wordsOf(readTlcMessages(`${failed.out}\n${failed.errors}`));
   throw new InputProblem(`no worker of TLC is left: the last ${failed?.end ?? 'never began'}\n${words}`);
 }
 
-/** What people run elsewhere so that other machines take part. */
+/** Returns the commands that other machines run to join. */
 function forOtherMachines(run: Run, host: string): string {
   const command = (className: string): string =>
     ['java', '-Djava.rmi.server.hostname=THAT_MACHINE', ...portProperty(run), '-cp', 'tla2tools.jar']
@@ -169,7 +172,7 @@ function forOtherMachines(run: Run, host: string): string {
   );
 }
 
-/** Something that happens at most once, and may be waited for. */
+/** A one-time event that can be awaited. */
 class Signal {
   readonly given: Promise<void>;
   isGiven = false;
@@ -187,7 +190,7 @@ class Signal {
   }
 }
 
-/** Ends after so many seconds, or never if what it is for has finished. */
+/** Resolves after `count` seconds, or never if `finished` aborts first. */
 function seconds(count: number, finished: AbortSignal): Promise<void> {
   if (finished.aborted) return forever();
   return new Promise((resolve) => {

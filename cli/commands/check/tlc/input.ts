@@ -8,7 +8,7 @@ import { InputProblem } from '../../../failures.ts';
 import type { Terminal } from '../../../terminal.ts';
 import type { CheckRequest } from '../run-check.ts';
 
-/** Writes what TLC is to read into a folder: the spec in its PlusCal form, the modules beside it and the configuration. Answers the module's name. */
+/** Writes TLC's input to a folder: the spec as PlusCal, its modules and the configuration. Returns the module's name. */
 export async function writeTlcInput(
   folder: string,
   request: CheckRequest,
@@ -17,7 +17,7 @@ export async function writeTlcInput(
   const texts = await readSpec(request, terminal);
   const path = resolve(terminal.workingDirectory, request.spec);
   const others = request.modulePath.map((each) => resolve(terminal.workingDirectory, each));
-  // The folder of the spec comes last: what it has is looked for nowhere else.
+  // The spec's folder is copied last, so its modules take precedence.
   for (const source of [...[...others, ...moduleFolders(terminal)].toReversed(), dirname(path)]) {
     for (const { name } of readdirSync(source, { withFileTypes: true }).filter(isModule))
       copyFileSync(join(source, name), join(folder, name));
@@ -49,7 +49,7 @@ async function plusCalText({ source, findModule }: Awaited<ReturnType<typeof rea
     import('../../../../compiler/print/index.ts'),
     import('../../../../compiler/syntax/index.ts'),
   ]);
-  // Plain PlusCal is what TLC's translator reads already.
+  // pcal.trans reads plain PlusCal directly.
   if (algorithmOf(parseModule(source).value)?.dialect !== 'mpcal')
     return translatable(source, { findModule });
   const { renderDiagnostics } = await import('../../../../compiler/index.ts');
@@ -61,7 +61,7 @@ async function plusCalText({ source, findModule }: Awaited<ReturnType<typeof rea
   return value.spec;
 }
 
-/** The text of a spec with further units at the end of its module. */
+/** Appends units to the spec's module. */
 async function withUnits(text: string, units: string): Promise<string> {
   if (units === '') return text;
   const [{ parseModule }, { Source }] = await Promise.all([
@@ -73,7 +73,7 @@ async function withUnits(text: string, units: string): Promise<string> {
   return `${inside}\n${units}${text.slice(inside.length)}`;
 }
 
-/** The configuration with what the command line adds; what that says of constants stands instead of what the file says of them. */
+/** Merges the command line into the configuration. Constants on the command line override those in the file. */
 async function configText(
   config: Source | undefined,
   { inv, prop, const: constants }: CheckRequest,
@@ -98,7 +98,10 @@ async function configText(
   ].join('\n');
 }
 
-/** TLC would show what an ALIAS says instead of the variables, and the trace could not be followed; the report evaluates it. */
+/**
+ * With an ALIAS, TLC would hide the variables and we could not replay its trace. Our report evaluates the ALIAS
+ * instead.
+ */
 function withoutAlias(text: string, { start, end }: Span): string {
   const before = text.slice(0, start);
   const keyword = /\bALIAS\s*$/.exec(before);

@@ -2,31 +2,31 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { causeOf, InputProblem } from '../../../failures.ts';
 
-/** How a Java ended. */
+/** The outcome of a Java process. */
 export interface JavaEnd {
-  /** All it printed on standard output. */
+  /** Its complete standard output. */
   readonly out: string;
   readonly errors: string;
   /** In words: `ended with code 1`, `was ended by SIGKILL`. */
   readonly end: string;
   readonly isSuccess: boolean;
-  /** By us, before it ended by itself. */
+  /** True if we stopped it. */
   readonly wasStopped: boolean;
 }
 
-/** A Java that runs. */
+/** A running Java process. */
 export interface JavaRun {
-  /** Rejects with InputProblem if there is no Java. */
+  /** Rejects with InputProblem if Java cannot be started. */
   readonly ended: Promise<JavaEnd>;
 }
 
-/** How long a Java that was asked to end may take, before it is made to. */
+/** The grace period before a process that was asked to stop is killed. */
 const patienceMilliseconds = 3000;
 
-/** What ends a program that does not listen; Ctrl-C is the terminal's. */
+/** Signals that terminate this process by default. The terminal handles Ctrl-C. */
 const fatalSignals = ['SIGTERM', 'SIGHUP'] as const;
 
-/** The Javas of one check, all of which run in one folder and end with it. */
+/** The Java processes of one check. They share a working directory and stop when the check ends. */
 export class Javas {
   private readonly folder: string;
   private readonly running = new Set<ChildProcess>();
@@ -36,7 +36,7 @@ export class Javas {
     this.folder = folder;
   }
 
-  /** Starts one; `onText` gets what it prints on standard output, as it comes. */
+  /** Starts a process and streams its standard output to `onText`. */
   start(args: readonly string[], onText: (text: string) => void = () => undefined): JavaRun {
     const child = spawn('java', [...args], { cwd: this.folder, stdio: ['ignore', 'pipe', 'pipe'] });
     this.running.add(child);
@@ -65,12 +65,15 @@ export class Javas {
         });
       });
     });
-    // Who stops waiting for one is not told of it.
+    // Avoid an unhandled rejection if the caller has stopped waiting.
     ended.catch(() => undefined);
     return { ended };
   }
 
-  /** Has them end with this program when it is told to end: nobody else would look after them. What it returns ends that. */
+  /**
+   * Stops the processes when this one receives a fatal signal, so that none is orphaned. Returns a function that
+   * removes the handlers.
+   */
   endWithProcess(): () => void {
     const end = (signal: NodeJS.Signals): void => {
       for (const child of this.running) child.kill('SIGKILL');
@@ -84,7 +87,7 @@ export class Javas {
     return forget;
   }
 
-  /** Ends all that run, and comes back when they have ended. */
+  /** Stops all processes and waits for them to exit. */
   async stop(): Promise<void> {
     const running = [...this.running];
     for (const child of running) this.stopped.add(child);

@@ -1,6 +1,6 @@
-/** A message of TLC's tool mode (`-tool`). Messages inside of it are part of its text. */
+/** A message in TLC's tool mode (`-tool`). Nested messages are part of its text. */
 export interface TlcMessage {
-  /** Of TLC's class EC. */
+  /** A code from TLC's class EC. */
   readonly code: number;
   readonly isError: boolean;
   readonly text: string;
@@ -11,14 +11,14 @@ export interface TlcPrint {
   readonly messages: readonly TlcMessage[];
   /** Text between messages: from the parser, the user's `Print` and Java. */
   readonly rest: string;
-  /** The part of that from when TLC begins to evaluate: what the spec prints. */
+  /** The part of `rest` after evaluation starts, which is the spec's own output. */
   readonly printed: string;
 }
 
 /** `Starting...`, after the parser has finished. */
 const starting = 2185;
 
-/** Of TLC's class MP: errors in specs, and in TLC. */
+/** The severities in TLC's class MP for errors in the spec and in TLC itself. */
 const errorSeverities = ['1', '2'];
 
 interface OpenMessage {
@@ -27,7 +27,7 @@ interface OpenMessage {
   text: string;
 }
 
-/** Takes the output of TLC in tool mode apart. A message without its end is left out: TLC was stopped while it wrote it. */
+/** Parses TLC's tool-mode output. Drops an unterminated message, which means that TLC was stopped while writing it. */
 export function readTlcMessages(output: string): TlcPrint {
   const messages: TlcMessage[] = [];
   const open: OpenMessage[] = [];
@@ -56,11 +56,14 @@ export function readTlcMessages(output: string): TlcPrint {
   return { messages, rest, printed: parsed === 0 ? '' : rest.slice(parsed) };
 }
 
-/** Says how far TLC is, and nothing of what is wrong. */
+/** Progress output, which never describes a problem. */
 const chatter =
   /^(?:Parsing file|Semantic processing of module|Linting of module|TLC\d? .*Version|TLC Worker Version|Server \S+ unreachable|Picked up \w+:|Starting\.\.\.)/;
 
-/** The lines outside of messages that say something of the spec, or of Java; at most so many characters, the last ones. */
+/**
+ * Returns the last `most` characters of the relevant lines outside messages. They come from the parser, the spec or
+ * Java.
+ */
 export function wordsOf({ rest }: Pick<TlcPrint, 'rest'>, most = 3000): string {
   const lines = rest.split(/\r?\n/).filter((line) => !chatter.test(line));
   return lines

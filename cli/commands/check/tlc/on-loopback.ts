@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 const fileName = 'OnLoopback.java';
 
-/** Java's RMI listens at all addresses of a machine unless sockets are made for it. Java compiles this when it runs it. */
+/** Java's RMI listens on all interfaces unless it gets a socket factory. Java compiles this launcher on the fly. */
 const program = `import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.rmi.server.RMISocketFactory;
 import java.util.Arrays;
 
-/** Runs the class that the first argument names, with all that RMI offers at 127.0.0.1 only. */
+/** Runs the class named by the first argument, with RMI bound to 127.0.0.1. */
 public class OnLoopback {
   public static void main(String[] args) throws Exception {
     RMISocketFactory.setSocketFactory(new RMISocketFactory() {
@@ -29,7 +29,10 @@ public class OnLoopback {
 }
 `;
 
-/** Writes the program into the folder in which the Javas run; answers what stands before the name of a class that is to listen on this machine only. */
+/**
+ * Writes the launcher to Java's working directory. Returns the arguments to put before a class that must listen on
+ * loopback only.
+ */
 export function writeOnLoopback(folder: string): readonly string[] {
   writeFileSync(join(folder, fileName), program);
   return [fileName];

@@ -3,7 +3,7 @@ import { countOf } from '../../../checking/amounts.ts';
 import { UsageError } from '../../../failures.ts';
 import type { DistributedRequest } from './distributed.ts';
 
-/** What `check` is told of TLC. */
+/** The arguments of `check` that concern TLC. */
 export interface TlcArguments {
   readonly engine: string;
   readonly 'tlc-distributed': number | undefined;
@@ -49,10 +49,10 @@ export function withTlcOptions<T>(yargs: Argv<T>): Argv<T & TlcArguments> {
     });
 }
 
-/** Initial states are computed, and sets of fingerprints elsewhere begun, in that time. */
+/** Allows time to compute the initial states and to start remote fingerprint sets. */
 const usualWaitSeconds = 300;
 
-/** What the command line asks of TLC's distributed mode; undefined: TLC's usual one. Throws UsageError. */
+/** Reads the options of TLC's distributed mode. Returns undefined if that mode is off. Throws UsageError. */
 export function distributedOf(args: TlcArguments): DistributedRequest | undefined {
   const localWorkers = args['tlc-distributed'];
   const host = args['tlc-host'];
@@ -68,7 +68,7 @@ export function distributedOf(args: TlcArguments): DistributedRequest | undefine
     throw new UsageError('--tlc-distributed: expected a number of workers from 0 to 256');
   if (localWorkers === 0 && host === undefined)
     throw new UsageError('--tlc-distributed 0: without workers here --tlc-host lets others join');
-  // It becomes part of commands that people copy.
+  // The host name ends up in shell commands that users copy.
   if (host !== undefined && !/^[\w.:-]+$/.test(host))
     throw new UsageError(`--tlc-host: expected the name or address of this machine, not ${host}`);
   if (args['tlc-fpsets'] !== undefined && host === undefined)

@@ -6,30 +6,30 @@ import type { TlcMessage } from './messages.ts';
 
 /** The parts of TLC's tool-mode output that reports use. */
 export interface TlcOutput {
-  /** Undefined if it has not come to a verdict. */
+  /** Undefined if TLC reached no verdict. */
   readonly result: RecordedTrace['result'] | 'ok' | 'assumption' | 'incomplete' | undefined;
   readonly violated: string | undefined;
   readonly isLiveness: boolean;
-  /** What was wrong, in TLC's words. */
+  /** TLC's description of the violation. */
   readonly message: string | undefined;
-  /** Why there is no verdict, as far as TLC and Java say it; empty if they say nothing. */
+  /** The reason that TLC or Java gave for reaching no verdict. May be empty. */
   readonly failure: string;
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
-  /** Different initial states. */
+  /** The number of distinct initial states. */
   readonly initial: number;
   /** The output of the spec's print statements. */
   readonly printed: string;
-  /** Of the distributed mode: how many threads of workers took part. */
+  /** The number of worker threads that joined in distributed mode. */
   readonly registered: number;
-  /** As TLC printed them, without their numbers. */
+  /** The states as TLC printed them, without their numbers. */
   readonly stateTexts: readonly string[];
-  /** The same as values; undefined if there are none, or if one cannot be read. */
+  /** The parsed states. Undefined if there are none or one cannot be parsed. */
   readonly trace: RecordedTrace | undefined;
 }
 
-// Of TLC's class EC.
+// Codes from TLC's class EC.
 const code = {
   general: 1000,
   outOfMemory: 1001,
@@ -61,13 +61,13 @@ const code = {
   workerRegistered: 7001,
 } as const;
 
-/** Whether this, from a coordinator of the distributed mode, says that workers can join. */
+/** True if the coordinator's output announces that workers can join. */
 export function hasBegunToServe(text: string): boolean {
   const signs = [code.coordinatorRuns, code.workerRegistered, code.progress];
   return signs.some((number) => text.includes(`@!@!@STARTMSG ${number}:`)) || /server .*is ready/i.test(text);
 }
 
-/** Reads the output of TLC in tool mode, and what Java says besides. */
+/** Parses TLC's tool-mode output and Java's standard error. */
 export function readTlcOutput(text: string, errors = ''): TlcOutput {
   const print = readTlcMessages(text);
   const { messages } = print;
@@ -75,7 +75,7 @@ export function readTlcOutput(text: string, errors = ''): TlcOutput {
     messages.findLast((message) => codes.includes(message.code))?.text ?? '';
   const error = messages.find(({ isError }) => isError);
   const stateTexts = statesIn(messages, error);
-  // Of a TLC that was stopped, the progress it told last is all there is.
+  // If TLC was stopped, only its last progress report is available.
   const [, generated, distinct] =
     /([\d,]+) states generated(?: \([^)]*\))?, ([\d,]+) distinct/.exec(
       last(code.statistics) || last(code.progress),
@@ -94,7 +94,7 @@ export function readTlcOutput(text: string, errors = ''): TlcOutput {
   const verdict = verdictIn(messages, error, figures);
   return {
     ...verdict,
-    // TLC tells no figures if it finds something wrong in an initial state: it has seen that one at least.
+    // TLC prints no statistics for a violation in an initial state, but it has seen at least that state.
     ...(error !== undefined && stateTexts.length === 1 && figures.generated === 0 ? oneState : figures),
     failure:
       verdict.result === undefined ? failureIn(wordsOf({ rest: `${print.rest}\n${errors}` }), error) : '',
@@ -172,7 +172,7 @@ function verdictOf(error: TlcMessage): Partial<Verdict> {
   }
 }
 
-/** Exceptions: also what workers of the distributed mode find wrong, in the words that TLC has for it otherwise. */
+/** Classifies an exception. Distributed workers report violations as exceptions that contain TLC's usual wording. */
 function generalVerdict(message: string): Partial<Verdict> {
   if (/\bOutOfMemoryError\b/.test(message)) return {};
   if (/first argument of Assert evaluated to FALSE/.test(message)) return { result: 'assert', message };
@@ -182,7 +182,7 @@ function generalVerdict(message: string): Partial<Verdict> {
   return { result: /\bDeadlock reached/.test(message) ? 'deadlock' : 'error', message };
 }
 
-/** What an error says without the words that TLC has around every exception, and without the state, which is shown apart. */
+/** Strips TLC's exception boilerplate from an error, and also the state, which is shown separately. */
 function readable({ text }: TlcMessage): string {
   return text
     .replace(/^TLC threw an unexpected exception\.[^]*?The exception was an? \S+\r?\n: /, '')
@@ -190,16 +190,16 @@ function readable({ text }: TlcMessage): string {
     .trim();
 }
 
-/** Why TLC has no verdict. */
+/** Explains why TLC reached no verdict. */
 function failureIn(words: string, error: TlcMessage | undefined): string {
-  // That parsing has failed the parser has said itself.
+  // The parser has already reported its own failure.
   const own = error === undefined || error.code === code.parsingFailed ? '' : readable(error);
   return [own, words].filter((part) => part !== '').join('\n');
 }
 
 // --- the trace ---
 
-/** The states of a behaviour, or the one initial state that an error is about. */
+/** Extracts the states of a behaviour, or the single initial state that caused the error. */
 function statesIn(messages: readonly TlcMessage[], error: TlcMessage | undefined): readonly string[] {
   const states = messages
     .filter((message) => message.code === code.state)
@@ -230,13 +230,13 @@ function traceOf(
   return {
     result,
     violated,
-    // TLC names no step that this model knows; whoever follows the trace finds them.
+    // TLC's step names do not match our model's. Replaying the trace recovers the steps.
     states: states.map((values) => ({ step: undefined, values })),
     end,
   };
 }
 
-/** `/\ x = 1` and so on, values over several lines included. */
+/** Parses conjuncts such as `/\ x = 1`. A value may span several lines. */
 function valuesIn(text: string): ReadonlyMap<string, Value> | undefined {
   const body = text.slice(text.indexOf('\n') + 1);
   const values = new Map<string, Value>();

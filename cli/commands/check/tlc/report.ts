@@ -7,7 +7,7 @@ interface ReportRequest {
   readonly seconds: number;
 }
 
-/** TLC's trace is followed on our own model, which knows the labels, places and choices of the source. */
+/** Builds a report by replaying TLC's trace on our model, which knows the labels, positions and choices in the source. */
 export async function tlcReport(
   prepared: PreparedModel,
   output: TlcOutput,
@@ -18,7 +18,7 @@ export async function tlcReport(
   const { replayReport, traceExpressions } = await import('../../../../checker/index.ts');
   const expressions = traceExpressions(model, config, request.traceExpr);
   const outcome = followed?.outcome;
-  // TLC sees errors that the own engine does not: its numbers end at 2^31. The behaviour is the same.
+  // TLC's integers overflow at 2^31, so it can fail on a behaviour that our engine accepts.
   const shown =
     followed === undefined || outcome === undefined || outcome.kind === 'notABehaviour'
       ? undefined
@@ -56,7 +56,7 @@ interface Followed {
   readonly outcome: ReplayOutcome;
 }
 
-/** The first way of reading a trace in which it shows what TLC says, else the one that comes closest. */
+/** Returns the first interpretation of the trace that reproduces TLC's result, or else the closest one. */
 async function follow({ model }: PreparedModel, trace: RecordedTrace): Promise<Followed | undefined> {
   const [{ replay }, { agreementsWith }] = await Promise.all([
     import('../../../../checker/index.ts'),
@@ -77,7 +77,10 @@ async function follow({ model }: PreparedModel, trace: RecordedTrace): Promise<F
   return attempts.find(({ outcome }) => outcome.kind === 'harmless') ?? attempts[0];
 }
 
-/** What was found, in the words of the own engine; of a failure what it says of the source, since TLC speaks of what pcal.trans has written. */
+/**
+ * Words the result as our engine would. Failures use our engine's message, because TLC's refers to the output of
+ * pcal.trans.
+ */
 function messageOf(
   { result, message, violated }: TlcOutput,
   shown: string | undefined,

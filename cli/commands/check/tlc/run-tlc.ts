@@ -16,7 +16,7 @@ import { readTlcOutput } from './output.ts';
 import type { TlcOutput } from './output.ts';
 import { tlcReport } from './report.ts';
 
-/** What TLC found of a spec, by its PlusCal form, as a report of our own. Throws InputProblem. */
+/** Checks the spec's PlusCal form with TLC and converts the result to our report. Throws InputProblem. */
 export async function checkByTlc(
   prepared: PreparedModel,
   request: CheckRequest,
@@ -72,7 +72,7 @@ export async function checkByTlc(
   }
 }
 
-/** Expressions stand for the places of the translation that TLC names: that file is gone when this is read. */
+/** Replaces positions in the translation with the expressions they point to, because that file is temporary. */
 function inWordsOfSpec(output: TlcOutput, folder: string): TlcOutput {
   const message = output.message?.replace(
     /(?:at )?line (\d+), col (\d+) to line (\d+), col (\d+) of module (\w+)/g,
@@ -86,7 +86,7 @@ function inWordsOfSpec(output: TlcOutput, folder: string): TlcOutput {
   return { ...output, message };
 }
 
-/** Why there is no verdict, with the line that TLC speaks of: what it read is no file of the user's. */
+/** Explains a missing verdict. Quotes the line that TLC refers to, because the user cannot see the translated file. */
 function withoutVerdict({ failure, distinct }: TlcOutput, end: string, path: string): string {
   const reached = distinct === 0 ? '' : `; it had found ${grouped(distinct)} states and nothing wrong`;
   const number = /\bline (\d+),? col/.exec(failure)?.[1];
@@ -128,7 +128,7 @@ async function runTlc(javas: Javas, { folder, jars, module, request, say }: TlcR
   ]).ended;
 }
 
-/** Nothing that was asked for is left undone in silence. */
+/** Rejects options that TLC would silently ignore. */
 function refuseWhatTlcCannot(request: CheckRequest): void {
   const asked: readonly (readonly [option: string, isAsked: boolean])[] = [
     ['--dump', request.dump !== undefined],

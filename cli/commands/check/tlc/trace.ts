@@ -4,9 +4,10 @@ import { TlaFunctionLike, sameValue, toTlaString } from '../../../../runtime/tla
 import type { Value } from '../../../../runtime/tla/index.ts';
 
 /**
- * How a trace of TLC can agree with states of the Modular PlusCal that it was made from, the strictest way first. Locals of one name are told apart
- * by endings (`done_`, `done_c`, `done`), and so are labels, but not always in both by the same ones: in PlusCal each process has its own locals,
- * in Modular PlusCal all instances of an archetype share their names.
+ * Lists the ways to match a TLC trace against MPCal states, strictest first.
+ *
+ * Both sides disambiguate locals and labels with suffixes (`done_`, `done_c`, `done`), but the suffixes can differ.
+ * Each PlusCal process has its own locals, whereas all instances of an MPCal archetype share their names.
  */
 export function agreementsWith(
   trace: RecordedTrace,
@@ -30,7 +31,7 @@ export function agreementsWith(
   return [undefined, agreesOnValues, agreesOnNames];
 }
 
-/** The names that both have, and that no other name could stand for. */
+/** Returns the unambiguous names that occur on both sides. */
 function sureNames(variables: readonly string[], told: readonly string[]): readonly string[] {
   const all = [...new Set([...variables, ...told])];
   const isToldApart = (name: string): boolean =>
@@ -40,7 +41,7 @@ function sureNames(variables: readonly string[], told: readonly string[]): reado
   );
 }
 
-/** True if all processes are at the same labels; those of TLC may have an ending. */
+/** True if all processes are at the same labels, ignoring TLC's suffixes. */
 function sameLabels(told: Value | undefined, own: Value): boolean {
   if (typeof told === 'string' && typeof own === 'string') return told === own || told.startsWith(`${own}_`);
   if (!(told instanceof TlaFunctionLike) || !(own instanceof TlaFunctionLike) || told.size !== own.size)
