@@ -55,7 +55,7 @@ function readBytes(path: string): Buffer {
   }
   const megabytes = (bytes: number): number => Math.round(bytes / 1024 / 1024);
   throw new InputProblem(
-    `cannot read ${path}: it has ${megabytes(size)} MB, and a spec has at most ${megabytes(largestTextBytes)}`,
+    `cannot read ${path}: it has ${megabytes(size)} MB, and the limit is ${megabytes(largestTextBytes)} MB`,
   );
 }
 
@@ -92,7 +92,7 @@ export function rewrite({ path, bytes, encoding }: ReadText, text: string): void
   if ((mode & 0o222) === 0) throw new InputProblem(`cannot write ${path}: the file is read-only`);
   const check = (): void => {
     if (!readFileSync(target).equals(bytes))
-      throw new InputProblem(`${path} has changed in the meantime, so it is left alone: try again`);
+      throw new InputProblem(`${path} has changed since it was read, so it was not written. Try again.`);
   };
   replaceWhole(path, target, encodeText(text, encoding), { mode, check });
 }

@@ -59,7 +59,7 @@ function reportFailure(error: unknown, terminal: Terminal, verb: string | undefi
   }
   if (error instanceof RangeError && /call stack/.test(error.message)) {
     terminal.error(
-      'mpcal-ts: expressions of the spec are nested too deep for this program: give parts of them names, by operators or LET\n',
+      'mpcal-ts: the spec has expressions that are nested too deeply. Split them up with operators or LET.\n',
     );
     return exitCode.inputProblem;
   }

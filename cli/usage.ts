@@ -40,7 +40,7 @@ export function usageProblem(args: readonly string[], commands: readonly Command
     if (option === undefined) return example;
     const near = closest(option, ['--version', '--help']);
     return near === undefined
-      ? `${option} stands without a command. ${example}`
+      ? `${option} needs a command. ${example}`
       : `${option} is not an option. Did you mean ${near}?`;
   }
   const command = commands.find(({ usage }) => wordsOf(usage)[0] === verb);

@@ -15,7 +15,7 @@ export function bytesOf(option: string, text: string): number {
 export function countOf(option: string, given: number | undefined): number | undefined {
   if (given === undefined) return undefined;
   if (!Number.isSafeInteger(given) || given < 1)
-    throw new UsageError(`${option}: expected a whole number from 1 up`);
+    throw new UsageError(`${option}: expected a positive integer`);
   return given;
 }
 

@@ -43,14 +43,14 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
       .option('big-integers', {
         type: 'boolean',
         default: false,
-        describe: "In plain TLA+, allow integers of 53 bits instead of TLC's 32",
+        describe: "In plain TLA+, use 53-bit integers instead of TLC's 32-bit ones",
       })
       .option('const', {
         ...severalValues,
         describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated",
       }),
     'deadlock',
-    'Let processes wait for ever: do not report a deadlock',
+    'Do not report deadlocks',
   )
     .group(['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'module-path'], 'What to check:')
     // Reserves this position in the help for each verb's own search options.
@@ -68,7 +68,7 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
       alias: 'stats',
       type: 'boolean',
       default: false,
-      describe: 'Print all statistics, not only one line',
+      describe: 'Print full statistics',
     })
     .option('coverage', {
       type: 'boolean',
@@ -95,7 +95,7 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
     .option('html', {
       type: 'string',
       requiresArg: true,
-      describe: 'Write the trace to this file, as a page for a browser',
+      describe: 'Write the trace to this file, as an HTML page',
     })
     .group(['itf', 'trace-tla', 'html'], 'Files to write:');
 }

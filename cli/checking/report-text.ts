@@ -102,7 +102,7 @@ function walksLines(
   const which = violating === undefined ? '' : `, walk ${grouped(violating + 1)} found it`;
   return [
     `${counted(count, 'walk')}${which}; ${counted(generated, 'state')} visited, ${grouped(depth)} on the longest walk; ${effort}`,
-    `Seed ${seed ?? 0} makes the same walks again.`,
+    `Seed ${seed ?? 0} reproduces these walks.`,
   ];
 }
 

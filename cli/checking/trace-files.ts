@@ -21,11 +21,11 @@ export async function refuseTraceFiles({ traceTla, html }: TraceFiles, terminal:
   const path = resolve(terminal.workingDirectory, traceTla);
   if (!/^\w*[A-Za-z]\w*\.tla$/.test(basename(path)))
     throw new UsageError(
-      `--trace-tla: the module is named like its file: expected NAME.tla, not ${traceTla}`,
+      `--trace-tla: the module takes its name from the file: expected NAME.tla, not ${traceTla}`,
     );
   for (const file of [path, configPath(path)]) {
     if (existsSync(file) && !readText(file).includes(writtenBy))
-      throw new InputProblem(`will not overwrite ${shownPath(file, terminal)}, which is no trace`);
+      throw new InputProblem(`will not overwrite ${shownPath(file, terminal)}, which is not a trace`);
   }
 }
 

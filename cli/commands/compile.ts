@@ -30,7 +30,7 @@ export const compileCommand: Command<CompileArguments> = {
             alias: 'o',
             type: 'string',
             requiresArg: true,
-            describe: 'Write this file, or <spec>.ts in this folder; by default in the current one',
+            describe: 'Output file or folder; by default <spec>.ts in the current folder',
           })
           .option('json', {
             type: 'boolean',
@@ -40,10 +40,10 @@ export const compileCommand: Command<CompileArguments> = {
           .option('force', {
             type: 'boolean',
             default: false,
-            describe: 'Overwrite the file even if it is not from mpcal-ts',
+            describe: 'Overwrite the file even if mpcal-ts did not generate it',
           }),
         'multiple-writes',
-        'Refuse several assignments to a variable in one step',
+        'Reject multiple assignments to a variable in one step',
       ),
       [
         ['$0 compile raftkvs.tla', 'Write raftkvs.ts and its source map raftkvs.ts.map'],
@@ -111,10 +111,10 @@ async function refuseToOverwrite(output: string, specPath: string, force: boolea
     throw new InputProblem(`will not overwrite the spec ${specPath}`);
   if (force) return;
   if (old !== undefined && !old.startsWith(generatedMarker))
-    throw new InputProblem(`will not overwrite ${output}: mpcal-ts has not written it (use --force)`);
+    throw new InputProblem(`will not overwrite ${output}: mpcal-ts did not generate it (use --force)`);
   const oldMap = readTextIfThere(`${output}.map`);
   if (oldMap !== undefined && !isMapOf(oldMap, basename(output)))
-    throw new InputProblem(`will not overwrite ${output}.map: mpcal-ts has not written it (use --force)`);
+    throw new InputProblem(`will not overwrite ${output}.map: mpcal-ts did not generate it (use --force)`);
 }
 
 function isMapOf(text: string, file: string): boolean {

@@ -21,7 +21,7 @@ export const explainCommand: Command<ExplainArguments> = {
         .positional('code', { type: 'string', describe: 'A code such as MP301; without one, all are listed' })
         .option('json', { type: 'boolean', default: false, describe: 'Print the explanation as JSON' }),
       [
-        ['$0 explain MP301', 'Why a label is required, with a wrong and a right example'],
+        ['$0 explain MP301', 'Explain the missing-label error, with examples'],
         ['$0 explain', 'List all codes'],
       ],
     ),
@@ -48,7 +48,7 @@ async function run(args: ArgumentsCamelCase<ExplainArguments>, terminal: Termina
   const wanted = args.code.toUpperCase().replace(/^(?=\d)/, 'MP');
   const code = codes.find((candidate) => candidate === wanted);
   if (code === undefined) {
-    throw new UsageError(`there is no code ${args.code}; mpcal-ts explain lists those there are`);
+    throw new UsageError(`there is no code ${args.code}; mpcal-ts explain lists all codes`);
   }
   terminal.out(args.json ? json(shown(code)) : explained(code, diagnosticTitles[code], explanations[code]));
   return exitCode.ok;

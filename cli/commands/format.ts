@@ -28,10 +28,10 @@ export const formatCommand: Command<FormatArguments> = {
         .option('stdout', {
           type: 'boolean',
           default: false,
-          describe: 'Print the result and leave the file alone',
+          describe: 'Print the result instead of changing the file',
         }),
       [
-        ['$0 format raftkvs.tla', 'Rewrite the file; comments stay'],
+        ['$0 format raftkvs.tla', 'Format the file in place, keeping comments'],
         ['$0 format raftkvs.tla --check', 'For continuous integration'],
       ],
     ),
@@ -52,14 +52,14 @@ async function run(args: ArgumentsCamelCase<FormatArguments>, terminal: Terminal
     return exitCode.ok;
   }
   if (value === spec.text) {
-    terminal.out(`${shown} is laid out already\n`);
+    terminal.out(`${shown} is already formatted\n`);
     return exitCode.ok;
   }
   if (args.check) {
-    terminal.out(`${shown} would be laid out anew\n`);
+    terminal.out(`${shown} would be reformatted\n`);
     return exitCode.inputProblem;
   }
   rewrite(spec, value);
-  terminal.out(`laid out ${shown}\n`);
+  terminal.out(`formatted ${shown}\n`);
   return exitCode.ok;
 }

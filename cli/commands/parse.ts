@@ -24,7 +24,7 @@ export const parseCommand: Command<ParseArguments> = {
       }),
       [
         ['$0 parse raftkvs.tla', 'Check the syntax only'],
-        ['$0 parse raftkvs.tla --json', 'The syntax tree, for other programs'],
+        ['$0 parse raftkvs.tla --json', 'Print the syntax tree for other tools'],
       ],
     ),
   run,

@@ -20,11 +20,11 @@ export const pluscalCommand: Command<PlusCalArguments> = {
       withWarnings(withModulePath(withSpec(yargs))).option('stdout', {
         type: 'boolean',
         default: false,
-        describe: 'Print the PlusCal and leave the file alone',
+        describe: 'Print the PlusCal instead of changing the file',
       }),
       [
-        ['$0 pluscal raftkvs.tla', 'Write it between the markers in the file'],
-        ['$0 pluscal raftkvs.tla --stdout', 'Look at it first'],
+        ['$0 pluscal raftkvs.tla', 'Write the PlusCal between the markers in the file'],
+        ['$0 pluscal raftkvs.tla --stdout', 'Preview the translation'],
       ],
     ),
   run,

@@ -47,7 +47,7 @@ export function emitTypeScript(
   for (const { line, column, span } of writer.marks) map.add(line, column, span);
   const typescript = `${writer.toString()}//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
   const error = syntaxErrorIn(fileName, typescript);
-  if (error !== undefined) throw new Error(`emitting: ${fileName} is no TypeScript: ${error}`);
+  if (error !== undefined) throw new Error(`emitting: ${fileName} is not valid TypeScript: ${error}`);
   return { value: { typescript, sourceMap: map.toJson() }, diagnostics: [] };
 }
 

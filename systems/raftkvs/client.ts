@@ -16,12 +16,12 @@ const usage = `raftkvs-client reads and writes a replicated key-value store.
   raftkvs-client -c FILE [-clientId ID] [-f WORKLOAD] [--give-up DURATION]
 
   -c, --config FILE          the configuration, in YAML
-  -clientId, --client-id ID  which client of the configuration this is, from 1;
+  -clientId, --client-id ID  this client's id in the configuration, from 1;
                              needed only with servers of the first version
   -f, --workload FILE        reads commands from a file, not standard input
-  --give-up DURATION         gives up a request after so long without an answer
-                             (5s); without it, keeps trying
-  -h, --help                 prints this
+  --give-up DURATION         abandons an unanswered request after this time
+                             (such as 5s); by default, keeps trying
+  -h, --help                 prints this help
 
 Commands, one per line: get KEY, put KEY VALUE, delete KEY, cas KEY [OLD] NEW,
 list [PREFIX] [LIMIT] [FROM], add-server, remove-server, help, quit. Words with

@@ -24,7 +24,7 @@ function tell(text: string): void {
 }
 
 async function main(): Promise<number> {
-  say('Starting three servers, each a process of its own, on free ports of this machine.');
+  say('Starting three servers, each in its own process, on free local ports.');
   const cluster = await LocalCluster.start({ numServers: 3, numClients: 2 });
   const stopOnSignal = (): void => process.exit(130);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, stopOnSignal);
@@ -65,17 +65,17 @@ async function tour(cluster: LocalCluster, store: RaftkvsClient): Promise<void> 
     `after ${Math.round(performance.now() - killedAt)} ms, server ${second.id} leads in term ${second.term}`,
   );
 
-  say('Two of three servers are a majority: nothing is lost, and the store goes on.');
+  say('Two of three servers are a majority: nothing is lost, and the store keeps working.');
   await getAll(store, 1, keysAtFirst);
   await putAll(store, keysAtFirst + 1, keysAtFirst + keysWithoutLeader);
 
   say(
-    `Server ${first.id} starts again. It reads its log from the disk and gets from the leader what it missed.`,
+    `Server ${first.id} starts again. It reads its log from the disk and fetches the missed entries from the leader.`,
   );
   cluster.startServer(first.id);
   await showCatchingUp(cluster, first.id);
 
-  say('Every server now has all of it:');
+  say('Every server now has all the data:');
   for (const { id, role, term, logLength, commitIndex, keys } of await cluster.statuses()) {
     tell(
       `server ${id}: ${role.padEnd(8)} term ${term}, ${logLength} log entries, ${commitIndex} committed, ${keys} keys`,
@@ -114,7 +114,7 @@ async function showCatchingUp(cluster: LocalCluster, id: number): Promise<void> 
 }
 
 async function converse(store: RaftkvsClient): Promise<void> {
-  say('Now it is yours: get KEY, put KEY VALUE; help for more, Ctrl-D to leave.');
+  say('Your turn: get KEY, put KEY VALUE; help for more, Ctrl-D to leave.');
   const lines = createInterface({ input: process.stdin, output: process.stdout, prompt: '> ' });
   lines.on('SIGINT', () => lines.close());
   await runSession(lines, store, {

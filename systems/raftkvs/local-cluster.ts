@@ -115,7 +115,7 @@ export class LocalCluster {
     for (const stream of [child.stdout, child.stderr]) keepTail(stream, server.tail);
     child.once('exit', () => {
       if (this.processes.get(id) === server) this.processes.delete(id);
-      if (!server.isStopping) this.accident ??= `server ${id} ended by itself:\n${server.tail.join('\n')}`;
+      if (!server.isStopping) this.accident ??= `server ${id} exited unexpectedly:\n${server.tail.join('\n')}`;
     });
     this.processes.set(id, server);
   }
@@ -194,7 +194,7 @@ export class LocalCluster {
 
   private processOf(id: number): ServerProcess {
     const server = this.processes.get(id);
-    if (server === undefined) throw new RaftkvsError('RAFTKVS_FAILED', `server ${id} does not run`);
+    if (server === undefined) throw new RaftkvsError('RAFTKVS_FAILED', `server ${id} is not running`);
     return server;
   }
 }

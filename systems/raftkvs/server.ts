@@ -15,14 +15,14 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
 
   raftkvs-server -srvId ID -c FILE [--status HOST:PORT] [--json]
 
-  -srvId, --srv-id ID  which server of the configuration this is, from 1
+  -srvId, --srv-id ID  this server's id in the configuration, from 1
   -c, --config FILE    the configuration, in YAML; the same for all processes
   --status HOST:PORT   serves GET /status (JSON) and GET /metrics (Prometheus)
   --json               logs in JSON, also on a terminal
   --trust-data NAME    lets a new or copied data directory vote although the
                        cluster has not accepted it; the log gives its NAME.
                        A last resort: acknowledged writes may be lost
-  -h, --help           prints this
+  -h, --help           prints this help
 
 It stops on SIGINT or SIGTERM. Exit codes: 0 stopped, 1 the configuration or
 something it names cannot be used, 2 wrong usage, 70 internal error or failed

@@ -5,8 +5,8 @@ import { RaftkvsError } from './errors.ts';
 const explanations: Readonly<Record<string, string>> = {
   EADDRINUSE: 'is in use by another process: stop that process, or configure another address',
   ADDRESS_IN_USE: 'is in use by another process: stop that process, or configure another address',
-  EADDRNOTAVAIL: 'is no address of this machine: configure one that is',
-  ADDRESS_NOT_AVAILABLE: 'is no address of this machine: configure one that is',
+  EADDRNOTAVAIL: 'is not an address of this machine: configure one that is',
+  ADDRESS_NOT_AVAILABLE: 'is not an address of this machine: configure one that is',
   EACCES: 'may not be used by this user: grant the permission, or configure another one',
   ADDRESS_FORBIDDEN: 'may not be used by this user: configure a port above 1023, or grant the permission',
   ENOTFOUND: 'has a host name that cannot be resolved: correct the name, or configure an address',

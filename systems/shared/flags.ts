@@ -78,7 +78,7 @@ export function idFlag(values: FlagValues, name: string, spelling: string): numb
   const text = values.text(name);
   if (text === undefined) throw new FlagError(`missing ${spelling}`);
   if (!/^[1-9]\d{0,6}$/u.test(text)) {
-    throw new FlagError(`${spelling} expects a whole number from 1, but got ${JSON.stringify(text)}`);
+    throw new FlagError(`${spelling} expects a positive integer, but got ${JSON.stringify(text)}`);
   }
   return Number(text);
 }

@@ -44,7 +44,7 @@ describe('compile exits with 1, explains the problem and keeps the input unchang
     closeSync(file);
     const { code, error } = await runIn(folder, 'compile', 'Spec.tla');
     expect(code).toBe(1);
-    expect(error).toContain('it has 100 MB, and a spec has at most 16');
+    expect(error).toContain('it has 100 MB, and the limit is 16 MB');
   });
 
   it.each([

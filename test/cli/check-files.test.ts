@@ -29,8 +29,8 @@ describe('a checkpoint file', () => {
   });
 
   it.each([
-    ['another file', 'something else entirely, which is no search', 'no saved search'],
-    ['half of one', 'mpcal-ts checkpoint 1\n\x08\0\0\0\0\0\0\0abc', 'ends too early'],
+    ['another file', 'something else entirely, which is no search', 'not a saved search'],
+    ['half of one', 'mpcal-ts checkpoint 1\n\x08\0\0\0\0\0\0\0abc', 'is truncated'],
     ['nonsense', 'mpcal-ts checkpoint 1\n\x08\0\0\0\0\0\x08\x08', 'damaged'],
   ])('is refused if it is %s', (_, text, message) => {
     const path = join(temporaryFolder(), 'saved');
@@ -67,7 +67,7 @@ describe('mpcal-ts check --checkpoint', () => {
     const folder = folderWith({ 'Counter.tla': spec, 'Counter.cfg': big });
     const { report: whole } = await jsonOf(folder, 'check', 'Counter.tla');
     const { code, error } = await interrupted(folder, '--checkpoint', 'saved');
-    expect([code, error]).toEqual([130, 'saved the search: --resume saved goes on with it\n']);
+    expect([code, error]).toEqual([130, 'saved the search; continue with --resume saved\n']);
     const { code: resumedCode, report } = await jsonOf(folder, 'check', 'Counter.tla', '--resume', 'saved');
     expect(resumedCode).toBe(0);
     for (const field of ['result', 'distinct', 'generated', 'depth', 'initial']) {

@@ -156,7 +156,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     });
     const { code, out, error } = await runIn(folder, ...distributed, '2');
     expect([code, out]).toEqual([1, '']);
-    expect(error).toContain('no worker of TLC is left: the last ended with code 1\nRemoteException');
+    expect(error).toContain('no TLC worker is left: the last ended with code 1\nRemoteException');
     expect(stillRunning(folder)).toEqual([]);
   });
 
@@ -167,7 +167,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
   ];
 
   it.each([[], ['--tlc-host', 'big.local']])(
-    'says at once that this TLC has no distributed mode when its workers cannot begin %j',
+    'says at once that this TLC has no distributed mode when its workers cannot start %j',
     async (...host) => {
       const cause =
         'WriteAbortedException: writing aborted; java.io.NotSerializableException: tlc2.tool.fp.MultiFPSet';
@@ -185,7 +185,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     const { code, error } = await runIn(folder, ...distributed, '1');
     expect([code, error]).toEqual([
       1,
-      "mpcal-ts: TLC's workers cannot begin:\nError: Failed to start worker  for server 127.0.0.1.\nConnectException: refused\n",
+      "mpcal-ts: TLC's workers cannot start:\nError: Failed to start worker  for server 127.0.0.1.\nConnectException: refused\n",
     ]);
   });
 
@@ -193,14 +193,14 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     const without = ['echo "java.lang.InternalError: Module jdk.compiler not in boot Layer"; exit 1'];
     const folder = playedIn({ coordinator: without, worker: without });
     const { code, error } = await runIn(folder, ...distributed, '1');
-    expect([code, error]).toEqual([1, expect.stringContaining('a Java that can compile (a JDK)')]);
+    expect([code, error]).toEqual([1, expect.stringContaining('needs a JDK')]);
   });
 
   it('exits with 1 when the workers finish but the coordinator hangs', async () => {
     const folder = playedIn({ awaited: 3, worker: ['exit 0'] });
     const { code, error } = await runIn(folder, ...distributed, '2', '--tlc-wait', '1');
     expect(code).toBe(1);
-    expect(error).toContain('no worker of TLC is left: the last ended with code 0');
+    expect(error).toContain('no TLC worker is left: the last ended with code 0');
     expect(stillRunning(folder)).toEqual([]);
   });
 
@@ -208,7 +208,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     const folder = playedIn({ coordinator: ['exec sleep 60'], worker: ['exec sleep 60'] });
     const { code, error } = await runIn(folder, ...distributed, '1', '--tlc-wait', '1');
     expect(code).toBe(1);
-    expect(error).toContain("TLC's coordinator was not ready for workers after 1 s; --tlc-wait");
+    expect(error).toContain("TLC's coordinator was not ready for workers after 1 s; use --tlc-wait");
     expect(stillRunning(folder)).toEqual([]);
   });
 
@@ -219,7 +219,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     });
     const { code, error } = await runIn(folder, ...distributed, '1');
     expect(code).toBe(1);
-    expect(error).toContain('TLC ended with code 1 and without a verdict');
+    expect(error).toContain('TLC ended with code 1 without a verdict');
     expect(error).toContain('Port already in use');
     expect(stillRunning(folder)).toEqual([]);
   });
@@ -281,7 +281,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
       result: 'incomplete',
       distinct: 20,
       generated: 31,
-      message: 'TLC was stopped before its end; nothing wrong was found so far',
+      message: 'TLC was interrupted; it had found no violation so far',
     });
     expect(stillRunning(folder)).toEqual([]);
   });
@@ -308,7 +308,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     const { code, error } = await runIn(folder, ...distributed, '1', '--prop', 'Full', '--prop', 'Grows');
     expect(code).toBe(1);
     expect(error).toContain(
-      "TLC's distributed mode does not check properties of whole behaviours, only safety: Full;",
+      "TLC's distributed mode checks only safety and cannot check these properties: Full;",
     );
     expect(existsSync(join(folder, 'arguments'))).toBe(false);
   });
@@ -321,10 +321,10 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
   it.each([
     [['--tlc-distributed', '1'], '--tlc-distributed needs --engine tlc'],
     [['--engine', 'tlc', '--tlc-host', 'here'], '--tlc-host needs --tlc-distributed N'],
-    [['--engine', 'tlc', '--tlc-distributed', '0'], '--tlc-host lets others join'],
+    [['--engine', 'tlc', '--tlc-distributed', '0'], '--tlc-distributed 0 needs --tlc-host'],
     [['--engine', 'tlc', '--tlc-distributed', '1.5'], 'expected a number of workers from 0 to 256'],
     [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-host', 'a b'], 'expected the name or address'],
-    [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-fpsets', '1'], 'reach this one by --tlc-host'],
+    [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-fpsets', '1'], '--tlc-fpsets needs --tlc-host'],
     [['--engine', 'tlc', '--tlc-distributed', '1', '--tlc-port', '70000'], 'from 1 to 65535'],
   ])('rejects %j as a usage error', async (args, expected) => {
     const { code, error } = await runIn(folderWith(counter), 'check', 'Counter.tla', ...args);

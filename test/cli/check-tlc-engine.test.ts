@@ -244,7 +244,7 @@ describe('mpcal-ts check --engine tlc with recorded TLC output', () => {
     ];
     const { code, report } = await reportOf({ messages, code: 12 }, '--inv', 'Small');
     expect([code, report['trace']]).toEqual([12, null]);
-    expect(report['notes']).toContainEqual(expect.stringContaining('could not be followed in the source'));
+    expect(report['notes']).toContainEqual(expect.stringContaining('could not be replayed on the source'));
     expect(report['notes']).toContainEqual(expect.stringContaining('x = 77'));
   });
 
@@ -341,12 +341,15 @@ Few == total < 5
       [1000, exception, [2154, 'Attempted to apply the operator overridden by the Java method']],
       [75, 'error', /^Attempted to apply the operator/],
     ],
-  ] as const)('reports %s as a verdict, without tool-mode markers', async (_, message, [expected, result, words]) => {
-    const messages = [...initialStates(), message, ...figures('12', '9', 5)];
-    const { code, report } = await reportOf({ messages, code: expected });
-    expect([code, report['result']]).toEqual([expected, result]);
-    expect(report['message']).toMatch(words);
-  });
+  ] as const)(
+    'reports %s as a verdict, without tool-mode markers',
+    async (_, message, [expected, result, words]) => {
+      const messages = [...initialStates(), message, ...figures('12', '9', 5)];
+      const { code, report } = await reportOf({ messages, code: expected });
+      expect([code, report['result']]).toEqual([expected, result]);
+      expect(report['message']).toMatch(words);
+    },
+  );
 
   it.each([
     ['an invariant', [2107, `Invariant Empty0 is violated by the initial state:\n${first}`], 'invariant'],
@@ -378,7 +381,10 @@ Few == total < 5
       ...figures('12', '9', 5),
     ];
     const { code, report } = await reportOf({ messages, code: 255 });
-    expect([code, report['notes']]).toEqual([75, ['The own engine evaluates what fails in TLC']]);
+    expect([code, report['notes']]).toEqual([
+      75,
+      ['The built-in engine can evaluate the expression that fails in TLC'],
+    ]);
     expect((report['trace'] as OwnTrace).states).toEqual(own.trace.states);
   });
 
@@ -395,7 +401,7 @@ Few == total < 5
     });
     expect([code, out]).toEqual([1, '']);
     expect(error).toBe(
-      'mpcal-ts: TLC ended with code 150 and without a verdict:\n***Parse Error***\n' +
+      'mpcal-ts: TLC ended with code 150 without a verdict:\n***Parse Error***\n' +
         'Encountered "====" at line 2, column 1 and token "+"\n\nFatal errors\n' +
         'Line 2 of the translation: EXTENDS Naturals\n',
     );
@@ -404,10 +410,7 @@ Few == total < 5
   it('reports a configuration that TLC cannot read and exits with 1', async () => {
     const message = 'The invariant Missing specified in the configuration file\nis not defined.';
     const { code, error } = await failing({ messages: [[2229, message], finished], code: 151 });
-    expect([code, error]).toEqual([
-      1,
-      `mpcal-ts: TLC ended with code 151 and without a verdict:\n${message}\n`,
-    ]);
+    expect([code, error]).toEqual([1, `mpcal-ts: TLC ended with code 151 without a verdict:\n${message}\n`]);
   });
 
   it('quotes a pcal.trans error and exits with 1', async () => {
@@ -415,7 +418,7 @@ Few == total < 5
       translation: 'Unrecoverable error:\n -- Missing label at line 9\n',
     });
     expect(code).toBe(1);
-    expect(error).toContain('pcal.trans does not translate the PlusCal form');
+    expect(error).toContain('pcal.trans failed to translate the PlusCal form');
     expect(error).toContain('Missing label at line 9');
   });
 
@@ -424,7 +427,7 @@ Few == total < 5
     const { code, error } = await failing({ messages, isKilled: true });
     expect(code).toBe(1);
     expect(error).toBe(
-      'mpcal-ts: TLC was ended by SIGKILL and without a verdict; it had found 30,613 states and nothing wrong\n',
+      'mpcal-ts: TLC was ended by SIGKILL without a verdict; it had found 30,613 states and no violation\n',
     );
   });
 
@@ -449,7 +452,7 @@ Few == total < 5
   ])('rejects an option that TLC does not support: %s', async (...args) => {
     const { code, out, error } = await runIn(recordedIn(counter, {}), ...engine, ...args);
     expect([code, out]).toEqual([1, '']);
-    expect(error).toMatch(/^mpcal-ts: (?:--engine tlc checks only|TLC takes names)/);
+    expect(error).toMatch(/^mpcal-ts: (?:--engine tlc does not support|TLC takes names)/);
   });
 
   it('classifies exceptions about invariants, deadlocks and steps', async () => {

@@ -124,8 +124,8 @@ describe('mpcal-ts check --trace-tla', () => {
   });
 
   it.each([
-    ['Counter.tla', 1, 'will not overwrite Counter.tla, which is no trace'],
-    ['Other.tla', 1, 'will not overwrite Other.cfg, which is no trace'],
+    ['Counter.tla', 1, 'will not overwrite Counter.tla, which is not a trace'],
+    ['Other.tla', 1, 'will not overwrite Other.cfg, which is not a trace'],
     ['Found.txt', 2, 'expected NAME.tla, not Found.txt'],
     ['a-b.tla', 2, 'expected NAME.tla, not a-b.tla'],
   ])('refuses to write %s: exit code %i', async (file, expected, message) => {

@@ -64,7 +64,7 @@ describe('mpcal-ts check with a variable declared outside the algorithm', () => 
         return () => undefined;
       },
     });
-    expect([code, error.join('')]).toEqual([130, 'saved the search: --resume saved goes on with it\n']);
+    expect([code, error.join('')]).toEqual([130, 'saved the search; continue with --resume saved\n']);
     const { report } = await jsonOf(folder, 'check', 'MC.tla', '--resume', 'saved', '--workers', workers);
     for (const field of ['result', 'distinct', 'generated', 'depth', 'initial'])
       expect(report[field]).toEqual(whole[field]);

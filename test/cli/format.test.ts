@@ -42,7 +42,7 @@ const read = (folder: string): string => readFileSync(join(folder, 'Sum.tla'), '
 
 test('format changes only the algorithm', async () => {
   const folder = folderWith(untidy);
-  expect(await runIn(folder, 'format', 'Sum.tla')).toMatchObject({ code: 0, out: 'laid out Sum.tla\n' });
+  expect(await runIn(folder, 'format', 'Sum.tla')).toMatchObject({ code: 0, out: 'formatted Sum.tla\n' });
   expect(read(folder)).toBe(tidy);
 });
 
@@ -59,7 +59,7 @@ test('format is idempotent', async () => {
   const folder = folderWith(tidy);
   expect(await runIn(folder, 'format', 'Sum.tla')).toMatchObject({
     code: 0,
-    out: 'Sum.tla is laid out already\n',
+    out: 'Sum.tla is already formatted\n',
   });
   expect(read(folder)).toBe(tidy);
 });
@@ -68,7 +68,7 @@ test('format --check reports a needed change without making it', async () => {
   const folder = folderWith(untidy);
   expect(await runIn(folder, 'format', 'Sum.tla', '--check')).toMatchObject({
     code: 1,
-    out: 'Sum.tla would be laid out anew\n',
+    out: 'Sum.tla would be reformatted\n',
   });
   expect(read(folder)).toBe(untidy);
   expect(await runIn(folderWith(tidy), 'format', 'Sum.tla', '--check')).toMatchObject({ code: 0 });

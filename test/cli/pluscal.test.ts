@@ -136,7 +136,7 @@ test('rewriting refuses a file that changed after it was read, and leaves no tem
   writeFileSync(join(folder, 'Counter.tla'), 'changed');
   expect(() => {
     rewrite(spec, 'new');
-  }).toThrow('has changed in the meantime');
+  }).toThrow('has changed since it was read');
   expect(read(folder)).toBe('changed');
   expect(readdirSync(folder)).toEqual(['Counter.tla']);
 });

@@ -17,7 +17,7 @@ describe('mpcal-ts', () => {
     expect(out).toContain('mpcal-ts compile raftkvs.tla');
   });
 
-  it("prints the package version", async () => {
+  it('prints the package version', async () => {
     const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
       readonly version: string;
     };

@@ -93,7 +93,7 @@ describe('repl', () => {
   it('reports unknown commands', async () => {
     expect(await script([':nothing'])).toMatchObject({
       code: 1,
-      error: 'there is no :nothing; :help says what there is\n',
+      error: 'there is no :nothing; :help lists the commands\n',
     });
   });
 

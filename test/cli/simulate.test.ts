@@ -13,7 +13,7 @@ describe('mpcal-ts simulate', () => {
     expect(code).toBe(0);
     expect(out).toContain('No walk found anything wrong, which proves nothing');
     expect(out).toMatch(/50 walks; [\d,]+ states visited, \d+ on the longest walk;/);
-    expect(out).toContain('Seed 7 makes the same walks again.');
+    expect(out).toContain('Seed 7 reproduces these walks.');
     expect((await jsonOf(folderWith(counter), ...args)).report).toMatchObject({
       result: 'incomplete',
       seed: 7,

@@ -44,14 +44,14 @@ export function* readCheckpoint(path: string): Generator<Uint8Array> {
   }
   try {
     const head = readUpTo(file, magic.byteLength);
-    if (!magic.equals(head)) throw new InputProblem(`${path} is no saved search`);
+    if (!magic.equals(head)) throw new InputProblem(`${path} is not a saved search`);
     for (;;) {
       const length = readUpTo(file, lengthBytes);
       if (length.byteLength < lengthBytes) return;
       const wanted = Number(length.readBigUInt64LE());
       if (wanted > mostBytes) throw new InputProblem(`${path} is damaged`);
       const piece = readUpTo(file, wanted);
-      if (piece.byteLength < wanted) throw new InputProblem(`${path} ends too early`);
+      if (piece.byteLength < wanted) throw new InputProblem(`${path} is truncated`);
       yield piece;
     }
   } finally {

@@ -34,22 +34,22 @@ export const checkCommand: Command<CheckArguments> = {
           type: 'string',
           default: '1',
           requiresArg: true,
-          describe: 'Threads that search: a number, or auto for one per processor; by default 1',
+          describe: 'Number of threads, or auto for one per processor; by default 1',
         })
         .option('depth', {
           type: 'number',
           requiresArg: true,
-          describe: 'Explore no behaviour beyond this many states',
+          describe: 'Limit behaviours to this many states',
         })
         .option('depth-first', {
           type: 'boolean',
           default: false,
-          describe: 'Search depth-first; traces are then not the shortest ones',
+          describe: 'Search depth-first; traces may not be the shortest',
         })
         .option('memory', {
           type: 'string',
           requiresArg: true,
-          describe: 'Keep waiting states on disk beyond this much memory: 4GB, 500MB',
+          describe: 'Spill queued states to disk above this limit, such as 4GB or 500MB',
         })
         .option('checkpoint', {
           type: 'string',
@@ -76,7 +76,7 @@ export const checkCommand: Command<CheckArguments> = {
         .option('replay', {
           type: 'string',
           requiresArg: true,
-          describe: 'Follow this trace (of --json or --itf): does it still show a violation?',
+          describe: 'Replay a trace from --json or --itf to see if the violation remains',
         })
         .option('init-cfg', {
           type: 'boolean',
@@ -100,7 +100,7 @@ export const checkCommand: Command<CheckArguments> = {
           'With another configuration, and all processors',
         ],
         ['$0 check queue.tla --json > trace.json', 'Save the result, with the trace of a violation'],
-        ['$0 check queue.tla --replay trace.json', 'Is that violation still there?'],
+        ['$0 check queue.tla --replay trace.json', 'Check whether that violation remains'],
       ],
     ),
   run,
@@ -108,9 +108,9 @@ export const checkCommand: Command<CheckArguments> = {
 
 async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal): Promise<ExitCode> {
   if (args.dumpTo !== undefined && args.dump === undefined)
-    throw new UsageError('--dump-to says where the graph goes: --dump dot or --dump json writes it');
+    throw new UsageError('--dump-to needs --dump dot or --dump json');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
-    throw new UsageError('--replay follows a trace and does nothing else');
+    throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
   const { runCheck } = await import('./run-check.ts');
   return runCheck(
     {

@@ -135,7 +135,7 @@ function checkpointOf(
           ? undefined
           : async (pieces) => {
               await writeCheckpoint(pathOf(checkpoint), pieces);
-              terminal.error(`saved the search: --resume ${checkpoint} goes on with it\n`);
+              terminal.error(`saved the search; continue with --resume ${checkpoint}\n`);
             },
     },
   };
@@ -153,7 +153,7 @@ async function dumpGraph(
   if (graph.stateCount > mostDumped) {
     const count = grouped(graph.stateCount);
     throw new InputProblem(
-      `the graph has ${count} states; no more than ${grouped(mostDumped)} are written: make the model smaller, or bound it by --depth`,
+      `the graph has ${count} states, and the limit is ${grouped(mostDumped)}. Use a smaller model or --depth.`,
     );
   }
   const name = request.dumpTo ?? `${basename(request.spec).replace(/\.tla$/, '')}.${format}`;

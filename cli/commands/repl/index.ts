@@ -23,7 +23,7 @@ export const replCommand: Command<ReplArguments> = {
       sessionOptions(yargs).option('history', {
         type: 'string',
         requiresArg: true,
-        describe: 'Keep what you type in this file; by default the one that MPCAL_TS_HISTORY names',
+        describe: 'Save the input history in this file; defaults to $MPCAL_TS_HISTORY',
       }),
       [
         ['$0 repl', 'All standard modules are in scope; :help lists what you can type'],

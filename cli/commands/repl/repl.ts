@@ -6,13 +6,13 @@ import { renderOutcome } from '../../evaluating/outcomes.ts';
 import type { ExpressionSession } from '../../evaluating/session.ts';
 import type { Terminal } from '../../terminal.ts';
 
-const help = `An expression is evaluated:            1 + 1
-A definition is kept:                  double(x) == 2 * x
-What is not complete goes on in the next line, up to an empty one; so does what begins with /\\ or \\/.
+const help = `Evaluate an expression:  1 + 1
+Add a definition:        double(x) == 2 * x
+Input that is incomplete or starts with /\\ or \\/ continues until an empty line.
 
-:help         this
-:definitions  what has been defined
-:quit         the end; so is Ctrl-D. Ctrl-C drops what has been typed.
+:help         show this help
+:definitions  list your definitions
+:quit         exit (or press Ctrl-D); Ctrl-C discards the current input
 `;
 
 const historyLines = 1000;
@@ -110,7 +110,7 @@ export class Repl {
       this.terminal.out(this.session.definitionTexts.map((text) => `${text}\n`).join(''));
     else {
       this.failures += 1;
-      this.terminal.error(`there is no :${name}; :help says what there is\n`);
+      this.terminal.error(`there is no :${name}; :help lists the commands\n`);
     }
   }
 

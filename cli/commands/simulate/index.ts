@@ -31,18 +31,18 @@ export const simulateCommand: Command<SimulateArguments> = {
           type: 'number',
           default: 100,
           requiresArg: true,
-          describe: 'Number of states after which a walk ends; by default 100',
+          describe: 'Maximum number of states in a walk; by default 100',
         })
         .option('seed', {
           type: 'number',
           requiresArg: true,
-          describe: 'Repeat the walks of this seed; by default a new seed, which is printed',
+          describe: 'Seed for reproducible walks; by default a random one, which is printed',
         })
         .option('workers', {
           type: 'string',
           default: '1',
           requiresArg: true,
-          describe: 'Threads that walk: a number, or auto for one per processor; by default 1',
+          describe: 'Number of threads, or auto for one per processor; by default 1',
         })
         .group(['num', 'depth', 'seed', 'workers'], 'How to search:')
         .epilogue(
@@ -50,7 +50,7 @@ export const simulateCommand: Command<SimulateArguments> = {
         ),
       [
         ['$0 simulate raftkvs.tla -c models/SIM.cfg --depth 400', '1000 walks of up to 400 states'],
-        ['$0 simulate raftkvs.tla -c models/SIM.cfg --seed 42', 'The walks of seed 42 again'],
+        ['$0 simulate raftkvs.tla -c models/SIM.cfg --seed 42', 'Reproduce the walks of seed 42'],
         ['$0 simulate queue.tla --minimize --json > trace.json', 'Save a short trace, for check --replay'],
       ],
     ),

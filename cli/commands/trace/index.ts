@@ -45,7 +45,7 @@ async function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> 
     throw new UsageError('name the spec, then its logs: mpcal-ts trace validate queue.tla logs/');
   const { maxUnlogged = 0 } = args;
   if (!Number.isSafeInteger(maxUnlogged) || maxUnlogged < 0)
-    throw new UsageError('--max-unlogged: expected a whole number from 0 up');
+    throw new UsageError('--max-unlogged: expected a non-negative integer');
   const maxAttempts = countOf('--max-attempts', args.maxAttempts);
   const maxMegabytes = countOf('--max-megabytes', args.maxMegabytes);
   const { runValidate } = await import('./run-validate.ts');

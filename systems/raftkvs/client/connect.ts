@@ -110,7 +110,7 @@ export async function connect(
 /** Throws RAFTKVS_BAD_REQUEST if a server still runs the first version. */
 function requireUpgrade(old: number | undefined): void {
   if (old === undefined) return;
-  const message = `server ${old} runs the first version, which knows only get and put from clients with an id: upgrade it`;
+  const message = `server ${old} runs the first version, which supports only get and put from clients with an id: upgrade it`;
   throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
 }
 
@@ -124,7 +124,7 @@ function operations(
     const answer = await submit(request);
     if (!answer.isEnded) return answer;
     const message =
-      'the cluster ended the session of this client meanwhile: the change may have taken effect';
+      'the session of this client has expired: the change may have taken effect';
     throw new RaftkvsError('RAFTKVS_NO_ANSWER', message);
   };
   return {
@@ -168,13 +168,13 @@ function clientsOf(
   for (const id of clientIds) {
     if (config.clients.get(id) !== address) {
       const known = config.clients.has(id)
-        ? `client ${id} has another address than client ${clientIds[0]}: connect for each address`
+        ? `client ${id} does not share the address of client ${clientIds[0]}: connect once per address`
         : `there is no client ${id}: the configuration has ${clientsInWords(config)}`;
       throw new RaftkvsError('RAFTKVS_CANNOT_START', known);
     }
   }
   if (new Set(clientIds).size < clientIds.length) {
-    throw new RaftkvsError('RAFTKVS_CANNOT_START', 'clientIds must name no client twice');
+    throw new RaftkvsError('RAFTKVS_CANNOT_START', 'clientIds must not contain duplicates');
   }
   const ids = new NodeIds(config.numServers);
   const start = configuredStart(environment.random());

@@ -77,7 +77,7 @@ const verbs: readonly Verb[] = [
     read: ([prefix = '', limit, from]) =>
       limit === undefined || /^\d{1,15}$/u.test(limit)
         ? { kind: 'list', prefix, limit: limit === undefined ? undefined : Number(limit), from }
-        : `the limit is no whole number: ${shorten(limit)}`,
+        : `the limit is not a whole number: ${shorten(limit)}`,
   },
   {
     usage: 'add-server ID MAILBOX-ADDRESS MONITOR-ADDRESS',
@@ -151,7 +151,7 @@ function isId(text: string): boolean {
 }
 
 function noId(text: string): string {
-  return `expected the id of a server, a whole number from 1, but found ${shorten(text)}`;
+  return `expected the id of a server, a positive integer, but found ${shorten(text)}`;
 }
 
 function shorten(word: string): string {

@@ -93,7 +93,7 @@ export class RequestPool<Request, Answer> {
     waiting.timer = this.options.environment.clock.setTimer(limit, () => {
       const outcome = waiting.sent
         ? 'a change may still take effect'
-        : 'it was not sent, as all clients wait for answers';
+        : 'it was not sent, because all clients were busy';
       const message = `no answer in ${limit} ms: a majority of the servers cannot be reached (${outcome})`;
       this.fail(waiting, new RaftkvsError('RAFTKVS_NO_ANSWER', message));
     });

@@ -8,7 +8,7 @@ import type { Answer, Request } from '../protocol/requests.ts';
 const refusals: Readonly<Record<string, string>> = {
   id: 'ids go up to six times numServers; use the id of a removed server',
   member: 'it is a member already; to replace it, start it with an empty data directory',
-  stranger: 'it is no member; /status of a server lists the members',
+  stranger: 'it is not a member; /status of a server lists the members',
   quorum: 'no majority of the remaining voters would be running; start or remove the failed servers first',
 };
 

@@ -100,7 +100,7 @@ export function parseConfig(text: string, fileName: string): RaftkvsConfig {
 
 /** Describes the configured client ids, for messages about an unknown id. */
 export function clientsInWords({ numClients }: RaftkvsConfig): string {
-  return numClients === 0 ? 'no clients: leave out the id' : `clients 1 to ${numClients}`;
+  return numClients === 0 ? 'no clients: omit the id' : `clients 1 to ${numClients}`;
 }
 
 /** Describes the configured server ids, for messages about an unknown id. */

@@ -99,7 +99,7 @@ function aliasesOf(document: Document): readonly AliasUse[] {
         target === undefined
           ? `the alias *${alias.source} has no anchor &${alias.source} before it`
           : path.includes(target)
-            ? `the alias *${alias.source} is inside of what it stands for`
+            ? `the alias *${alias.source} refers to a node that contains it`
             : undefined;
       uses.push({ offset: alias.range?.[0] ?? 0, fault });
     },

@@ -6,7 +6,7 @@ import type { ServerAddresses } from './config.ts';
 export function serverAddressesText({ mailboxAddr, monitorAddr }: ServerAddresses): string {
   for (const address of [mailboxAddr, monitorAddr]) {
     if (typeof address !== 'string' || parseAddress(address) === undefined) {
-      const message = `a server has ${addressExpectation}, but not ${JSON.stringify(address)}`;
+      const message = `a server needs ${addressExpectation}, but got ${JSON.stringify(address)}`;
       throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
     }
   }

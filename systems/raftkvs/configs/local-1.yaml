@@ -7,13 +7,13 @@ debug: false # true: one log line per message
 persist: true
 dataDir: data/local-1
 
-# A snapshot replaces most of the log when that has so many entries.
+# A snapshot replaces most of the log once it has this many entries.
 # snapshotEntries: 20000
 
-# A client that got no answer for so long asks again, perhaps another server.
+# A client retries an unanswered request after this time, possibly at another server.
 clientRequestTimeout: 1500ms
 
-# The failure detector asks each server's monitor, so that clients leave a dead leader soon. A silent monitor gets
+# The failure detector polls each server's monitor, so that clients abandon a dead leader quickly. A silent monitor gets
 # the longer of timeout and leaderElection.timeout.
 fd:
   pullInterval: 400ms
@@ -23,10 +23,10 @@ mailboxes:
   receiveChanSize: 10000
   dialTimeout: 50ms
   writeTimeout: 50ms
-  readTimeout: 50ms # accepted, has no effect: readers park until a message arrives
+  readTimeout: 50ms # accepted but ignored: readers park until a message arrives
 
-# A follower that hears nothing stands for election after timeout + random up to timeoutOffset. On a machine of its own
-# a server does well with 150ms; where servers share a few cores with other work, they may have to wait that long for one.
+# A follower that hears nothing stands for election after timeout + random up to timeoutOffset. On a dedicated machine,
+# 150ms is enough. On a busy machine, a server may wait that long for a core.
 leaderElection:
   timeout: 400ms
   timeoutOffset: 400ms
@@ -34,7 +34,7 @@ leaderElection:
 # Heartbeats of a leader; entries are sent at once. Must be less than leaderElection.timeout.
 appendEntriesSendInterval: 150ms
 
-# Accepted, have no effect: waiting sections park and are woken.
+# Accepted but ignored: waiting sections park and are woken.
 sharedResourceTimeout: 2ms
 inputChanReadTimeout: 20ms
 

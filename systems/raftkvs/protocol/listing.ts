@@ -41,7 +41,7 @@ function firstKey({ prefix = '', from, after, limit = Infinity }: ListOptions): 
   if (limit !== Infinity && !(Number.isSafeInteger(limit) && limit >= 0)) {
     throw new RaftkvsError(
       'RAFTKVS_BAD_REQUEST',
-      `the limit is no whole number from 0, but ${String(limit)}`,
+      `the limit must be a non-negative integer, but got ${String(limit)}`,
     );
   }
   if (from !== undefined && after !== undefined) {

@@ -57,7 +57,7 @@ export function checkRequest(request: Request): void {
   }
   if (request.type === 'list') checkText('first key', request.from);
   if (request.type === 'server' && !(Number.isSafeInteger(request.server) && request.server > 0)) {
-    const message = `a server's id is a whole number from 1, not ${String(request.server)}`;
+    const message = `a server id must be a positive integer, but got ${String(request.server)}`;
     throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
   }
   checkSize(request.key, 'value' in request ? request.value : '');
@@ -81,12 +81,12 @@ export function isStorable(key: string, value: string): boolean {
 
 function checkText(what: string, text: unknown): void {
   if (typeof text !== 'string') {
-    throw new RaftkvsError('RAFTKVS_BAD_REQUEST', `the ${what} is no string, but ${typeof text}`);
+    throw new RaftkvsError('RAFTKVS_BAD_REQUEST', `the ${what} must be a string, but got ${typeof text}`);
   }
   if (loneSurrogate.test(text)) {
     throw new RaftkvsError(
       'RAFTKVS_BAD_REQUEST',
-      `the ${what} has half of a surrogate pair: it is no Unicode text`,
+      `the ${what} is not valid Unicode: it contains an unpaired surrogate`,
     );
   }
 }

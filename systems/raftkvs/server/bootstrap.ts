@@ -85,7 +85,7 @@ export async function startServer(
     opened.push(() => storage.store.close());
     const isVouchedFor = trustData !== undefined;
     if (isVouchedFor && trustData !== storage.incarnation) {
-      const message = `--trust-data names ${trustData}, but the data directory is ${storage.incarnation}: leave the flag out`;
+      const message = `--trust-data names ${trustData}, but the data directory is ${storage.incarnation}: omit the flag`;
       throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
     }
     const hubOptions = { environment, frameLimitBytes, connectionLimit, features: [versionFeature] };
@@ -215,9 +215,9 @@ class Server implements RunningServer {
       for (const context of this.contexts) {
         context.run().catch((cause: unknown) => {
           this.parts.monitor.markFailed(this.id);
-          this.parts.logger.fatal({ event: 'failed', err: cause }, `cannot go on: ${messageOf(cause)}`);
+          this.parts.logger.fatal({ event: 'failed', err: cause }, `cannot continue: ${messageOf(cause)}`);
           reject(
-            new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} cannot go on: ${messageOf(cause)}`, {
+            new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} cannot continue: ${messageOf(cause)}`, {
               cause,
             }),
           );

@@ -37,13 +37,13 @@ export class ServerLog {
     if (interrupted !== undefined) {
       logger.warn(
         { event: 'repaired' },
-        `left out an unfinished write, which was never acknowledged: ${interrupted}`,
+        `discarded an unfinished write, which was never acknowledged: ${interrupted}`,
       );
     }
     if (this.storage.exchanges === undefined) {
       logger.warn(
         { event: 'noNote' },
-        `cannot write beside ${directory}, and may not notice if it is exchanged: make dataDir writable`,
+        `cannot write beside ${directory}, and may not notice if it is replaced: make dataDir writable`,
       );
     }
     this.standing();
@@ -68,7 +68,7 @@ export class ServerLog {
     } else if (this.reportsAsLearner % reportsBetweenReminders === 3) {
       this.logger.warn(
         { event: 'stillLearner', incarnation },
-        `still does not vote: its data directory ${cause}. Start the other servers; a server that is no member needs add-server. ` +
+        `still does not vote: its data directory ${cause}. Start the other servers; a server that is not a member needs add-server. ` +
           `If the others are lost for good, restart with --trust-data ${incarnation}, which may lose acknowledged writes`,
       );
     }
@@ -76,7 +76,7 @@ export class ServerLog {
 
   members(members: Value, self: number): void {
     const [servers, voters] = [[...serversOf(members).keys()], votersOf(members)];
-    const outside = servers.includes(self) ? '' : '; this server is no member';
+    const outside = servers.includes(self) ? '' : '; this server is not a member';
     const text = `the cluster has servers ${servers.join(', ')}; voters: ${voters.join(', ')}${outside}`;
     if (text !== this.reportedMembers) this.logger.info({ event: 'members', servers, voters }, text);
     this.reportedMembers = text;

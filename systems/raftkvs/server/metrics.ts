@@ -49,7 +49,7 @@ export function newServerMetrics(server: MeteredServer): ServerMetrics {
   gauge('raftkvs_term', 'The current term.', () => server.status().term);
   gauge(
     'raftkvs_log_entries',
-    'Entries in the log, with those that a snapshot replaced.',
+    'Entries in the log, including those that a snapshot replaced.',
     () => server.status().logLength,
   );
   gauge(
@@ -62,7 +62,7 @@ export function newServerMetrics(server: MeteredServer): ServerMetrics {
     'Index of the last entry in the snapshot.',
     () => server.status().snapshotIndex,
   );
-  gauge('raftkvs_learner', '1 while the server does not count.', () => Number(server.status().isLearner));
+  gauge('raftkvs_learner', '1 while the server is excluded from quorums.', () => Number(server.status().isLearner));
   gauge('raftkvs_keys', 'Keys in the state machine.', () => server.status().keys);
   gauge('process_cpu_seconds', 'CPU time, user and system.', () => {
     const { user, system } = process.cpuUsage();

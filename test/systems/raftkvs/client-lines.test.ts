@@ -36,8 +36,8 @@ describe('the command parser of the client', () => {
   it.each([
     ['fetch color', 'no such command: fetch; type help for a list'],
     ['cas color', 'too few words: expected cas KEY [OLD] NEW'],
-    ['list a ten', 'the limit is no whole number: ten'],
-    ['remove-server four', 'expected the id of a server, a whole number from 1, but found four'],
+    ['list a ten', 'the limit is not a whole number: ten'],
+    ['remove-server four', 'expected the id of a server, a positive integer, but found four'],
     [
       'add-server 4 localhost localhost:9004',
       'expected an address host:port with a port from 1 to 65535, such as 127.0.0.1:8001, but found localhost',

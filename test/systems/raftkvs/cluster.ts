@@ -147,7 +147,7 @@ export async function testConfig(options: TestClusterOptions, directory: string)
 export async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
   const end = performance.now() + 20_000;
   while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`${what} did not come about`);
+    if (performance.now() > end) throw new Error(`${what} timed out`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
 }

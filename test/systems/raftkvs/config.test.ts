@@ -216,7 +216,7 @@ const badInputs: readonly (readonly [string, string, string, string])[] = [
     'an alias inside of what it stands for',
     'numClients: 3',
     'numClients: &all [3, *all]',
-    'c.yaml:2:22: expected well-formed YAML: the alias *all is inside of what it stands for, but found "numClients: &all [3, *all]"',
+    'c.yaml:2:22: expected well-formed YAML: the alias *all refers to a node that contains it, but found "numClients: &all [3, *all]"',
   ],
   [
     'a tag that nobody knows',

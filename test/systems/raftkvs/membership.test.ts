@@ -52,7 +52,7 @@ it('invalid membership changes are rejected with a reason', async () => {
   cluster = await TestCluster.start({ servers: 1, clients: 1, settings: quickSettings });
   const store = await cluster.connect();
   await expect(store.removeServer(1)).rejects.toThrow('no majority of the remaining voters');
-  await expect(store.removeServer(3)).rejects.toThrow('it is no member');
+  await expect(store.removeServer(3)).rejects.toThrow('it is not a member');
   await expect(store.addServer(7, await freeAddresses())).rejects.toThrow('six times numServers');
   await expect(store.addServer(1, await freeAddresses())).rejects.toThrow('the configuration has it at');
   await expect(store.addServer(1, cluster.config.servers.get(1) as ServerAddresses)).rejects.toThrow(

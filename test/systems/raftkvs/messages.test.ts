@@ -61,7 +61,7 @@ describe('a message to a server', () => {
 
   it.each([
     ['no record', '5'],
-    ['with a voter that is no member', appendEntries.replace(entry, ownEntry.replace('{1}', '{2}'))],
+    ['with a voter that is not a member', appendEntries.replace(entry, ownEntry.replace('{1}', '{2}'))],
     ['a record without type', '[term |-> 1]'],
     ['of an unknown type', vote.replace('"rvp"', '"rvx"')],
     ['of a type that is no string', vote.replace('"rvp"', '7')],

@@ -101,7 +101,7 @@ describe('raftkvs-client', () => {
     const { code, stderr } = await runProgram('client', ['-clientId', 'me', '-c', path]);
     expect([code, stderr.split('\n')[0]]).toEqual([
       2,
-      'raftkvs-client: -clientId ID expects a whole number from 1, but got "me"',
+      'raftkvs-client: -clientId ID expects a positive integer, but got "me"',
     ]);
   });
 
@@ -132,7 +132,7 @@ describe('raftkvs-client', () => {
 
 describe('three server processes', () => {
   it(
-    'serve a client, survive kill -9 of the leader, and have all of it after a restart',
+    'serve a client, survive kill -9 of the leader, and keep all data after a restart',
     { timeout: 240_000 },
     async () => {
       const cluster = await LocalCluster.start({

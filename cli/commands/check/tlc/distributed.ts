@@ -121,14 +121,14 @@ function able(end: JavaEnd): JavaEnd {
   if (wasStopped) return end;
   if (lacksCompiler(out))
     throw new InputProblem(
-      'to listen on this machine only, --tlc-distributed needs a Java that can compile (a JDK); --tlc-host NAME does without, and listens at all addresses',
+      'to listen on this machine only, --tlc-distributed needs a JDK; --tlc-host NAME works without one, but listens on all interfaces',
     );
   if (!/Failed to start worker/.test(out)) return end;
   const cause = /java\.io\.NotSerializableException: \S+/.exec(out)?.[0];
   throw new InputProblem(
     cause === undefined
-      ? `TLC's workers cannot begin:\n${wordsOf(readTlcMessages(out))}`
-      : `this TLC cannot run distributed: its workers cannot take over what they need (${cause}). Leave --tlc-distributed out; --workers N searches with N threads`,
+      ? `TLC's workers cannot start:\n${wordsOf(readTlcMessages(out))}`
+      : `this TLC cannot run distributed: its workers cannot load the model from the coordinator (${cause}). Omit --tlc-distributed; --workers N searches with N threads`,
   );
 }
 
@@ -136,7 +136,7 @@ async function neverReady(ready: Signal, { waitSeconds }: Run, finished: AbortSi
   await Promise.race([ready.given, seconds(waitSeconds, finished)]);
   if (ready.isGiven) return forever();
   throw new InputProblem(
-    `TLC's coordinator was not ready for workers after ${waitSeconds} s; --tlc-wait lets it take longer`,
+    `TLC's coordinator was not ready for workers after ${waitSeconds} s; use --tlc-wait to allow more time`,
   );
 }
 
@@ -152,7 +152,7 @@ async function noWorkerLeft(
   // Workers exit cleanly only when the coordinator is about to finish.
   if (failed?.isSuccess === true) await seconds(waitSeconds, finished);
   const words = failed === undefined ? '' : wordsOf(readTlcMessages(`${failed.out}\n${failed.errors}`));
-  throw new InputProblem(`no worker of TLC is left: the last ${failed?.end ?? 'never began'}\n${words}`);
+  throw new InputProblem(`no TLC worker is left: the last ${failed?.end ?? 'never started'}\n${words}`);
 }
 
 /** Returns the commands that other machines run to join. */
@@ -165,9 +165,9 @@ function forOtherMachines(run: Run, host: string): string {
   const sets =
     fingerprintSets === 0
       ? ''
-      : `TLC waits for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints, each begun on another machine by\n  ${command(fingerprintSetClass)}\n`;
+      : `TLC waits for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints. Start each on another machine with\n  ${command(fingerprintSetClass)}\n`;
   return (
-    `${sets}Other machines take part with the same tla2tools.jar, where THAT_MACHINE is the name by which this one reaches them:\n` +
+    `${sets}To add a machine, run this there with the same tla2tools.jar. Replace THAT_MACHINE with its host name:\n` +
     `  ${command(workerClass)}\n`
   );
 }

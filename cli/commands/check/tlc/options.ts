@@ -19,18 +19,18 @@ export function withTlcOptions<T>(yargs: Argv<T>): Argv<T & TlcArguments> {
       choices: ['own', 'tlc'] as const,
       default: 'own',
       requiresArg: true,
-      describe: 'tlc: search with TLC; the variable TLA2TOOLS_JAR has the path of tla2tools.jar',
+      describe: 'Use tlc to search with TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar',
     })
     .option('tlc-distributed', {
       type: 'number',
       requiresArg: true,
       describe:
-        "Run TLC's distributed mode with this many workers here, each with --workers threads; safety only",
+        "Run TLC's distributed mode with this many local workers, each with --workers threads; safety only",
     })
     .option('tlc-host', {
       type: 'string',
       requiresArg: true,
-      describe: 'Let other machines join: the name by which they reach this one',
+      describe: 'Host name at which remote workers can reach this machine',
     })
     .option('tlc-port', {
       type: 'number',
@@ -67,12 +67,12 @@ export function distributedOf(args: TlcArguments): DistributedRequest | undefine
   if (!Number.isSafeInteger(localWorkers) || localWorkers < 0 || localWorkers > 256)
     throw new UsageError('--tlc-distributed: expected a number of workers from 0 to 256');
   if (localWorkers === 0 && host === undefined)
-    throw new UsageError('--tlc-distributed 0: without workers here --tlc-host lets others join');
+    throw new UsageError('--tlc-distributed 0 needs --tlc-host, so that remote workers can join');
   // The host name ends up in shell commands that users copy.
   if (host !== undefined && !/^[\w.:-]+$/.test(host))
     throw new UsageError(`--tlc-host: expected the name or address of this machine, not ${host}`);
   if (args['tlc-fpsets'] !== undefined && host === undefined)
-    throw new UsageError('--tlc-fpsets: other machines reach this one by --tlc-host');
+    throw new UsageError('--tlc-fpsets needs --tlc-host, so that other machines can connect');
   const port = countOf('--tlc-port', args['tlc-port']);
   if (port !== undefined && port > 65_535)
     throw new UsageError('--tlc-port: expected a port from 1 to 65535');

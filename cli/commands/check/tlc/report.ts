@@ -109,8 +109,8 @@ function notesOf({ result, stateTexts }: TlcOutput, outcome: ReplayOutcome | und
   if (stateTexts.length === 0 || outcome?.kind === 'reproduced') return [];
   if (outcome?.kind === 'harmless')
     return result === 'error' || result === 'assert'
-      ? ['The own engine evaluates what fails in TLC']
-      : [`The own engine finds nothing wrong in this behaviour: ${outcome.reason}`];
+      ? ['The built-in engine can evaluate the expression that fails in TLC']
+      : [`The built-in engine finds no violation in this behaviour: ${outcome.reason}`];
   const reason = outcome === undefined ? '' : ` (at state ${outcome.state + 1}, ${outcome.reason})`;
-  return [`TLC's trace could not be followed in the source${reason}; as TLC gave it:`, ...stateTexts];
+  return [`TLC's trace could not be replayed on the source${reason}; the original trace follows:`, ...stateTexts];
 }

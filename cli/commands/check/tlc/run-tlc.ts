@@ -39,7 +39,7 @@ export async function checkByTlc(
     const translated = await javas.start(['-cp', jars, 'pcal.trans', '-nocfg', `${module}.tla`]).ended;
     if (!translated.isSuccess && !wasInterrupted)
       throw new InputProblem(
-        `pcal.trans does not translate the PlusCal form:\n${`${translated.out}\n${translated.errors}`.trim()}`,
+        `pcal.trans failed to translate the PlusCal form:\n${`${translated.out}\n${translated.errors}`.trim()}`,
       );
     const { out, errors, end } = wasInterrupted
       ? translated
@@ -60,7 +60,7 @@ export async function checkByTlc(
     return {
       report:
         output.result === undefined
-          ? { ...report, message: 'TLC was stopped before its end; nothing wrong was found so far' }
+          ? { ...report, message: 'TLC was interrupted; it had found no violation so far' }
           : report,
       wasInterrupted: wasInterrupted && output.result === undefined,
     };
@@ -88,11 +88,11 @@ function inWordsOfSpec(output: TlcOutput, folder: string): TlcOutput {
 
 /** Explains a missing verdict. Quotes the line that TLC refers to, because the user cannot see the translated file. */
 function withoutVerdict({ failure, distinct }: TlcOutput, end: string, path: string): string {
-  const reached = distinct === 0 ? '' : `; it had found ${grouped(distinct)} states and nothing wrong`;
+  const reached = distinct === 0 ? '' : `; it had found ${grouped(distinct)} states and no violation`;
   const number = /\bline (\d+),? col/.exec(failure)?.[1];
   const line = number === undefined ? undefined : readText(path).split('\n')[Number(number) - 1];
   const shown = line === undefined ? '' : `\nLine ${number} of the translation: ${line.trim()}`;
-  return `TLC ${end} and without a verdict${reached}${failure === '' ? '' : `:\n${failure}`}${shown}`;
+  return `TLC ${end} without a verdict${reached}${failure === '' ? '' : `:\n${failure}`}${shown}`;
 }
 
 interface TlcRun {
@@ -142,7 +142,7 @@ function refuseWhatTlcCannot(request: CheckRequest): void {
   ];
   const refused = asked.filter(([, isAsked]) => isAsked).map(([option]) => option);
   if (refused.length > 0)
-    throw new InputProblem(`--engine tlc checks only: the own engine has ${refused.join(', ')}`);
+    throw new InputProblem(`--engine tlc does not support ${refused.join(', ')}`);
 }
 
 async function refuseWhatDistributedTlcCannot({ model, config }: PreparedModel): Promise<void> {
@@ -150,11 +150,11 @@ async function refuseWhatDistributedTlcCannot({ model, config }: PreparedModel):
   const names = safetyChecksOf(model).temporal.map(({ name }) => name);
   if (names.length > 0)
     throw new InputProblem(
-      `TLC's distributed mode does not check properties of whole behaviours, only safety: ${names.join(', ')}; without --tlc-distributed TLC checks them`,
+      `TLC's distributed mode checks only safety and cannot check these properties: ${names.join(', ')}; without --tlc-distributed TLC checks them`,
     );
   const [postcondition] = config.postconditions;
   if (postcondition !== undefined)
     throw new InputProblem(
-      `TLC's distributed mode has no POSTCONDITION (${postcondition.text}); without --tlc-distributed TLC checks it`,
+      `TLC's distributed mode does not support POSTCONDITION (${postcondition.text}); without --tlc-distributed TLC checks it`,
     );
 }
