@@ -57,6 +57,7 @@ const arrows = {
   'runtime/kernel': ['runtime/tracing', 'runtime/tla'],
   'runtime/net': ['runtime/tracing', 'runtime/tla'],
   'runtime/resources': ['runtime/kernel', 'runtime/net', 'runtime/tracing', 'runtime/tla'],
+  'runtime/testing': ['runtime/kernel', 'runtime/tla'],
 };
 
 const doors = {
