@@ -18,10 +18,10 @@ describe('the architecture lint', () => {
     ['runtime/tla/x.ts', '../kernel/index.ts'],
     ['runtime/net/x.ts', '../kernel/index.ts'],
     ['compiler/syntax/x.ts', '../resolve/symbols.ts'],
-    ['cli/x.ts', '../systems/raftkvs/index.ts'],
+    ['cli/x.ts', '../systems/raftkvs/errors.ts'],
     ['systems/shared/x.ts', '../raftkvs/errors.ts'],
     ['systems/locksvc/x.ts', '../raftkvs/errors.ts'],
-    ['cli/checking/x.ts', '../commands/eval.ts'],
+    ['cli/checking/x.ts', '../commands/check/tlc/messages.ts'],
     ['runtime/kernel/x.ts', '../../test/lint/architecture.test.ts'],
   ])('%s must not import %s', async (path, target) => {
     const broken = await rulesBrokenBy(

@@ -121,10 +121,19 @@ const sharedMachineSettings =
 export const quickSettings =
   'leaderElection: { timeout: 150ms, timeoutOffset: 150ms }\nappendEntriesSendInterval: 30ms\nclientRequestTimeout: 300ms\nsnapshotEntries: 40';
 
+const assignedPorts = new Set<number>();
+
+/** Never returns a port twice. The port of a stopped server looks free, but a concurrent test may still need it. */
+async function unusedPorts(count: number): Promise<readonly number[]> {
+  const ports = (await freePorts(count)).filter((port) => !assignedPorts.has(port));
+  for (const port of ports) assignedPorts.add(port);
+  return ports.length === count ? ports : [...ports, ...(await unusedPorts(count - ports.length))];
+}
+
 /** A configuration on free ports. */
 export async function testConfig(options: TestClusterOptions, directory: string): Promise<RaftkvsConfig> {
   const { servers, clients, settings = sharedMachineSettings } = options;
-  const ports = await freePorts(2 * servers + 1);
+  const ports = await unusedPorts(2 * servers + 1);
   const entries = Array.from({ length: servers }, (_, index) => {
     const [mailbox, monitor] = [ports[2 * index], ports[2 * index + 1]];
     return `  ${index + 1}: { mailboxAddr: "127.0.0.1:${mailbox}", monitorAddr: "127.0.0.1:${monitor}" }`;

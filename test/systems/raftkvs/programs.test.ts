@@ -3,20 +3,19 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } fro
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import { freePorts, LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
 import { programArguments, runProgram } from './run-program.ts';
 
 let directory = '';
 
-beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'raftkvs-programs-'));
-});
-
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
-});
+function useFreshDirectory(): void {
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'raftkvs-programs-'));
+    return () => rmSync(directory, { recursive: true, force: true });
+  });
+}
 
 /** Writes a configuration with one server and one client. Returns its path and the ports. */
 async function writeConfig(lines: readonly string[] = []): Promise<readonly [string, readonly number[]]> {
@@ -36,6 +35,8 @@ async function writeConfig(lines: readonly string[] = []): Promise<readonly [str
 }
 
 describe('raftkvs-server', () => {
+  useFreshDirectory();
+
   it('explains wrong usage and exits with 2', async () => {
     const { code, stderr } = await runProgram('server', ['-serverId', '1']);
     expect(code).toBe(2);
@@ -96,6 +97,8 @@ describe('raftkvs-server', () => {
 });
 
 describe('raftkvs-client', () => {
+  useFreshDirectory();
+
   it('explains wrong usage and exits with 2', async () => {
     const [path] = await writeConfig();
     const { code, stderr } = await runProgram('client', ['-clientId', 'me', '-c', path]);
@@ -130,7 +133,7 @@ describe('raftkvs-client', () => {
   });
 });
 
-describe('three server processes', () => {
+describe.concurrent('three server processes', () => {
   it(
     'serve a client, survive kill -9 of the leader, and keep all data after a restart',
     { timeout: 240_000 },
@@ -188,7 +191,7 @@ describe('three server processes', () => {
   );
 });
 
-describe('the demonstration', () => {
+describe.concurrent('the demonstration', () => {
   it('runs to completion and removes its files', { timeout: 240_000 }, async () => {
     const { code, stdout, stderr } = await runProgram('demo', []);
     expect([code, stderr]).toEqual([0, '']);
