@@ -10,7 +10,7 @@ test('the spec satisfies its properties', async () => {
 });
 
 test('the desk sells two seats over TCP, then sells out', async (t) => {
-  const desk = spawn(process.execPath, ['--import', 'tsx', 'desk.ts'], {
+  const desk = spawn(process.execPath, ['dist/desk.js'], {
     env: { ...process.env, DESK: '127.0.0.1:0' },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -19,7 +19,7 @@ test('the desk sells two seats over TCP, then sells out', async (t) => {
   const address = String(greeting).trim().split(' ').at(-1);
 
   const buy = () =>
-    execFileSync(process.execPath, ['--import', 'tsx', 'customer.ts'], {
+    execFileSync(process.execPath, ['dist/customer.js'], {
       env: { ...process.env, DESK: address },
       encoding: 'utf8',
       timeout: 30_000,

@@ -33,7 +33,10 @@ export const evalCommand: Command<EvalArguments> = {
       }),
       [
         ["$0 eval '{x * x : x \\in 1..4}'", 'Prints {1, 4, 9, 16}'],
-        ["$0 eval 'NodeSet' -s raftkvs.tla -c models/MC.cfg", "Evaluate a spec's definition with its constants"],
+        [
+          "$0 eval 'NodeSet' -s raftkvs.tla -c models/MC.cfg",
+          "Evaluate a spec's definition with its constants",
+        ],
         ["echo 'SUBSET {1, 2}' | $0 eval -", 'Read the expression from a pipe'],
       ],
     ),

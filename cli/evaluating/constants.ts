@@ -15,8 +15,7 @@ export async function readConstants(
   terminal: Terminal,
 ): Promise<{ readonly constants: GivenConstants<Value>; readonly diagnostics: readonly Diagnostic[] }> {
   if (config === undefined) return { constants: { values: [], replacements: [] }, diagnostics: [] };
-  if (spec === undefined)
-    throw new UsageError('a configuration needs a spec: name one with -s');
+  if (spec === undefined) throw new UsageError('a configuration needs a spec: name one with -s');
   const [{ parseConfig }, { Source }] = await Promise.all([
     import('../../checker/config/index.ts'),
     import('../../compiler/index.ts'),

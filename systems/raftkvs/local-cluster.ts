@@ -115,7 +115,8 @@ export class LocalCluster {
     for (const stream of [child.stdout, child.stderr]) keepTail(stream, server.tail);
     child.once('exit', () => {
       if (this.processes.get(id) === server) this.processes.delete(id);
-      if (!server.isStopping) this.accident ??= `server ${id} exited unexpectedly:\n${server.tail.join('\n')}`;
+      if (!server.isStopping)
+        this.accident ??= `server ${id} exited unexpectedly:\n${server.tail.join('\n')}`;
     });
     this.processes.set(id, server);
   }

@@ -3,20 +3,13 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { manifest, named } from './manifest.ts';
 
 /** These tests inspect the output of `make build`. */
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 const run = (command: string, ...args: readonly string[]): string =>
   execFileSync(command, args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
-
-const strings = (part: unknown): readonly string[] =>
-  typeof part === 'object' && part !== null ? Object.values(part).flatMap(strings) : [String(part)];
-
-const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>;
-const named = strings([manifest.bin, manifest.exports, manifest.imports]).map((path) =>
-  path.replace(/^\.\//u, ''),
-);
 
 const built = readdirSync(join(root, 'dist'), { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile() && entry.name.endsWith('.js'))
@@ -63,7 +56,7 @@ function modulesIn(file: string): readonly string[] {
 
 /** Prints the exported name and the actual name of each class in the build. */
 const misnamed = `
-for (const door of ['mpcal-ts', 'mpcal-ts/runtime', 'mpcal-ts/checker', 'mpcal-ts/raftkvs'])
+for (const door of ['mpcal-ts', 'mpcal-ts/runtime', 'mpcal-ts/testing', 'mpcal-ts/checker', 'mpcal-ts/raftkvs'])
   for (const [name, value] of Object.entries(await import(door)))
     if (typeof value === 'function' && /^class\\b/u.test(String(value))) console.log(name, value.name);
 `;
@@ -98,15 +91,12 @@ console.log(JSON.stringify([
 `;
 
 describe('the build', () => {
-  it('is in the package wherever package.json names a file', () => {
-    const [packed] = JSON.parse(run('npm', 'pack', '--ignore-scripts', '--dry-run', '--json')) as readonly [
-      { readonly files: readonly { readonly path: string }[] },
-    ];
-    const paths = new Set(packed.files.map(({ path }) => path));
-    expect(named.filter((path) => !paths.has(path))).toEqual([]);
-    expect(named).toContain('dist/checker/parallel/worker.js');
-    expect(named).toContain('dist/compiler/index.d.ts');
-  }, 60_000);
+  it('imports only libraries that are declared as dependencies', () => {
+    const libraries = built.flatMap((file) => importsOf(file, anyhow).libraries);
+    expect(libraries).toContain('yargs');
+    const declared = Object.keys(manifest.dependencies as object);
+    expect(libraries.filter((name) => !declared.includes(name))).toEqual([]);
+  });
 
   it('has no JavaScript that nothing loads', () => {
     const loaded = new Set([...named, ...built.flatMap((file) => importsOf(file, anyhow).files)]);

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -13,6 +13,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freePorts } from '../../systems/raftkvs/local-cluster.ts';
+import { manifest, named } from './manifest.ts';
+import { blocksOf, Reader } from './tutorial.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-pack-'));
@@ -44,45 +47,48 @@ function typeCheck(...files: readonly string[]): void {
   run(process.execPath, tsc, ...strict, ...types, ...modules, ...files);
 }
 
-/** Creates a subfolder with this spec and the documented unit test. */
-function projectWith(name: string, text: string): string {
-  mkdirSync(join(folder, name));
-  writeFileSync(join(folder, name, 'countdown.tla'), text);
-  writeFileSync(join(folder, name, 'countdown.test.ts'), example('countdown.test.ts', checking));
-  return name;
-}
-
 interface RunTest {
   readonly title: string;
   readonly status: string;
   readonly failureMessages: readonly string[];
 }
 
-/** What `npx vitest run` finds in a folder below the user's, by its JSON report. */
-function vitestIn(name: string): readonly RunTest[] {
+/** Runs vitest in the folder and returns the tests of each file. */
+function runVitest(...files: readonly string[]): readonly (readonly RunTest[] | undefined)[] {
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-  const args = [vitest, 'run', '--reporter=json', '--outputFile=found.json'];
-  const place = join(folder, name);
-  try {
-    execFileSync(process.execPath, args, { cwd: place, stdio: 'ignore' });
-  } catch {
-    // The report describes the failures.
-  }
-  const report = JSON.parse(readFileSync(join(place, 'found.json'), 'utf8')) as {
-    readonly testResults: readonly { readonly assertionResults: readonly RunTest[] }[];
+  const options = ['--reporter=json', '--outputFile=found.json', '--no-isolate', '--maxWorkers=1'];
+  spawnSync(process.execPath, [vitest, 'run', ...options, ...files], { cwd: folder });
+  const { testResults } = JSON.parse(readFileSync(join(folder, 'found.json'), 'utf8')) as {
+    readonly testResults: readonly { readonly name: string; readonly assertionResults: readonly RunTest[] }[];
   };
-  return report.testResults.flatMap(({ assertionResults }) => assertionResults);
+  return files.map((file) => testResults.find(({ name }) => name.endsWith(file))?.assertionResults);
 }
 
+const tarball = `mpcal-ts-${String(manifest.version)}.tgz`;
+const filesIn = (archive: string): readonly string[] => run('tar', 'tzf', archive).split('\n').toSorted();
+
+// Installing is slow, so it happens once: in the tutorial's project. `init` runs from the unpacked tarball, with our libraries.
+const deskAddress = `127.0.0.1:${(await freePorts(1)).join()}`;
+const tutorial = blocksOf(
+  readFileSync(join(root, 'docs/tutorial.md'), 'utf8')
+    .replace('npx --yes --package REPOSITORY mpcal-ts', 'package/dist/cli/main.js')
+    .replace('$ npm install', '$ npm install --prefer-offline --no-audit --no-fund')
+    .replaceAll('127.0.0.1:7400', deskAddress),
+);
+const reader = new Reader(folder, { DESK: deskAddress });
+
 describe('the npm package, in an empty folder', () => {
-  beforeAll(() => {
+  beforeAll(async () => {
     execFileSync('npm', ['pack', '--ignore-scripts', '--silent', '--pack-destination', folder], {
       cwd: root,
       stdio: 'ignore',
     });
-    const [tarball] = readdirSync(folder).filter((name) => name.endsWith('.tgz'));
+    run('tar', 'xzf', tarball);
+    symlinkSync(join(root, 'node_modules'), join(folder, 'package/node_modules'));
+    await reader.follow(tutorial.slice(0, 1));
+    rmSync(join(folder, 'package'), { recursive: true });
+    symlinkSync('tickets/node_modules', join(folder, 'node_modules'));
     writeFileSync(join(folder, 'package.json'), '{ "name": "user", "private": true, "type": "module" }');
-    run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', `./${tarball ?? 'no tarball'}`);
     writeFileSync(join(folder, 'countdown.tla'), spec);
     writeFileSync(join(folder, 'main.ts'), example('main.ts'));
     writeFileSync(join(folder, 'countdown.test.ts'), example('countdown.test.ts', checking));
@@ -92,10 +98,23 @@ describe('the npm package, in an empty folder', () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+  it('contains every entry point, and so does the copy that init makes', () => {
+    const paths = filesIn(tarball);
+    expect(named.filter((path) => !paths.includes(`package/${path}`))).toEqual([]);
+    expect(named).toContain('dist/checker/parallel/worker.js');
+    expect(named).toContain('dist/compiler/index.d.ts');
+    expect(filesIn(`tickets/vendor/${tarball}`)).toEqual(paths);
+  });
+
+  it('takes a reader through the tutorial', async () => {
+    expect(tutorial.length).toBeGreaterThan(10);
+    await reader.follow(tutorial.slice(1));
+  }, 240_000);
+
   it('compiles a spec to TypeScript that type-checks under strict and runs against mpcal-ts/runtime', () => {
-    run('npx', 'mpcal-ts', 'compile', 'countdown.tla');
+    run('npx', '--no', 'mpcal-ts', 'compile', 'countdown.tla');
     expect(readdirSync(folder)).toContain('countdown.ts');
-    typeCheck('--noEmit', 'main.ts', 'countdown.ts');
+    typeCheck('--noEmit', 'main.ts', 'countdown.ts', 'countdown.test.ts');
     const tsx = join(root, 'node_modules/tsx/dist/cli.mjs');
     expect(run(process.execPath, tsx, 'main.ts').split('\n')).toEqual(['3', '2', '1', '"liftoff"', '']);
   }, 60_000);
@@ -128,18 +147,19 @@ describe('the npm package, in an empty folder', () => {
     ]);
   });
 
-  it('checks a spec in the documented vitest test', () => {
-    typeCheck('--noEmit', 'countdown.test.ts');
-    const tests = vitestIn(projectWith('right', spec));
+  it('passes the documented vitest test, and fails it with a counterexample for a broken spec', () => {
+    mkdirSync(join(folder, 'broken'));
+    writeFileSync(join(folder, 'broken/countdown.tla'), spec.replace('left := left - 1', 'left := left - 2'));
+    const unitTest = example('countdown.test.ts', checking);
+    writeFileSync(
+      join(folder, 'broken.test.ts'),
+      unitTest.replaceAll('countdown.tla', 'broken/countdown.tla'),
+    );
+    const [tests = [], [test] = []] = runVitest('countdown.test.ts', 'broken.test.ts');
     expect(tests.map(({ title, status }) => [title, status])).toEqual([
       ['counts down by one, and lands', 'passed'],
       ['has more to say than liftoff', 'passed'],
     ]);
-  }, 60_000);
-
-  it('fails that unit test with the counterexample when the spec is broken', () => {
-    const broken = spec.replace('left := left - 1', 'left := left - 2');
-    const [test] = vitestIn(projectWith('broken', broken));
     expect(test?.status).toBe('failed');
     expect(test?.failureMessages.join('\n')).toMatch(
       /State 2: .*loop[^]*left: 3 -> 1[^]*expected 'property' to be 'ok'/u,
@@ -170,7 +190,7 @@ end algorithm *)
     let status: number | undefined;
     let message = '';
     try {
-      run('npx', 'mpcal-ts', 'compile', 'wrong.tla');
+      run('node_modules/.bin/mpcal-ts', 'compile', 'wrong.tla');
     } catch (error) {
       const failure = error as { status: number; stderr: string };
       status = failure.status;

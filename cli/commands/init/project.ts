@@ -16,7 +16,7 @@ export function createProject(folder: string): readonly string[] {
   );
   files.set('package.json', manifestText(tarball));
   // npm leaves .gitignore out of packages, so it cannot be in the template.
-  files.set('.gitignore', 'node_modules/\ntickets.ts\ntickets.ts.map\n');
+  files.set('.gitignore', 'node_modules/\ndist/\ntickets.ts\ntickets.ts.map\n');
   try {
     refuseExisting(folder, [...files.keys(), tarball]);
     files.set(tarball, packSelf());
@@ -37,13 +37,13 @@ function manifestText(tarball: string): string {
     scripts: {
       check: 'mpcal-ts check tickets.tla',
       build: 'mpcal-ts compile tickets.tla && tsc',
-      desk: 'tsx desk.ts',
-      customer: 'tsx customer.ts',
-      test: 'npm run build && tsx tickets.test.ts',
+      desk: 'node dist/desk.js',
+      customer: 'node dist/customer.js',
+      test: 'npm run build && node dist/tickets.test.js',
     },
     dependencies: { 'mpcal-ts': `file:${tarball}` },
     devDependencies: Object.fromEntries(
-      ['@types/node', 'tsx', 'typescript'].map((name) => [name, devDependencies[name]]),
+      ['@types/node', 'typescript'].map((name) => [name, devDependencies[name]]),
     ),
   };
   return `${JSON.stringify(manifest, undefined, 2)}\n`;

@@ -21,7 +21,10 @@ const validateOptions = {
     ...severalValues,
     describe: "Step logs: this label may happen without a line; '*' for all; can be repeated",
   },
-  'max-unlogged': { ...number, describe: 'Step logs: maximum number of unlogged steps before each line; 4 by default' },
+  'max-unlogged': {
+    ...number,
+    describe: 'Step logs: maximum number of unlogged steps before each line; 4 by default',
+  },
   'max-attempts': { ...number, describe: 'Give up after trying this many steps' },
   coverage: { type: 'boolean', describe: 'Print the number of events of each label' },
   json: { type: 'boolean', describe: 'Print the result as one JSON object' },

@@ -123,8 +123,7 @@ function operations(
     checkRequest(request);
     const answer = await submit(request);
     if (!answer.isEnded) return answer;
-    const message =
-      'the session of this client has expired: the change may have taken effect';
+    const message = 'the session of this client has expired: the change may have taken effect';
     throw new RaftkvsError('RAFTKVS_NO_ANSWER', message);
   };
   return {

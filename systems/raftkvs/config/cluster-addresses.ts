@@ -24,7 +24,8 @@ const settings = {
  * RAFTKVS_CANNOT_START for invalid addresses.
  */
 export function configOfAddresses({ servers }: ClusterAddresses): RaftkvsConfig {
-  if (servers.length === 0) throw new RaftkvsError('RAFTKVS_CANNOT_START', 'servers must list at least one address');
+  if (servers.length === 0)
+    throw new RaftkvsError('RAFTKVS_CANNOT_START', 'servers must list at least one address');
   const addresses = servers.map((entry, index) => {
     const { mailboxAddr, monitorAddr } =
       typeof entry === 'string' ? { mailboxAddr: entry, monitorAddr: undefined } : entry;

@@ -62,7 +62,9 @@ export function newServerMetrics(server: MeteredServer): ServerMetrics {
     'Index of the last entry in the snapshot.',
     () => server.status().snapshotIndex,
   );
-  gauge('raftkvs_learner', '1 while the server is excluded from quorums.', () => Number(server.status().isLearner));
+  gauge('raftkvs_learner', '1 while the server is excluded from quorums.', () =>
+    Number(server.status().isLearner),
+  );
   gauge('raftkvs_keys', 'Keys in the state machine.', () => server.status().keys);
   gauge('process_cpu_seconds', 'CPU time, user and system.', () => {
     const { user, system } = process.cpuUsage();

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -7,6 +8,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openServer, withLock } from '../../../systems/locksvc/nodes.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
+import { blocksOf } from '../../package/tutorial.ts';
 
 async function freeAddresses(clients: number): Promise<readonly string[]> {
   return (await freePorts(clients + 1)).map((port) => `127.0.0.1:${port}`);
@@ -74,5 +76,26 @@ describe('locksvc', () => {
     await expect(start('client', '--nodes', nodes, '--id', '2')).rejects.toMatchObject(
       failure(2, 'client 2'),
     );
+  });
+});
+
+describe('the walk through locksvc in docs/host-programs.md', () => {
+  const root = new URL('../../../', import.meta.url);
+  const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
+  const blocks = blocksOf(read('docs/host-programs.md'));
+
+  it.each(blocks.filter(({ argument }) => argument !== ''))(
+    'quotes $argument exactly',
+    ({ argument, text }) => {
+      expect(read(argument)).toContain(text);
+    },
+  );
+
+  it('has commands that serve two clients', async () => {
+    const script = blocks.find(({ language }) => language === 'sh')?.text ?? '';
+    const onFreePorts = script.replace(/^NODES=.*/u, `NODES=${(await freeAddresses(2)).join()}`);
+    const { stdout, stderr } = await promisify(execFile)('sh', ['-c', onFreePorts], { cwd: root });
+    expect(stderr).toBe('');
+    expect(stdout.match(/client \d released the lock/gu)).toHaveLength(2);
   });
 });

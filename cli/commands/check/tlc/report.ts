@@ -112,5 +112,8 @@ function notesOf({ result, stateTexts }: TlcOutput, outcome: ReplayOutcome | und
       ? ['The built-in engine can evaluate the expression that fails in TLC']
       : [`The built-in engine finds no violation in this behaviour: ${outcome.reason}`];
   const reason = outcome === undefined ? '' : ` (at state ${outcome.state + 1}, ${outcome.reason})`;
-  return [`TLC's trace could not be replayed on the source${reason}; the original trace follows:`, ...stateTexts];
+  return [
+    `TLC's trace could not be replayed on the source${reason}; the original trace follows:`,
+    ...stateTexts,
+  ];
 }

@@ -141,8 +141,7 @@ function refuseWhatTlcCannot(request: CheckRequest): void {
     ['--coverage', request.coverage],
   ];
   const refused = asked.filter(([, isAsked]) => isAsked).map(([option]) => option);
-  if (refused.length > 0)
-    throw new InputProblem(`--engine tlc does not support ${refused.join(', ')}`);
+  if (refused.length > 0) throw new InputProblem(`--engine tlc does not support ${refused.join(', ')}`);
 }
 
 async function refuseWhatDistributedTlcCannot({ model, config }: PreparedModel): Promise<void> {

@@ -1,0 +1,85 @@
+/**
+ * Follows docs/tutorial.md. The text after a code fence says how to treat the block:
+ *
+ *     console              run each `$` line and expect the lines below it, where `...` matches anything
+ *     console fails        the same, but the command must fail
+ *     console background   the same, but the command keeps running until the test ends
+ *     diff FILE            apply the edit
+ *     LANGUAGE FILE        expect the file to contain the block
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, vi } from 'vitest';
+
+export interface Block {
+  readonly language: string;
+  readonly argument: string;
+  readonly text: string;
+}
+
+export function blocksOf(page: string): readonly Block[] {
+  return [...page.matchAll(/^```(\w+) ?(.*)\n([^]*?)^```$/gmu)].map(
+    ([, language = '', argument = '', text = '']) => ({ language, argument, text }),
+  );
+}
+
+export class Reader {
+  private folder: string;
+  private readonly env: NodeJS.ProcessEnv;
+
+  constructor(folder: string, env: NodeJS.ProcessEnv) {
+    this.folder = folder;
+    this.env = { ...process.env, FORCE_COLOR: undefined, NO_COLOR: '1', ...env };
+  }
+
+  async follow(blocks: readonly Block[]): Promise<void> {
+    for (const { language, argument, text } of blocks) {
+      if (language === 'console') await this.type(text, argument);
+      else if (language === 'diff') this.edit(join(this.folder, argument), text);
+      else expect(readFileSync(join(this.folder, argument), 'utf8')).toContain(text);
+    }
+  }
+
+  private edit(path: string, diff: string): void {
+    const [before = '', after = ''] = diff.split('\n').map((line) => line.slice(1));
+    const text = readFileSync(path, 'utf8');
+    expect(text).toContain(before);
+    writeFileSync(path, text.replace(before, after));
+  }
+
+  private async type(transcript: string, mode: string): Promise<void> {
+    for (const entry of transcript.split(/^\$ /mu).slice(1)) {
+      const [command = '', ...output] = entry.split('\n');
+      if (command.startsWith('cd ')) this.folder = join(this.folder, command.slice(3));
+      else await this.run(command, patternOf(output.join('\n')), mode);
+    }
+  }
+
+  private async run(command: string, expected: RegExp, mode: string): Promise<void> {
+    const detached = mode === 'background';
+    const child = spawn(command, { cwd: this.folder, env: this.env, shell: true, detached });
+    const closed = once(child, 'close');
+    let output = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk) => (output += String(chunk)));
+    if (detached) {
+      onTestFinished(async () => {
+        // Ctrl-C signals the whole process group.
+        process.kill(-Number(child.pid), 'SIGINT');
+        await closed;
+      });
+      await vi.waitFor(() => expect(output).toMatch(expected), 30_000);
+      return;
+    }
+    await closed;
+    expect(child.exitCode !== 0, `${command}\n${output}`).toBe(mode === 'fails');
+    expect(output).toMatch(expected);
+  }
+}
+
+function patternOf(output: string): RegExp {
+  const literals = output.split('...').map((part) => part.trim().replace(/[\\^$.*+?()[\]{}|]/gu, '\\$&'));
+  return new RegExp(literals.join('[^]*'), 'u');
+}
