@@ -12,15 +12,17 @@ const arrows = {
   playground: ['checker'],
   systems: ['generated', 'runtime'],
   generated: [],
-  compiler: [],
-  runtime: [],
+  catalogue: [],
+  compiler: ['catalogue'],
+  runtime: ['catalogue'],
   'compiler/source': [],
   'compiler/diagnostics': ['compiler/source'],
   'compiler/syntax': ['compiler/diagnostics', 'compiler/source'],
-  'compiler/resolve': ['compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
+  'compiler/resolve': ['catalogue', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
   'compiler/analyze': ['compiler/resolve', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
   'compiler/lower': ['compiler/resolve', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
   'compiler/emit': [
+    'catalogue',
     'compiler/lower',
     'compiler/resolve',
     'compiler/syntax',
@@ -52,7 +54,7 @@ const arrows = {
     'compiler',
     'runtime',
   ],
-  'runtime/tla': [],
+  'runtime/tla': ['catalogue'],
   'runtime/tracing': ['runtime/tla'],
   'runtime/kernel': ['runtime/tracing', 'runtime/tla'],
   'runtime/net': ['runtime/tracing', 'runtime/tla'],
@@ -79,7 +81,18 @@ const doors = {
   esbuild: ['bundle.ts', 'bundle-browser.ts'],
 };
 
-const ours = ['cli', 'playground', 'checker', 'compiler', 'runtime', 'generated', 'systems', 'test', 'bench'];
+const ours = [
+  'catalogue',
+  'cli',
+  'playground',
+  'checker',
+  'compiler',
+  'runtime',
+  'generated',
+  'systems',
+  'test',
+  'bench',
+];
 const innerFolders = (top) => Object.keys(arrows).filter((folder) => folder.startsWith(`${top}/`));
 
 /** Folders that `from` must not import, as zones of import-x/no-restricted-paths. */

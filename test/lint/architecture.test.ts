@@ -20,6 +20,8 @@ describe('the architecture lint', () => {
     ['compiler/syntax/x.ts', '../resolve/symbols.ts'],
     ['cli/x.ts', '../systems/raftkvs/errors.ts'],
     ['systems/shared/x.ts', '../raftkvs/errors.ts'],
+    ['catalogue/x.ts', '../compiler/source/index.ts'],
+    ['runtime/kernel/x.ts', '../testing/assertions.ts'],
     ['systems/locksvc/x.ts', '../raftkvs/errors.ts'],
     ['cli/checking/x.ts', '../commands/check/tlc/messages.ts'],
     ['runtime/kernel/x.ts', '../../test/lint/architecture.test.ts'],
