@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { dirname } from 'node:path';
 import { build } from 'esbuild';
 import { bundleForBrowsers } from './bundle-browser.ts';
+import { withConstantBindings } from './bundle-constants.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
@@ -62,7 +63,7 @@ const { outputFiles } = await build({
 });
 for (const { path, text } of outputFiles) {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, path.endsWith('.js') ? withNamesOfClasses(text) : text);
+  writeFileSync(path, path.endsWith('.js') ? withConstantBindings(path, withNamesOfClasses(text)) : text);
 }
 for (const name of builtFiles(bin)) chmodSync(`dist/${name}.js`, 0o755);
 await bundleForBrowsers(`${browserEntry}.ts`, `dist/${browserEntry}.js`);
