@@ -24,6 +24,7 @@ export {
   diagnosticTitles,
   explanations,
   hasErrors,
+  renderBriefly,
   renderDiagnostics,
   renderExcerpt,
 } from './diagnostics/index.ts';

@@ -61,6 +61,7 @@ export class ExpressionSession {
   private readonly spec: Source | undefined;
   /** All sources that an error can point to, keyed by the file name in the runtime's sites. */
   private readonly sources = new Map<string, Source>();
+  private readonly shownWarnings = new Set<string>();
   private definitions: readonly Definitions[] = [];
   private readonly findModule: (name: string) => Source | undefined;
 
@@ -102,6 +103,7 @@ export class ExpressionSession {
   evaluate(source: Source): Outcome {
     const compiled = this.compiler.compileExpression(source, this.scope(this.definitions));
     if (compiled.value === undefined) return { kind: 'problems', diagnostics: compiled.diagnostics };
+    this.warnOnce(compiled.diagnostics);
     const missing = this.constantsWithoutValue(compiled.value);
     if (missing.length > 0) {
       const [what, has] = missing.length === 1 ? ['constant', 'has'] : ['constants', 'have'];
@@ -152,6 +154,15 @@ export class ExpressionSession {
     return this.compiler.checkDefinitions(last.source, scope).diagnostics;
   }
 
+  /** The configuration is bound for every expression, so a REPL would otherwise repeat its warnings. */
+  private warnOnce(warnings: readonly Diagnostic[]): void {
+    for (const warning of warnings) {
+      const text = this.compiler.renderBriefly([warning], { color: this.terminal.color });
+      if (!this.shownWarnings.has(text)) this.terminal.error(text);
+      this.shownWarnings.add(text);
+    }
+  }
+
   private scope(definitions: readonly Definitions[]): ExpressionScope<Value> {
     return {
       ...(this.spec === undefined ? {} : { spec: this.spec }),
@@ -159,6 +170,7 @@ export class ExpressionSession {
       definitions: definitions.map(({ source }) => source),
       findModule: this.findModule,
       constants: this.options.constants,
+      defaultInitValue: this.runtime.defaultInitValue,
     };
   }
 

@@ -18,6 +18,8 @@ it.each([
   ['M = [Missing] 3', 'MP201'],
   ['F <- H', 'MP202'],
   ['F = 3', 'MP110'],
+  ['M = 3', 'MP201'],
+  ['defaultInitValue = 3', 'MP110'],
 ])('check and eval report CONSTANT %s alike, as %s', async (setting, code) => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'A.tla'), spec);

@@ -1,4 +1,5 @@
 import type { Core, CorePrimitive, DefinitionSymbol } from '../../lower/index.ts';
+import { levelOf, levelOfTranslated } from '../../resolve/index.ts';
 import type { Definitions } from '../definitions.ts';
 import type { ModelVariable } from './layout.ts';
 
@@ -11,11 +12,6 @@ export interface ActionVariables {
   /** Within ENABLED: a key for the variable of an instance that an expression names, if an expression was substituted for it. */
   ofInstance(core: Core | undefined): Core | undefined;
 }
-
-/** Names of the translation that are not actions. */
-const notActions: ReadonlySet<string> = new Set([
-  'pc', 'stack', 'vars', 'ProcSet', 'Init', 'Spec', 'Termination', 'defaultInitValue',
-]); // prettier-ignore
 
 /** Separates the parts of an action that may give a variable its next value from those that are only tests. The rules are TLC's. */
 export class Determination {
@@ -45,10 +41,10 @@ export class Determination {
       case 'action':
         return core.box || some([core.action]);
       case 'name':
-        return core.symbol.kind === 'translation' && !notActions.has(core.symbol.name);
+        return core.symbol.kind === 'translation' && levelOfTranslated(core.symbol.name) === levelOf.action;
       case 'apply': {
         const { operator } = core;
-        if (operator.kind === 'translation') return !notActions.has(operator.name);
+        if (operator.kind === 'translation') return levelOfTranslated(operator.name) === levelOf.action;
         if (operator.kind !== 'operator' || entered.has(operator)) return false;
         entered.add(operator);
         return some([this.definitions.get(operator)?.body]);
