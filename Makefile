@@ -7,10 +7,10 @@ SHELL := /bin/bash
 
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
-SOURCES := $(shell find compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
+SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: playground bench-tla help install build run test fuzz racetest oracle mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test fuzz racetest oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -22,7 +22,7 @@ $(MODULES): package.json package-lock.json
 
 install: $(MODULES) ## Install the dependencies
 
-$(DIST): $(MODULES) $(SOURCES) bundle.ts bundle-browser.ts tsconfig.json tsconfig.build.json
+$(DIST): $(MODULES) $(SOURCES) $(wildcard bundle*.ts) tsconfig.json tsconfig.build.json
 	npm run --silent build
 	@touch $(DIST)
 
@@ -40,6 +40,9 @@ fuzz: $(MODULES) ## Try a million mutated and combined specs, expressions, confi
 
 oracle: $(DIST) ## Compare the checker with TLC on every spec of the oracle, also with two workers (minutes)
 	ORACLE=all npx vitest run test/checker/oracle.test.ts test/checker/plain-oracle.test.ts --testTimeout 900000
+
+random-specs: $(MODULES) ## Compare packed code with the generated code on 500 random specs of each kind (COUNT=n, SEED=n)
+	RANDOM_SPECS=$(or $(COUNT),500) RANDOM_SEED=$(or $(SEED),100) npx vitest run test/checker/model/packed/random-specs.test.ts
 
 mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mailboxes (COUNT=n, SEED=n)
 	MPCAL_MAILBOX_SCHEDULES=$(or $(COUNT),5000) MPCAL_MAILBOX_SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts

@@ -112,7 +112,7 @@ const zones = Object.entries(arrows).map(([from, allowed]) => {
 });
 
 /** The parts of checker/model, lowest first. A part imports only those before it. */
-const modelLayers = ['plan', 'machine', 'rows', 'reasons'];
+const modelLayers = ['plan', 'machine', 'words', 'rows', 'packed', 'reasons'];
 const layerZones = modelLayers.flatMap((layer, index) =>
   modelLayers.slice(index + 1).map((higher) => ({
     target: `./checker/model/${layer}`,

@@ -18,6 +18,7 @@ export {
   variablesBeside,
 } from './emit/index.ts';
 export type {
+  ModelAnalysis,
   ModelDeclaration,
   ImpureUse,
   ModelExpression,

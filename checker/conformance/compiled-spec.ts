@@ -6,7 +6,7 @@ import type {
   PhaseResult,
   Source,
 } from '../../compiler/internals.ts';
-import { emitModelProgram, errorAt, modelLayout, modelSections } from '../../compiler/internals.ts';
+import { Levels, emitModelProgram, errorAt, modelLayout, modelSections } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import { makeSet } from '../../runtime/tla/index.ts';
@@ -18,7 +18,6 @@ import { populationOf } from '../model/machine/processes.ts';
 import type { Program } from '../model/machine/program.ts';
 import { loadProgram } from '../model/machine/program.ts';
 import { Unfolding } from '../model/plan/unfold.ts';
-import { Levels } from '../model/plan/levels.ts';
 import { withNarrowedReads, withRangeMacros } from './yielded-choices.ts';
 
 /** A spec under a configuration, compiled to the sections that the checker runs. */

@@ -6,6 +6,7 @@ import type {
   PhaseResult,
 } from '../../compiler/internals.ts';
 import {
+  Levels,
   Source,
   emitModelProgram,
   errorAt,
@@ -22,7 +23,7 @@ import { compileExpression } from './expression.ts';
 import { Expressions } from './plan/expressions.ts';
 import { FrontEnd } from './plan/front-end.ts';
 import type { BoundSpec } from './plan/front-end.ts';
-import { Levels } from './plan/levels.ts';
+import type { Tuning } from './model-parts.ts';
 import type { Model } from './model.ts';
 import type { NamedExpression } from './plan/names.ts';
 import { namedExpression, writtenExpression } from './plan/names.ts';
@@ -53,6 +54,7 @@ export interface BuildModelOptions {
   readonly findModule: FindModule;
   readonly config: Config;
   readonly overrides?: ModelOverrides;
+  readonly tuning?: Tuning;
 }
 
 /** Makes a spec and a configuration into a model. All problems are reported together; warnings may come with a model. Pure. */
@@ -157,7 +159,10 @@ class ModelBuilder {
             return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
           },
           impurities: program.impurities,
-          again: loadProgram(program, arithmetic),
+          loadAgain: () => loadProgram(program, arithmetic),
+          analysis: program.analysis,
+          tuning: this.options.tuning ?? {},
+          expressions: expressions.all,
           purity,
           transitions: expressions.transitions,
           recording: () => {
@@ -169,7 +174,7 @@ class ModelBuilder {
             if (value === undefined) throw new Error('model: code that tells of its choices');
             return { program: loadProgram(value), choices: value.choices, guards: value.guards };
           },
-          expression: (text) => compileExpression(text, front, population, () => model?.oracle()),
+          expression: (text) => compileExpression(text, front, population, () => model?.engine.oracle()),
         }),
     );
     return model;

@@ -1,8 +1,15 @@
 import type { Diagnostic, PhaseResult } from '../../compiler/internals.ts';
-import { Source, emitModelProgram, errorAt, hasErrors, modelLayout } from '../../compiler/internals.ts';
+import {
+  Levels,
+  levelOf,
+  Source,
+  emitModelProgram,
+  errorAt,
+  hasErrors,
+  modelLayout,
+} from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { FrontEnd } from './plan/front-end.ts';
-import { Levels, levelOf } from './plan/levels.ts';
 import { Machine } from './machine/machine.ts';
 import type { SlotValues } from './model.ts';
 import { writtenExpression } from './plan/names.ts';

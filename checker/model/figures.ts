@@ -78,7 +78,7 @@ export function setsRegisters(model: Model): boolean {
 }
 
 /** Whether a model asks TLCGet for anything while it is explored: a register, or one of these figures. */
-export function asksFigures(model: Model): boolean {
+export function asksFigures(model: Pick<Model, 'impurities'>): boolean {
   return usesWhileExploring(model).some(
     ({ operator, impurity }) => impurity === 'remembers' && operator !== 'TLCSet',
   );
@@ -95,7 +95,7 @@ export function prints(model: Model): boolean {
   return usesWhileExploring(model).some(({ impurity }) => impurity === 'prints');
 }
 
-function usesWhileExploring({ impurities }: Model): readonly ImpureUse[] {
+function usesWhileExploring({ impurities }: Pick<Model, 'impurities'>): readonly ImpureUse[] {
   if (impurities === undefined) return [];
   const { initialValues, steps, formulas } = impurities;
   return [...initialValues, ...steps, ...formulas];

@@ -1,5 +1,4 @@
-import type { Value } from '../../runtime/tla/index.ts';
-import { hashOf, secondHashOf } from '../../runtime/tla/index.ts';
+/** A change to how fingerprints are made needs a new VERSION in checker/search/checkpoint.ts. */
 import type { Fingerprint } from './model.ts';
 
 /** What a value with hash `hash` in a part adds to the low half of a fingerprint. */
@@ -14,12 +13,6 @@ export function highShare(part: number, hash: number): number {
   let share = Math.imul(hash ^ Math.imul(part + 1, 0x7feb352d), 0x846ca68b);
   share = Math.imul(share ^ (share >>> 16), 0x27d4eb2f);
   return share ^ (share >>> 14);
-}
-
-/** Puts the fingerprint of a value, which is all that counts of a state, into `into`. */
-export function fingerprintOfValue(value: Value, into: Fingerprint): void {
-  into.low = lowShare(0, hashOf(value));
-  into.high = highShare(0, secondHashOf(value));
 }
 
 /** Makes `least` the candidate if that is less. */

@@ -11,6 +11,7 @@ export type {
   Slot,
   SlotValues,
   State,
+  StateCollector,
   StateMessage,
   StatePredicate,
   StateReceiver,
@@ -31,3 +32,5 @@ export { initialConfigText, requirementsOf } from './plan/initial-config.ts';
 export type { Requirements } from './plan/initial-config.ts';
 export { listenToWarnings } from './plan/warnings.ts';
 export type { WarningSink } from './plan/warnings.ts';
+export { collectorOf } from './model.ts';
+export type { Tuning } from './model-parts.ts';

@@ -96,18 +96,24 @@ export interface StateMessage {
   readonly values: Uint8Array;
 }
 
-/** What one thread sends to another over one channel: what the other knows already is not sent again. */
+/** Collects states into messages. Each message is self-contained. */
 export interface StateSender {
   add(state: State): void;
   /** All states that were added since the last message; at least one. */
   message(): StateMessage;
 }
 
-/** The other end of the channel. Messages must come in the order in which they were sent. */
+/** Reads the messages of any sender of an equal model. */
 export interface StateReceiver {
   /** Gives the states of a message in their order; the array is scratch. */
   receive(message: StateMessage, visit: (state: State) => void): void;
 }
+
+/** Visits every state that a search still holds. */
+export type LiveStates = (visit: (state: State) => void) => void;
+
+/** Runs a slice of a search. Before that, it may invalidate the states that earlier slices made and did not keep. */
+export type StateCollector = <T>(slice: () => T) => T;
 
 /** 64 bits in two halves, of which only the lowest 32 bits count. Signed numbers are cheaper: V8 makes objects for large unsigned ones. */
 export interface Fingerprint {
@@ -186,10 +192,16 @@ export interface Model {
   stateOf(values: SlotValues): State;
   newSender(): StateSender;
   newReceiver(): StateReceiver;
+  /** Lets a search free the values of states that it no longer holds. Without a collector, all states stay valid. */
+  newCollector?(liveStates: LiveStates): StateCollector;
   /** The value of a TLA+ variable (`Model.variables`) as the spec's formulas see it: a function of processes if it is local to them. */
   variableValue(state: State, variable: string): Value;
   /** Compiles an expression over the variables, for `--trace-expr` and ALIAS; `after` is the same state if there is no next one. */
   traceExpression(text: string): (before: State, after: State) => Value;
+}
+
+export function collectorOf(model: Model, liveStates: LiveStates): StateCollector {
+  return model.newCollector?.(liveStates) ?? ((slice) => slice());
 }
 
 export interface ViolatedAssumption {

@@ -1,5 +1,6 @@
 import { receiveMessageOnPort } from 'node:worker_threads';
-import type { Model, State, StateReceiver, StateSender } from '../model/index.ts';
+import type {StateCollector, Model, State } from '../model/index.ts';
+import { collectorOf } from '../model/index.ts';
 import {
   Ancestry,
   Explorer,
@@ -34,9 +35,7 @@ export class Searcher {
   readonly #control: Control;
   readonly #visited: FingerprintSet;
   readonly #explorer: Explorer;
-  /** Indexed by the other worker. */
-  readonly #senders: StateSender[] = [];
-  readonly #receivers: StateReceiver[] = [];
+  readonly #collecting: StateCollector;
   #level: StateDeque;
   #nextLevel: StateDeque;
   /** Set while the worker is waiting. */
@@ -52,8 +51,12 @@ export class Searcher {
     this.#task = task;
     this.#control = new Control(task.control, task.worker);
     this.#visited = new FingerprintSet({ memory: task.visited, exclusion: this.#control });
-    this.#level = new StateDeque(spill);
-    this.#nextLevel = new StateDeque(spill);
+    this.#level = new StateDeque(model, spill);
+    this.#nextLevel = new StateDeque(model, spill);
+this.#collecting = collectorOf(model, (visit) => {
+this.#level.forEachInMemory(visit);
+this.#nextLevel.forEachInMemory(visit);
+});
     this.#explorer = new Explorer(model, {
       visited: this.#visited,
       ancestry: this.ancestry,
@@ -65,7 +68,7 @@ export class Searcher {
 
   /** Visits the initial states. Exactly one worker calls this, before its first `advance`. */
   begin(): void {
-    this.#hasInitial = this.#explorer.begin();
+    this.#hasInitial = this.#collecting(() => this.#explorer.begin());
     this.#swapLevels();
     if (this.#explorer.finding !== undefined) this.#report(NO_PARENT);
   }
@@ -103,6 +106,10 @@ export class Searcher {
    * workers exceeds `patienceMilliseconds`, which may be Infinity. Returns true when the search is finished or stopped.
    */
   advance(count: number, generated: number, patienceMilliseconds: number): boolean {
+    return this.#collecting(() => this.#slice(count, generated, patienceMilliseconds));
+  }
+
+  #slice(count: number, generated: number, patienceMilliseconds: number): boolean {
     const { counters } = this.#explorer;
     const most = counters.generated + generated;
     for (let i = 0; i < count && counters.generated < most && !this.#isEnded; i++) {
@@ -203,7 +210,7 @@ export class Searcher {
     if (receiver < 0) return;
     const count = Math.min(MOST_GIVEN, Math.floor(this.#level.length / (hungry + 1)));
     const ids = new Uint32Array(count);
-    const sender = (this.#senders[receiver] ??= this.#model.newSender());
+    const sender = this.#model.newSender();
     for (let place = 0; place < count; place++) {
       sender.add(this.#level.pop() as State);
       ids[place] = this.#level.id;
@@ -214,12 +221,12 @@ export class Searcher {
   }
 
   #take(): void {
-    for (const [worker, channel] of this.#task.channels.entries()) {
+    for (const channel of this.#task.channels) {
       const received = channel && (receiveMessageOnPort(channel) as { message: StateBlock } | undefined);
       if (received === undefined) continue;
       const { ids, states } = received.message;
       let place = 0;
-      (this.#receivers[worker] ??= this.#model.newReceiver()).receive(states, (state) => {
+      this.#model.newReceiver().receive(states, (state) => {
         this.#level.push(state, ids[place++] as number);
       });
       return;

@@ -25,6 +25,9 @@ function failureOf(error: unknown): WorkerMessage {
   return { kind: 'failed', name, message, stack: stack ?? message, isForeseen };
 }
 
+/** Garbage is collected between slices of this many successors. */
+const SLICE_GENERATED = 1024;
+
 const say = (message: WorkerMessage): void => parentPort?.postMessage(message);
 
 setSurroundings(processSurroundings());
@@ -62,7 +65,7 @@ function work(model: Model, task: WorkerTask, control: Control): void {
     }
   });
   control.join();
-  while (!searcher.advance(Infinity, Infinity, Infinity));
+  while (!searcher.advance(Infinity, SLICE_GENERATED, Infinity));
   say(searcher.result());
 }
 

@@ -20,8 +20,7 @@ export class NumberList {
   push(value: number): void {
     const chunk = this.#length >>> CHUNK_BITS;
     if (chunk === this.#chunks.length) this.#chunks.push(new Uint32Array(CHUNK_LENGTH));
-    this.#length++;
-    this.set(this.#length - 1, value);
+    (this.#chunks[chunk] as Uint32Array)[this.#length++ & (CHUNK_LENGTH - 1)] = value;
   }
 
   /** Returns 0 past the end. */

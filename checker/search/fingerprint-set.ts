@@ -6,7 +6,7 @@ import { nextPiece, numbersOf } from './pieces.ts';
  * probing and eight bytes per slot.
  *
  * A fingerprint's home slot is its high word scaled to the number of homes, and probes never wrap around. Runs of
- * occupied slots are therefore sorted by home, so the table can grow in place: the runs are reinserted from last to
+ * occupied slots are therefore sorted by home, so the table can grow in place: entries are reinserted from last to
  * first. No growth factor needs a second table.
  *
  * Threads may share the table. A writer claims a slot with a compare-exchange on its first word, then writes the
@@ -50,6 +50,8 @@ const OVERFLOW_PLACES = 1 << 10;
 const HIGHEST_LOAD = 0.75;
 /** The hard limit for a shared set. Workers normally grow it earlier, between two expansions, once it `isCrowded`. */
 const HIGHEST_SHARED_LOAD = 0.9;
+/** Most duplicates were seen a moment ago. A cache of this size stays in the CPU's, unlike the table. */
+const RECENT_WORDS = 1 << 15;
 const GROWTH = 1.4;
 const WORD_BYTES = 4;
 const TWO_TO_32 = 2 ** 32;
@@ -74,6 +76,27 @@ function reserve(bytes: number): GrowableBuffer {
 
 const wordsPerPlace = (numbered: boolean): 2 | 3 => (numbered ? 3 : 2);
 
+const homeOf = (first: number, homesPerHash: number): number => ((first >>> 0) * homesPerHash) >>> 0;
+
+/** Stores an entry in the first free place from `home` on. Returns false if there is none. */
+function put(
+  words: Int32Array,
+  home: number,
+  stride: number,
+  first: number,
+  second: number,
+  last: number,
+): boolean {
+  for (let at = home; at < words.length; at += stride) {
+    if (words[at] !== 0) continue;
+    words[at] = first;
+    words[at + 1] = second;
+    words[at + stride - 1] = last;
+    return true;
+  }
+  return false;
+}
+
 export function newFingerprintMemory(
   numbered: boolean,
   homes = FIRST_HOMES,
@@ -92,6 +115,8 @@ export class FingerprintSet {
   readonly #stride: 2 | 3;
   readonly #exclusion: Exclusion | undefined;
   readonly #highestLoad: number;
+  /** Fingerprints that are known to be in the set, as pairs of words. */
+  readonly #recent = new Int32Array(RECENT_WORDS);
   #words: Int32Array;
   #homes = 0;
   #homesPerHash = 0;
@@ -144,9 +169,23 @@ export class FingerprintSet {
 
   /** Returns true if the fingerprint is in the set. `insert` and `numberFound` act on the last fingerprint located. */
   locate(low: number, high: number): boolean {
-    this.#first = high | 0 || 1;
-    this.#second = low | 0 || 1;
-    return this.#probe();
+    const first = high | 0 || 1;
+    const second = low | 0 || 1;
+    const recent = first & (RECENT_WORDS - 2);
+    if (this.#recent[recent] === first && this.#recent[recent + 1] === second) return true;
+    this.#first = first;
+    this.#second = second;
+    const isKnown = this.#probe();
+    if (isKnown) this.#noteRecent();
+    return isKnown;
+  }
+
+  #noteRecent(): void {
+    // A numbered set must find the place, to read the number.
+    if (this.#stride === 3) return;
+    const recent = this.#first & (RECENT_WORDS - 2);
+    this.#recent[recent] = this.#first;
+    this.#recent[recent + 1] = this.#second;
   }
 
   #probe(): boolean {
@@ -155,7 +194,7 @@ export class FingerprintSet {
     const first = this.#first;
     const second = this.#second;
     const end = words.length;
-    let at = Math.floor((first >>> 0) * this.#homesPerHash) * stride;
+    let at = homeOf(first, this.#homesPerHash) * stride;
     for (; at < end; at += stride) {
       const word = words[at];
       if (word === 0) break;
@@ -188,12 +227,22 @@ export class FingerprintSet {
       this.#makeRoom(isFull);
       if (this.#probe()) return false;
     }
+    this.#noteRecent();
+    if (this.#exclusion !== undefined) return this.#insertShared();
+    const words = this.#words;
+    words[this.#at] = this.#first;
+    words[this.#at + 1] = this.#second;
+    if (this.#stride === 3) words[this.#at + 2] = number | 0;
+    this.#header[HEADER_COUNT] = ++this.#count;
+    return true;
+  }
+
+  #insertShared(): boolean {
     while (Atomics.compareExchange(this.#words, this.#at, 0, this.#first) !== 0) {
       if (this.#probe()) return false;
-      if (this.#at >= this.#words.length) return this.insert(number);
+      if (this.#at >= this.#words.length) return this.insert();
     }
     Atomics.store(this.#words, this.#at + 1, this.#second);
-    if (this.#stride === 3) this.#words[this.#at + 2] = number | 0;
     this.#count = Atomics.add(this.#header, HEADER_COUNT, 1) + 1;
     return true;
   }
@@ -249,48 +298,52 @@ export class FingerprintSet {
     const bytes = (homes + overflowPlaces) * stride * WORD_BYTES;
     let words = this.#extend(bytes - this.#table.byteLength);
     const homesPerHash = homes / TWO_TO_32;
-    let run = new Int32Array(1 << 10);
-    for (let end = oldEnd; end > 0;) {
-      if (words[end - stride] === 0) {
-        end -= stride;
-        continue;
-      }
-      let start = end - stride;
-      while (start > 0 && words[start - stride] !== 0) start -= stride;
-      const length = end - start;
-      if (run.length < length) run = new Int32Array(length * 2);
-      for (let i = 0; i < length; i++) {
-        run[i] = words[start + i] ?? 0;
-        words[start + i] = 0;
-      }
-      // Homes only move towards the end, so no entry lands in a run that has yet to move.
-      for (let i = 0; i < length; i += stride) {
-        let at = Math.floor(((run[i] ?? 0) >>> 0) * homesPerHash) * stride;
-        while (at < words.length && words[at] !== 0) at += stride;
-        if (at >= words.length) words = this.#extend(overflowPlaces * stride * WORD_BYTES);
-        for (let word = 0; word < stride; word++) words[at + word] = run[i + word] ?? 0;
-      }
-      end = start;
+    // Entries move towards the end, into places that were cleared already. The few that would not are added last.
+    const postponed: number[] = [];
+    for (let from = oldEnd - stride; from >= 0; from -= stride) {
+      const first = words[from] as number;
+      if (first === 0) continue;
+      const second = words[from + 1] as number;
+      const last = words[from + stride - 1] as number;
+      words[from] = words[from + 1] = 0;
+      const home = homeOf(first, homesPerHash) * stride;
+      if (home < from || !put(words, home, stride, first, second, last)) postponed.push(first, second, last);
+    }
+    for (let index = 0; index < postponed.length; index += 3) {
+      const [first = 0, second = 0, last = 0] = postponed.slice(index, index + 3);
+      while (!put(words, homeOf(first, homesPerHash) * stride, stride, first, second, last))
+        words = this.#extend(overflowPlaces * stride * WORD_BYTES);
     }
     Atomics.store(this.#header, HEADER_HOMES, homes);
   }
 
-  /** Visits every fingerprint in ascending order of (high, low). No other thread may insert meanwhile. */
-  forEachInOrder(visit: (low: number, high: number, number: number) => void): void {
+  /** The least difference between two fingerprints, as 64-bit numbers. No other thread may add meanwhile. */
+  smallestGap(): number {
     const words = this.#words;
     const stride = this.#stride;
-    for (let start = 0; start < words.length; start += stride) {
-      if (words[start] === 0) continue;
-      const run: { low: number; high: number; number: number }[] = [];
-      for (; start < words.length && words[start] !== 0; start += stride)
-        run.push({
-          high: (words[start] ?? 0) >>> 0,
-          low: (words[start + 1] ?? 0) >>> 0,
-          number: stride === 3 ? (words[start + 2] ?? 0) >>> 0 : 0,
-        });
-      run.sort((a, b) => a.high - b.high || a.low - b.low);
-      for (const { low, high, number } of run) visit(low, high, number);
+    let smallest = Infinity;
+    // Entries are nearly sorted. Only the latest ones, up to a whole run, have to be kept in order.
+    const sorted: number[] = [];
+    let count = 0;
+    for (let at = 0; at < words.length; at += stride) {
+      if (words[at] === 0) {
+        if (count > 1) sorted[0] = sorted[count - 1] as number;
+        count = Math.min(count, 1);
+        continue;
+      }
+      let index = count++;
+      for (; index > 0; index--) {
+        const other = sorted[index - 1] as number;
+        const gap =
+          (((words[at] as number) >>> 0) - ((words[other] as number) >>> 0)) * TWO_TO_32 +
+          (((words[at + 1] as number) >>> 0) - ((words[other + 1] as number) >>> 0));
+        if (Math.abs(gap) < smallest) smallest = Math.abs(gap);
+        if (gap > 0) break;
+        sorted[index] = other;
+      }
+      sorted[index] = at;
     }
+    return smallest;
   }
 
   /** Serialises the table for `restore`. No other thread may insert meanwhile. */
@@ -304,6 +357,7 @@ export class FingerprintSet {
   restore(pieces: Iterator<Uint8Array>): void {
     const [homes = 0, count = 0, bytes = 0] = numbersOf(nextPiece(pieces));
     if (bytes > this.#table.byteLength) this.#extend(bytes - this.#table.byteLength);
+    this.#recent.fill(0);
     const table = new Uint8Array(this.#table, 0, this.#table.byteLength).fill(0);
     for (let start = 0; start < bytes; start += PIECE_BYTES) table.set(nextPiece(pieces), start);
     Atomics.store(this.#header, HEADER_HOMES, homes);

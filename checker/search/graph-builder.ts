@@ -100,6 +100,10 @@ export class GraphBuilder {
     this.#levels.set(id, level);
   }
 
+  forEachState(visit: (state: State) => void): void {
+    for (const block of this.#blocks) block.forEach(0, visit);
+  }
+
   build(parents: Uint32Array): StateGraph {
     const blocks = this.#blocks;
     const stateCount = this.#stateCount;

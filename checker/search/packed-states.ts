@@ -36,13 +36,19 @@ export class PackedStates {
 
   /** Returns the state at an index. A packed state is unpacked into `into`. */
   at(place: number, into: Value[] = []): State {
-    const other = this.#others.get(place);
+    const other = this.#others.size === 0 ? undefined : this.#others.get(place);
     if (other !== undefined) return other;
     const width = this.#width;
     const words = this.#words;
     const start = place * width;
     for (let part = 0; part < width; part++) into[part] = words[start + part] as number;
     return into;
+  }
+
+  /** Visits the states from index `first` on. The array is scratch. */
+  forEach(first: number, visit: (state: State) => void): void {
+    const scratch: Value[] = [];
+    for (let place = first; place < this.#length; place++) visit(this.at(place, scratch));
   }
 
   /** Removes the last state. */

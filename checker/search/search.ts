@@ -1,4 +1,5 @@
-import type { Model, State } from '../model/index.ts';
+import type {StateCollector, Model, State } from '../model/index.ts';
+import { collectorOf } from '../model/index.ts';
 import { isExitRequested } from '../../runtime/tla/index.ts';
 import { asksFigures, setsRegisters } from '../model/figures.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
@@ -49,6 +50,7 @@ export class Search {
   /** Depth-first search only. */
   readonly #depths: NumberList | undefined;
   readonly #explorer: Explorer;
+  readonly #collecting: StateCollector;
   readonly #maximumDepth: number;
   /** Only for a breadth-first search with no graph to process afterwards. */
   readonly #remaining: Remaining | undefined;
@@ -77,7 +79,11 @@ export class Search {
     this.#remaining =
       isDepthFirst || this.#graph !== undefined ? undefined : new Remaining(this.#maximumDepth);
     this.#visited = new FingerprintSet({ numbered: this.#graph !== undefined || revisits });
-    this.#queue = new StateDeque(options.spill);
+    this.#queue = new StateDeque(model, options.spill);
+this.#collecting = collectorOf(model, (visit) => {
+this.#queue.forEachInMemory(visit);
+this.#graph?.forEachState(visit);
+});
     this.#explorer = new Explorer(model, {
       visited: this.#visited,
       ancestry: this.#ancestry,
@@ -115,6 +121,10 @@ export class Search {
    * states. Returns true when the search is finished.
    */
   advance(count: number, generated = Infinity): boolean {
+    return this.#isFinished || this.#collecting(() => this.#slice(count, generated));
+  }
+
+  #slice(count: number, generated: number): boolean {
     if (!this.#begun) this.#begin();
     const { counters } = this.#explorer;
     const most = counters.generated + generated;

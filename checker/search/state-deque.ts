@@ -1,7 +1,8 @@
 import type { Value } from '../../runtime/tla/index.ts';
-import type { State } from '../model/index.ts';
+import type { Model, State } from '../model/index.ts';
 import { PackedStates } from './packed-states.ts';
-import { decodeStates, encodeStates } from './state-blocks.ts';
+import type { BlockCodec } from './block-codec.ts';
+import { blockCodecOf } from './block-codec.ts';
 
 const BLOCK_LENGTH = 1 << 10;
 
@@ -29,8 +30,6 @@ interface Block {
   /** Index of the next state to shift. */
   first: number;
   handle: number;
-  /** The number of spilled states. */
-  stored: number;
 }
 
 /**
@@ -39,6 +38,7 @@ interface Block {
  */
 export class StateDeque {
   readonly #spill: Spill | undefined;
+  readonly #codec: BlockCodec;
   readonly #blockLength: number;
   /** Never empty. A spilled block is loaded when `shift` or `pop` reaches it. */
   #blocks: Block[];
@@ -51,7 +51,8 @@ export class StateDeque {
   /** The id of the state that `shift` or `pop` last returned. */
   id = 0;
 
-  constructor(spill?: Spill) {
+  constructor(model: Pick<Model, 'newSender' | 'newReceiver'>, spill?: Spill) {
+this.#codec = blockCodecOf(model);
     this.#spill = spill;
     this.#blockLength = spill?.blockLength ?? BLOCK_LENGTH;
     this.#blocks = [this.#newBlock()];
@@ -129,10 +130,15 @@ export class StateDeque {
     }
   }
 
+  /** Visits the waiting states that are not in the store. */
+  forEachInMemory(visit: (state: State) => void): void {
+    for (const { states, first } of this.#blocks.slice(this.#head)) states?.forEach(first, visit);
+  }
+
   #newBlock(): Block {
     const states = this.#spare ?? new PackedStates(this.#blockLength);
     this.#spare = undefined;
-    return { states, ids: new Uint32Array(this.#blockLength), first: 0, handle: 0, stored: 0 };
+    return { states, ids: new Uint32Array(this.#blockLength), first: 0, handle: 0 };
   }
 
   #setAside(states: PackedStates): void {
@@ -144,7 +150,7 @@ export class StateDeque {
     const store = this.#spill?.store;
     if (store === undefined) throw new Error('a block was stored without a store');
     const states = new PackedStates(this.#blockLength);
-    for (const state of decodeStates(store.take(block.handle), block.stored)) states.push(state);
+    this.#codec.decode(store.take(block.handle), (state) => states.push(state));
     block.states = states;
     return states;
   }
@@ -152,8 +158,7 @@ export class StateDeque {
   #store(block: Block, store: BlockStore): void {
     const { states } = block;
     if (states === undefined || block.first > 0 || states.length === 0) return;
-    block.handle = store.write(encodeStates(allFrom(states, 0)));
-    block.stored = states.length;
+    block.handle = store.write(this.#codec.encode(allFrom(states, 0)));
     block.states = undefined;
   }
 
@@ -169,4 +174,4 @@ function allFrom(states: PackedStates, first: number): State[] {
 }
 
 /** A placeholder for an exhausted block. */
-const usedUp: Block = { states: undefined, ids: new Uint32Array(0), first: 0, handle: 0, stored: 0 };
+const usedUp: Block = { states: undefined, ids: new Uint32Array(0), first: 0, handle: 0 };

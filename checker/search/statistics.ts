@@ -72,7 +72,6 @@ function outDegreeOf(outDegrees: readonly number[]): OutDegree | undefined {
   };
 }
 
-const TWO_TO_32 = 2 ** 32;
 const TWO_TO_64 = 2 ** 64;
 
 /** TLC's two estimates: distinct * (generated - distinct) / 2^64, and 1 / the smallest gap between fingerprints. */
@@ -84,16 +83,7 @@ function collisionProbabilityOf(
   const distinct = visited.size;
   const calculated = (distinct * Math.max(generated - distinct, 0)) / TWO_TO_64;
   if (!measured || distinct < 2) return { calculated, actual: undefined };
-  let smallestGap = TWO_TO_64;
-  let lowBefore = 0;
-  let highBefore = -1;
-  visited.forEachInOrder((low, high) => {
-    if (highBefore >= 0)
-      smallestGap = Math.min(smallestGap, (high - highBefore) * TWO_TO_32 + (low - lowBefore));
-    lowBefore = low;
-    highBefore = high;
-  });
-  return { calculated, actual: 1 / smallestGap };
+  return { calculated, actual: 1 / visited.smallestGap() };
 }
 
 /** With `measured`, scans all fingerprints to estimate the actual collision probability. */

@@ -6,8 +6,8 @@ import {
   setRandomSource,
   setStatisticsSource,
 } from '../../runtime/tla/index.ts';
-import type { Figures, Model, State } from '../model/index.ts';
-import { Random, figureOf, seedOfWalk } from '../model/index.ts';
+import type {StateCollector, Figures, Model, State } from '../model/index.ts';
+import {collectorOf, Random, figureOf, seedOfWalk } from '../model/index.ts';
 import { StepFailure } from '../model/model.ts';
 import type { SafetyChecks, StateCheck, StepCoverage, Verdict } from '../search/index.ts';
 import { allHold, safetyChecksOf } from '../search/index.ts';
@@ -66,6 +66,7 @@ export class Simulation {
   readonly #model: Model;
   readonly #options: SimulationOptions;
   readonly #checks: SafetyChecks;
+  readonly #collecting: StateCollector;
   readonly #taken: Float64Array;
   readonly #order: Uint32Array;
   readonly #reached = new Set<number>();
@@ -95,6 +96,8 @@ export class Simulation {
     this.#model = model;
     this.#options = options;
     this.#checks = safetyChecksOf(model);
+    // No state outlives its walk, unless the walk ends the simulation.
+    this.#collecting = collectorOf(model, () => undefined);
     this.#taken = new Float64Array(model.steps.length);
     this.#order = Uint32Array.from(model.steps.keys());
     this.#isConstrained = model.constraints.length + model.actionConstraints.length > 0;
@@ -125,7 +128,7 @@ export class Simulation {
   advance(count: number): boolean {
     for (let i = 0; i < count && !this.#isFinished; i++) {
       if (this.#nextWalk >= this.#options.walks || isExitRequested()) this.#end({ kind: 'ok' });
-      else this.#walk();
+      else this.#collecting(() => this.#walk());
     }
     return this.#isFinished;
   }

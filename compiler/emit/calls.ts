@@ -147,7 +147,7 @@ export class CallEmitter {
         return binding.text;
       }
     }
-    const params = parametersFor(typeof operator === 'string' ? primitiveArity(operator) : arityOf(operator));
+    const params = parametersFor(arityOf(reference));
     const args = params.map((symbol): Core => ({ kind: 'name', symbol, span }));
     const body: Core =
       typeof operator === 'string'
@@ -196,7 +196,10 @@ function parametersFor(arity: number): readonly OperatorParameterSymbol[] {
   }));
 }
 
-function arityOf(operator: OperatorSymbol): number {
+export function arityOf(argument: Exclude<CoreArgument, Core>): number {
+  if (argument.kind === 'lambda') return argument.params.length;
+  const { operator } = argument;
+  if (typeof operator === 'string') return primitiveArity(operator);
   if (operator.kind === 'operator') return operator.params.length;
   return operator.kind === 'function' ? 0 : operator.arity;
 }

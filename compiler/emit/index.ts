@@ -20,3 +20,4 @@ export { stepExpressions, stepsWithin } from './definitions.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
+export type { ModelAnalysis } from './model/analysis.ts';

@@ -18,7 +18,8 @@ const MOST_ROUNDS = 10_000_000;
 export class OperatorEmitter {
   private readonly emitter: ExpressionEmitting;
   private readonly module: ModuleContext;
-  private memoPlaces = 0;
+  /** The definitions whose values are cached in `iface.memo`, by index. */
+  readonly memoised: CoreDefinition['symbol'][] = [];
 
   constructor(emitter: ExpressionEmitting) {
     this.emitter = emitter;
@@ -27,7 +28,7 @@ export class OperatorEmitter {
 
   /** Number of places that definitions without parameters have taken in `iface.memo`. */
   get memoSize(): number {
-    return this.memoPlaces;
+    return this.memoised.length;
   }
 
   /** `isExported`: part of what the module offers to programs. */
@@ -62,9 +63,9 @@ export class OperatorEmitter {
     const block = new Block(undefined, module.isTaken);
     const isPlain = definition.kind === 'operator' && isLiteral(definition.body);
     const memoised = isConstant && !isPlain && !module.isImpure(definition);
-    const place = memoised ? this.memoPlaces : 0;
+    const place = memoised ? this.memoised.length : 0;
     if (memoised) {
-      this.memoPlaces += 1;
+      this.memoised.push(definition.symbol);
       block.use('iface');
     }
     this.bodyOf(definition, block, (value, target) => {

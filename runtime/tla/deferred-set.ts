@@ -13,6 +13,8 @@ export interface Deferred {
   /** Enumerates the elements. Throws if there are too many. */
   list(): EnumeratedSet;
   describe(): string;
+  /** For a union, the sets that it joins. */
+  readonly members?: readonly TlaSet[];
 }
 
 /** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
@@ -28,6 +30,11 @@ export class DeferredSet extends TlaSet {
 
   evaluated(): EnumeratedSet {
     return (this.#evaluated ??= this.#deferred.list());
+  }
+
+  /** The sets of a union that has not been listed. */
+  get members(): readonly TlaSet[] | undefined {
+    return this.#evaluated === null ? this.#deferred.members : undefined;
   }
 
   override get isDeferred(): boolean {

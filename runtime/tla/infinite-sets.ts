@@ -42,7 +42,7 @@ class NamedSet extends InfiniteSet {
     return fail('incomparable', 'Attempted to check if the value: {0} is an element of {1}.', [x, this], at);
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return this.#name;
   }
 
@@ -83,11 +83,11 @@ export class CombinedSet extends InfiniteSet {
     return inLeft && !this.#right.has(x, at);
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return this.#operator;
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return [this.#left, this.#right];
   }
 
@@ -120,11 +120,11 @@ export class FilteredSet extends InfiniteSet {
     return fail('not-enumerable', 'Attempted to enumerate {0}, whose elements are infinitely many', [this]);
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return 'filter';
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return [this.#base, this.#serial];
   }
 

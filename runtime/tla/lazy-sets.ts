@@ -43,6 +43,7 @@ function hasDomain(f: TlaFunctionLike, domain: TlaSet, at?: Site): boolean {
 class FunctionSet extends TlaSet {
   readonly #domain: TlaSet;
   readonly #range: TlaSet;
+  #size: number | undefined;
 
   constructor(domain: TlaSet, range: TlaSet) {
     super(Kind.LazySet);
@@ -51,7 +52,7 @@ class FunctionSet extends TlaSet {
   }
 
   override get size(): number {
-    return this.#domain.size === Infinity ? Infinity : this.#range.size ** this.#domain.size;
+    return (this.#size ??= this.#domain.size === Infinity ? Infinity : this.#range.size ** this.#domain.size);
   }
 
   override has(x: Value, at?: Site): boolean {
@@ -68,24 +69,24 @@ class FunctionSet extends TlaSet {
     const keys = this.#domain.toArray();
     const range = this.#range;
     const base = range.size;
-    const values: Value[] = [];
+    const values = keys.slice();
     let rest = position;
-    for (let i = 0; i < keys.length; i++) {
-      values.push(range.elementAt(rest % base));
+    for (let i = keys.length - 1; i >= 0; i--) {
+      values[i] = range.elementAt(rest % base);
       rest = Math.floor(rest / base);
     }
-    return canonicalFunction(keys, values.reverse());
+    return canonicalFunction(keys, values);
   }
 
   protected override get componentsOfElements(): number {
     return this.#domain.size;
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return '->';
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return [this.#domain, this.#range];
   }
 
@@ -130,11 +131,11 @@ class ProductSet extends TlaSet {
     return this.#sets.length;
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return '\\X';
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return this.#sets;
   }
 
@@ -183,11 +184,11 @@ class RecordSet extends TlaSet {
     return this.#sets.length;
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return ':';
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return [...this.#shape.names, ...this.#sets];
   }
 
@@ -225,11 +226,11 @@ class SequenceSet extends TlaSet {
     return failInfinite(this);
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return 'Seq';
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return [this.#elements];
   }
 

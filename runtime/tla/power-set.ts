@@ -89,11 +89,11 @@ export class PowerSet extends TlaSet {
     return this.#base.size / 2;
   }
 
-  protected override get constructedBy(): string {
+  override get constructedBy(): string {
     return 'SUBSET';
   }
 
-  protected override get parts(): readonly Value[] {
+  override get parts(): readonly Value[] {
     return [this.#base];
   }
 

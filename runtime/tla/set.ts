@@ -96,11 +96,11 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
   }
 
   /** The operator that built a lazy set. Two infinite sets are equal exactly if their operators and `parts` are. */
-  protected get constructedBy(): string {
+  get constructedBy(): string {
     return '';
   }
 
-  protected get parts(): readonly Value[] {
+  get parts(): readonly Value[] {
     return [];
   }
 

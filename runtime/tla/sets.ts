@@ -173,6 +173,7 @@ function unionOfFinite(members: readonly TlaSet[], at?: Site): TlaSet {
   return new DeferredSet({
     has: (x, place) => members.some((member) => member.has(x, place)),
     list,
+    members,
     describe: () => `UNION {${members.map((member) => member.toString()).join(', ')}}`,
   });
 }
@@ -203,6 +204,13 @@ export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site)
   return new DeferredSet({
     has: (x, place) => base.has(x, place) && isTrue(predicate(x), FILTER, at),
     list: () => {
+      // Filtering each member of a union avoids keeping and sorting the elements that fail.
+      const members = base instanceof DeferredSet ? base.members : undefined;
+      if (members !== undefined)
+        return makeSet(
+          members.flatMap((member) => setFilter(member, predicate, at).toArray(at)),
+          at,
+        );
       if (base.size > MOST_VISITED)
         return fail('too-large', 'Attempted to enumerate the set {0}, which is too large', [base], at);
       return enumerated(filtered(base, predicate, at), at);

@@ -3,16 +3,10 @@ import type { Machine } from './machine.ts';
 import type { Program } from './program.ts';
 
 /** Of expressions without bound names: one for all, since they are evaluated for every state. */
-export const nothingBound: readonly Value[] = [];
-
-/** Evaluates the expressions of a program in states, of whatever form. */
-export interface Evaluating {
-  /** The value of expression `place` in a step; `after` is the state itself where there is none. Both are empty for constants. */
-  evaluate(place: number, before: readonly Value[], after: readonly Value[], bound?: readonly Value[]): Value;
-}
+const nothingBound: readonly Value[] = [];
 
 /** Evaluates the expressions of a loaded program, in values by slot. */
-export class Evaluator implements Evaluating {
+export class Evaluator {
   private readonly machine: Machine;
   private readonly program: Program;
 
@@ -21,6 +15,7 @@ export class Evaluator implements Evaluating {
     this.program = program;
   }
 
+  /** For a state predicate, `after` is `before`. For a constant, both are empty. */
   evaluate(
     place: number,
     before: readonly Value[],

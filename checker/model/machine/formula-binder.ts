@@ -1,13 +1,14 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { asBoolean, elements, tupleComponents } from '../../../runtime/tla/index.ts';
-import type { Evaluating } from './evaluator.ts';
+import { elements, tupleComponents } from '../../../runtime/tla/index.ts';
+import type { Evaluator } from './evaluator.ts';
 import type { FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
 import type { State, StepFairness } from '../model.ts';
-import { siteOf } from '../sites.ts';
 
 /** What formulas need to know of the steps of a model. */
 export interface StepNames {
+  /** Compiles a leaf of a formula. For a state predicate, `after` is `before`. */
+  test(leaf: Leaf, bound: readonly Value[]): (before: State, after: State) => boolean;
   /** Of the predicate at a place, whether a step leaves it alone: see StatePredicate and ActionPredicate. */
   untouched(kind: 'state' | 'action', place: number): (() => boolean) | undefined;
   isTerminated(state: State): boolean;
@@ -29,10 +30,10 @@ type Leaf = Extract<FormulaPlan, { readonly place: number }>;
 
 /** Expands the quantifiers of planned formulas and gives their leaves code. */
 export class FormulaBinder {
-  private readonly evaluator: Evaluating;
+  private readonly evaluator: Evaluator;
   private readonly steps: StepNames;
 
-  constructor(evaluator: Evaluating, steps: StepNames) {
+  constructor(evaluator: Evaluator, steps: StepNames) {
     this.evaluator = evaluator;
     this.steps = steps;
   }
@@ -42,18 +43,20 @@ export class FormulaBinder {
     switch (plan.kind) {
       case 'constant':
         return plan;
-      case 'state':
+      case 'state': {
+const test = this.steps.test(plan, bound);
         return {
           kind: 'state',
           text: plan.text,
-          holds: (state) => this.holds(plan, state, state, bound),
+          holds: (state) => test(state, state),
           isUntouched: this.steps.untouched('state', plan.place),
         };
+}
       case 'action':
         return {
           kind: 'action',
           text: plan.text,
-          holds: (before, after) => this.holds(plan, before, after, bound),
+          holds: this.steps.test(plan, bound),
           isUntouched: this.steps.untouched('action', plan.place),
         };
       case 'terminated':
@@ -87,11 +90,6 @@ export class FormulaBinder {
           operands: this.steps.algorithmFairness().map((fair) => this.steps.asFormula(fair)),
         };
     }
-  }
-
-  private holds({ text, span, place }: Leaf, before: State, after: State, bound: readonly Value[]): boolean {
-    const value = this.evaluator.evaluate(place, before, after, bound);
-    return typeof value === 'boolean' ? value : asBoolean(value, { ...siteOf(span), text });
   }
 
   /** The conjuncts of a formula that are fairness of steps, and what is left. */

@@ -26,6 +26,7 @@ export type MappingBodies = readonly [
 export interface Program {
   readonly memoSize: number;
   readonly expressions: readonly Evaluation[];
+  readonly constantDefinitions: readonly Evaluation[];
   readonly transitions: readonly Action[];
   readonly ids: readonly (Evaluation | undefined)[];
   readonly initShared: Initialisation;

@@ -9,9 +9,7 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
-import { fingerprintOfValue, spread, takeLesser } from '../fingerprint.ts';
 import type { ProcessPlace } from './machine.ts';
-import type { Fingerprint } from '../model.ts';
 import { Permutation } from './permutation.ts';
 
 /** More permutations than those of eight values are too many to try on every state. */
@@ -35,42 +33,19 @@ export class SymmetryProblem extends Error {
   }
 }
 
-/** States that are the same but for an exchange of model values, as SYMMETRY says. */
-export class Symmetry {
-  /** All but the state itself. */
-  readonly images: readonly SymmetricImage[];
-  private readonly candidate: Fingerprint = { low: 0, high: 0 };
-
-  /** `sets` are sets of permutations; what they generate together is the symmetry. */
-  constructor(
-    sets: readonly { readonly value: Value; readonly span: Span }[],
-    layout: ModelLayout,
-    places: readonly ProcessPlace[],
-    size: number,
-  ) {
-    const generators = sets.flatMap(({ value, span }) =>
-      elements(value).map((element) => ({ mapping: mappingOf(element, span), span })),
-    );
-    const [first] = sets;
-    this.images = groupOf(
-      generators.map(({ mapping }) => mapping),
-      first?.span,
-    ).map((mapping) => {
-      const permutation = new Permutation(mapping);
-      return { permutation, sources: sourcesOf(permutation, layout, places, size, first?.span) };
-    });
-  }
-
-  /** The least fingerprint among those of the images of a value: of what of a state counts, if that is not all of it. */
-  fingerprintOfView(seen: Value, into: Fingerprint): void {
-    const { candidate } = this;
-    fingerprintOfValue(seen, into);
-    for (const { permutation } of this.images) {
-      fingerprintOfValue(permutation.of(seen), candidate);
-      takeLesser(candidate, into);
-    }
-    spread(into);
-  }
+/** The group that the sets of permutations of a SYMMETRY generate, without the identity. */
+export function symmetricImages(
+  sets: readonly { readonly value: Value; readonly span: Span }[],
+  layout: ModelLayout,
+  places: readonly ProcessPlace[],
+  size: number,
+): readonly SymmetricImage[] {
+  const generators = sets.flatMap(({ value, span }) => elements(value).map((element) => mappingOf(element, span)));
+  const span = sets[0]?.span;
+  return groupOf(generators, span).map((mapping) => {
+    const permutation = new Permutation(mapping);
+    return { permutation, sources: sourcesOf(permutation, layout, places, size, span) };
+  });
 }
 
 type Mapping = ReadonlyMap<Value, Value>;

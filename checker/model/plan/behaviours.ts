@@ -1,8 +1,13 @@
-import type { Core, LoweredOperator, LoweredSpec, ModelLayout } from '../../../compiler/internals.ts';
-import { anyCore } from '../../../compiler/internals.ts';
+import type {
+  FormulaLevel,
+  Levels,
+  Core,
+  LoweredOperator,
+  LoweredSpec,
+  ModelLayout,
+} from '../../../compiler/internals.ts';
+import { levelOf, anyCore } from '../../../compiler/internals.ts';
 import { InitialPredicate } from './initial-predicate.ts';
-import type { FormulaLevel, Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 
 /** The definitions that may describe the behaviours of a plain specification, most likely first. */

@@ -1,7 +1,5 @@
-import type { Core, CoreArgument, DefinitionSymbol, Replace } from '../../../compiler/internals.ts';
-import { anyCore, mapCore } from '../../../compiler/internals.ts';
-import type { Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
+import type { Levels, Core, CoreArgument, DefinitionSymbol, Replace } from '../../../compiler/internals.ts';
+import { levelOf, anyCore, mapCore } from '../../../compiler/internals.ts';
 
 /** Lookups into the spec's definitions. */
 export interface Definitions {

@@ -1,4 +1,5 @@
 import type {
+  Levels,
   BoundNameSymbol,
   Core,
   CoreBound,
@@ -7,6 +8,7 @@ import type {
   ModelLayout,
 } from '../../../compiler/internals.ts';
 import {
+  levelOf,
   anyCore,
   errorAt,
   isPatternTuple,
@@ -17,8 +19,6 @@ import {
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, Range, StepsPlan } from './formula-plan.ts';
 import { guardsFirst } from './guards-first.ts';
-import type { Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 import { translation } from './translation.ts';
 

@@ -1,7 +1,5 @@
-import type { Core, Replace } from '../../../compiler/internals.ts';
-import { anyCore, mapChildren, mapCore, patternSymbols } from '../../../compiler/internals.ts';
-import type { Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
+import type { Levels, Core, Replace } from '../../../compiler/internals.ts';
+import { levelOf, anyCore, mapChildren, mapCore, patternSymbols } from '../../../compiler/internals.ts';
 
 /**
  * Speeds up an unfolded action that is tested on a given step, as in refinement and fairness. Before an `\E` tries its elements, it tests the

@@ -6,10 +6,15 @@ import type {
   PhaseResult,
   Source,
 } from '../../../compiler/internals.ts';
-import { checkWithUnits, modelLayout, reachableOperators } from '../../../compiler/internals.ts';
+import {
+  Levels,
+  levelOf,
+  checkWithUnits,
+  modelLayout,
+  reachableOperators,
+} from '../../../compiler/internals.ts';
 import type { BehaviourCandidates } from './behaviours.ts';
 import { behaviourCandidates } from './behaviours.ts';
-import { Levels, levelOf } from './levels.ts';
 import { Unfolding } from './unfold.ts';
 
 /** The required and optional entries of a spec's configuration. */

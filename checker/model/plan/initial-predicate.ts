@@ -1,6 +1,5 @@
-import type { Core, CoreLet, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
-import type { Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
+import type { Levels, Core, CoreLet, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
+import { levelOf } from '../../../compiler/internals.ts';
 import type { Unfolding } from './unfold.ts';
 
 /**

@@ -1,4 +1,6 @@
 import type {
+  FormulaLevel,
+  Levels,
   Core,
   Diagnostic,
   LoweredOperator,
@@ -7,13 +9,11 @@ import type {
   PhaseResult,
   Span,
 } from '../../../compiler/internals.ts';
-import { errorAt } from '../../../compiler/internals.ts';
+import { levelOf, errorAt } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan } from './formula-plan.ts';
 import { FormulaPlanner } from './formula-planner.ts';
 import { otherThanFormula } from './kinds.ts';
-import type { FormulaLevel, Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
 import type { NamedExpression } from './names.ts';
 import { definitionSpan } from './names.ts';
 import type { SpecificationPlan } from './specification.ts';

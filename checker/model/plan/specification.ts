@@ -10,14 +10,19 @@
  *     Init /\ h = 0 /\ [][Next /\ h' = x]_<<vars, h>>   initial and actions, because the algorithm does not set h
  *     Start /\ [][A \/ B]_v, without an algorithm       initial: Start; transitions: A, B
  */
-import type { Core, Diagnostic, ModelLayout, ModelVariable, Span } from '../../../compiler/internals.ts';
-import { errorAt, variablesBeside } from '../../../compiler/internals.ts';
+import type {
+  Levels,
+  Core,
+  Diagnostic,
+  ModelLayout,
+  ModelVariable,
+  Span,
+} from '../../../compiler/internals.ts';
+import { levelOf, errorAt, variablesBeside } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, StepsPlan } from './formula-plan.ts';
 import type { FormulaPlanner } from './formula-planner.ts';
 import { InitialPredicate } from './initial-predicate.ts';
-import type { Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
 import { translation } from './translation.ts';
 import type { TransitionTree } from './transitions.ts';
 import { TransitionPlanner } from './transitions.ts';

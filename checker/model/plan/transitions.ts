@@ -1,9 +1,7 @@
-import type { Core, Span, TransitionRange } from '../../../compiler/internals.ts';
-import { isPatternTuple, patternSymbols } from '../../../compiler/internals.ts';
+import type { Levels, Core, Span, TransitionRange } from '../../../compiler/internals.ts';
+import { levelOf, isPatternTuple, patternSymbols } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { Range } from './formula-plan.ts';
-import type { Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
 import type { Unfolding } from './unfold.ts';
 
 /** A disjunct of the next-state relation. `place` is its index among the program's transitions. */

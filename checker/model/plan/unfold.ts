@@ -1,4 +1,6 @@
 import type {
+  FormulaLevel,
+  Levels,
   Core,
   CoreArgument,
   CoreDefinition,
@@ -9,6 +11,7 @@ import type {
   Span,
 } from '../../../compiler/internals.ts';
 import {
+  levelOf,
   anyCore,
   coreChildren,
   definitionChildren,
@@ -20,8 +23,6 @@ import {
   mapDefinition,
 } from '../../../compiler/internals.ts';
 import { EnabledVariables } from './enabled-variables.ts';
-import type { FormulaLevel, Levels } from './levels.ts';
-import { levelOf } from './levels.ts';
 import { freshCopy, specialised, substituted } from './substitution.ts';
 
 /** Operators that may take part in determining a next value. */

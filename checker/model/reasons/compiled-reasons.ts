@@ -6,12 +6,11 @@ import type {
   ModelProgram,
   Span,
 } from '../../../compiler/internals.ts';
-import { Source, emitModelProgram, modelLayout, modelSections } from '../../../compiler/internals.ts';
+import { Levels, Source, emitModelProgram, modelLayout, modelSections } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { SectionRunner } from '../machine/section-runner.ts';
 import type { FrontEndOptions } from '../plan/front-end.ts';
 import { FrontEnd } from '../plan/front-end.ts';
-import { Levels } from '../plan/levels.ts';
 import { Machine } from '../machine/machine.ts';
 import { writtenExpression } from '../plan/names.ts';
 import { bodyOf } from '../plan/plan.ts';

@@ -42,14 +42,12 @@ export class Decisions {
   }
 
   /** The answer for a row, or for a pair of rows. */
-  find(root: number, row: readonly unknown[], second: readonly unknown[]): number {
+  find(root: number, row: readonly number[], second: readonly number[]): number {
     const { parts, size } = this;
     let target = this.roots[root] as number;
     while (target >= 0) {
       const part = parts[target] as number;
-      const found = part < size ? row[part] : second[part - size];
-      if (typeof found !== 'number') return UNKNOWN;
-      target = this.edge(target, found);
+      target = this.edge(target, (part < size ? row[part] : second[part - size]) as number);
     }
     return target === UNKNOWN ? UNKNOWN : -2 - target;
   }

@@ -1,54 +1,75 @@
-import type { Row } from './row-layout.ts';
+import type { Word } from '../words/word.ts';
+import type { RowLayout } from './row-layout.ts';
+import type { Row } from './row.ts';
 
-/** The cached shares take at most this many words. */
-const MOST_WORDS = 1 << 23;
+/** The limit on the size of the cache, in 32-bit numbers. Each vector counts for this many more than it has. */
+const MOST_CACHED = 1 << 23;
+const VECTOR_OVERHEAD = 64;
+/** Lower than any word. */
+const NOTHING = -0x40000000;
+
+/** For a word in a part, three numbers for each image: first all shares of checksums, then those of both halves of fingerprints. */
+export type Shares = Int32Array;
 
 /**
- * The high halves of the fingerprints of all images of a row under a large symmetry. A fingerprint is a sum of one share for each part, and
- * successive rows differ in few parts. So the sums are updated by cached vectors, which hold the share of a value in a part under each permutation.
+ * A checksum of each image of a row under a symmetry. It is a sum with one share for each part, and successive rows
+ * differ in few parts. So the sums are updated by difference, from cached `Shares`.
  */
 export class ImageSums {
+  /** By part of the last row. Undefined for a word that does not count. */
+  readonly shares: (Shares | undefined)[];
   private readonly sums: Int32Array;
-  private readonly sharesOf: (part: number, id: number) => Int32Array | undefined;
-  /** By part: the shares that `sums` contains. */
-  private readonly added: Int32Array[];
-  private readonly cache: readonly Map<number, Int32Array>[];
-  private words = 0;
+  private readonly zeros: Shares;
+  private readonly sharesOf: (part: number, word: Word) => Shares | undefined;
+  private readonly lastRow: Int32Array;
+  private readonly cache: readonly Map<Word, Shares>[];
+  private cached = 0;
 
-  /** `sharesOf` returns undefined if an image of the value has no number. */
-  constructor(parts: number, images: number, sharesOf: (part: number, id: number) => Int32Array | undefined) {
+  constructor(
+    { size, heap }: RowLayout,
+    images: number,
+    sharesOf: (part: number, word: Word) => Shares | undefined,
+  ) {
     this.sums = new Int32Array(images);
+    this.zeros = new Int32Array(images);
     this.sharesOf = sharesOf;
-    this.added = new Array<Int32Array>(parts).fill(new Int32Array(images));
-    this.cache = this.added.map(() => new Map());
+    this.lastRow = new Int32Array(size).fill(NOTHING);
+    this.shares = Array.from(this.lastRow, () => undefined);
+    this.cache = this.shares.map(() => new Map());
+    heap.markers.push(() => {
+      for (const words of [this.lastRow, ...this.cache.map((ofPart) => ofPart.keys())])
+        for (const word of words) heap.mark(word);
+    });
   }
 
-  /** The sums by permutation, valid until the next call. Undefined if a value has no number. */
-  of(row: Row): Int32Array | undefined {
-    const { sums, added } = this;
-    for (let part = 0; part < added.length; part += 1) {
-      const id = row[part];
-      const shares = typeof id === 'number' ? this.shares(part, id) : undefined;
-      if (shares === undefined) return undefined;
-      const old = added[part] as Int32Array;
-      if (shares === old) continue;
-      for (let image = 0; image < sums.length; image += 1)
-        (sums[image] as number) += (shares[image] as number) - (old[image] as number);
-      added[part] = shares;
+  /** The sums by image, valid until the next call. */
+  of(row: Row): Int32Array {
+    const { shares, lastRow, zeros } = this;
+    for (let part = 0; part < lastRow.length; part += 1) {
+      const word = row[part] as Word;
+      if (word === lastRow[part]) continue;
+      const added = this.cache[part]?.get(word) ?? this.compute(part, word);
+      exchange(this.sums, shares[part] ?? zeros, added ?? zeros);
+      shares[part] = added;
+      lastRow[part] = word;
     }
-    return sums;
+    return this.sums;
   }
 
-  private shares(part: number, id: number): Int32Array | undefined {
-    const known = this.cache[part]?.get(id);
-    if (known !== undefined) return known;
-    if (this.words > MOST_WORDS) {
+  private compute(part: number, word: Word): Shares | undefined {
+    const shares = this.sharesOf(part, word);
+    if (shares === undefined) return undefined;
+    if (this.cached > MOST_CACHED) {
       for (const ofPart of this.cache) ofPart.clear();
-      this.words = 0;
+      this.cached = 0;
     }
-    const shares = this.sharesOf(part, id);
-    if (shares !== undefined) this.cache[part]?.set(id, shares);
-    this.words += this.sums.length;
+    this.cache[part]?.set(word, shares);
+    this.cached += shares.length + VECTOR_OVERHEAD;
     return shares;
   }
+}
+
+function exchange(sums: Int32Array, removed: Shares, added: Shares): void {
+  for (let image = 0; image < sums.length; image += 1)
+    sums[image] = (((sums[image] as number) + (added[image] as number)) | 0) - (removed[image] as number);
 }

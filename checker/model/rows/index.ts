@@ -1,8 +1,20 @@
-/** States as rows of numbers: what the search copies and compares, and what is remembered of sections and formulas by what they looked at. */
+/**
+ * States as rows of words (row.ts), and steps and formulas on them. `RowRunner` and `RowFormula` try packed code first.
+ * Otherwise they run the generated code under observation (observed-machine.ts) and remember its results (decisions.ts).
+ */
+export { rowCollector } from './collector.ts';
 export { RowReceiver, RowSender } from './courier.ts';
-export type { RowEvaluator } from './row-evaluator.ts';
-export type { RowRunner } from './row-runner.ts';
-export type { Row, RowLayout } from './row-layout.ts';
-export { RowSymmetry } from './row-symmetry.ts';
-export { rowsOf } from './rows.ts';
-export type { RowParts, Rows } from './rows.ts';
+export { ObservedMachine } from './observed-machine.ts';
+export { ObservedSections } from './observed-sections.ts';
+export { ObservedTransitions } from './observed-transitions.ts';
+export { RememberedFormulas } from './remembered-formulas.ts';
+export { RowFormula } from './row-formula.ts';
+export { RowLayout } from './row-layout.ts';
+export { RowRunner } from './row-runner.ts';
+export { RowSymmetry, fingerprintOfWord } from './row-symmetry.ts';
+export { asRow } from './row.ts';
+export type { Row } from './row.ts';
+export { Speculation } from './speculation.ts';
+export type { FormulaCode, PackedCode, StepCode } from './speculation.ts';
+export { splitKeys } from './split-keys.ts';
+export { Worth } from './worth.ts';

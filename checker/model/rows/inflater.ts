@@ -1,30 +1,30 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { Row, RowLayout } from './row-layout.ts';
+import type { SlotValues } from '../model.ts';
+import type { Word } from '../words/word.ts';
+import type { RowLayout } from './row-layout.ts';
+import type { MutableRow, Row } from './row.ts';
 
-/** Turns rows into values, one after the other: of each only what differs from the one before. */
+/** Unpacks a series of rows. It skips the slots in which a row equals the one before. */
 export class Inflater {
   private readonly rows: RowLayout;
-  private readonly slotCount: number;
-  private readonly parts: Value[];
+  private readonly last: MutableRow;
   private readonly values: Value[];
 
-  constructor(rows: RowLayout, slotCount: number) {
+  constructor(rows: RowLayout) {
     this.rows = rows;
-    this.slotCount = slotCount;
-    this.parts = new Array<Value>(rows.size).fill(-1);
-    this.values = new Array<Value>(slotCount).fill(false);
+    this.last = rows.newRow();
+    this.values = new Array<Value>(rows.slotCount).fill(false);
+    rows.heap.markers.push(() => rows.mark(this.last));
   }
 
-  /** The values of a row, by slot; until the next call. */
-  valuesOf(row: Row): readonly Value[] {
-    const { rows, parts, values } = this;
-    for (let slot = 0; slot < this.slotCount; slot += 1) {
-      const first = rows.firstPart(slot);
-      const end = first + rows.partCount(slot);
+  /** The result is valid until the next call. */
+  valuesOf(row: Row): SlotValues {
+    const { rows, last, values } = this;
+    for (let slot = 0; slot < values.length; slot += 1) {
       let differs = false;
-      for (let part = first; part < end; part += 1) {
-        if (parts[part] === row[part]) continue;
-        parts[part] = row[part] as Value;
+      for (let part = rows.firstPart(slot), end = rows.firstPart(slot + 1); part < end; part += 1) {
+        if (last[part] === row[part]) continue;
+        last[part] = row[part] as Word;
         differs = true;
       }
       if (differs) values[slot] = rows.valueIn(row, slot);

@@ -5,34 +5,47 @@ import type { PartialState } from '../machine/actions.ts';
 import { Machine, force } from '../machine/machine.ts';
 import type { StepOracle } from '../machine/step-oracle.ts';
 import { ObservedFunction, Settler } from './observed-function.ts';
-import type { Row, RowLayout } from './row-layout.ts';
-import { ABSENT } from './value-table.ts';
+import type { RowLayout } from './row-layout.ts';
+import type { Row } from './row.ts';
+import { pack, unpack } from '../words/packing.ts';
+import type { Word } from '../words/word.ts';
+import { ABSENT } from '../words/word.ts';
 
-/** What a step does to a row: the parts that it writes, and what it writes there. */
-export interface Outcome {
-  readonly parts: readonly number[];
-  readonly contents: readonly Value[];
-  /** By watch (`RowRunner.watch`), 1 if it writes something that is watched; undefined until it is asked for. */
-  touched: Uint8Array | undefined;
+/** Parts of a row with their words, in order. */
+interface PartList {
+  readonly parts: number[];
+  readonly words: Word[];
 }
 
+/** The parts that one successor changes. */
+export type Outcome = PartList;
+/** The parts that code has read. Those of a second row are numbered from the size of a row on. */
+export type Footprint = PartList;
+
 /**
- * A machine that notes at which parts of rows the code that it runs looks, in which order. Slower than one that does not, and to run code that
- * no other machine runs: V8 would take the arrays of all for ones that are not what they seem.
+ * A machine that records which parts of a row the generated code reads. Its states are arrays of accessors, and a split
+ * function is an `ObservedFunction`, which reads an element only on demand.
+ *
+ *     section:  await f[n] > 0;        part:   0    1        2     3
+ *               f[n] := 0;             holds:  n    f        f[1]  f[2]
+ *                                      row:    2    ABSENT   7     5
+ *
+ * The footprint is part 0 = 2, then part 3 = 5, and the outcome is part 3 := 0. `Decisions` stores this as the path
+ * `part 0 -2-> part 3 -5-> outcome`. Every row with n = 2 and f[2] = 5 now follows that path and runs no code.
+ *
+ * The machine needs its own copy of the program, because the accessors make V8 compile array reads more slowly.
  */
 export class ObservedMachine extends Machine {
-  /** The parts looked at since the last `begin`, and the numbers found there. Those of the second row are numbered from the row's size on. */
-  looked: number[] = [];
-  found: number[] = [];
-  /** False if a value without a number was seen. */
-  private isNumbered = true;
+  private seen: Footprint = { parts: [], words: [] };
+  /** False if the result may depend on more than the footprint. */
+  private isRepeatable = true;
   /** The slots found to be kept by their elements since the last `begin`; those of the second row are numbered from the row's size on. */
   private readonly entered = new Set<number>();
   private readonly rows: RowLayout;
   private readonly settler = new Settler();
   private readonly wasSeen: Uint8Array;
-  private before: Row = [];
-  private after: Row = [];
+  private before: Row;
+  private after: Row;
   private readonly writtenSlots = new Map<number, Value>();
   private readonly writtenParts = new Map<number, Value>();
   private readonly beforeView: Value[];
@@ -44,13 +57,13 @@ export class ObservedMachine extends Machine {
     constants: readonly Value[],
     oracle: () => StepOracle,
     rows: RowLayout,
-    slotCount: number,
   ) {
     super(layout, constants, oracle);
     this.rows = rows;
+    this.before = this.after = rows.newRow();
     this.wasSeen = new Uint8Array(rows.size * 2);
     const view = (get: (slot: number) => Value, set?: (slot: number, value: Value) => void): Value[] =>
-      viewOf(slotCount, get, set);
+      viewOf(rows.slotCount, get, set);
     this.beforeView = view((slot) => this.look(slot, this.before, 0));
     this.afterView = view((slot) => this.look(slot, this.after, this.rows.size));
     this.stepView = view(
@@ -75,19 +88,19 @@ export class ObservedMachine extends Machine {
     this.next = this.stepView;
   }
 
-  /**
-   * After all that was to be observed since the last `begin`. False if nothing can be learned from it. Whoever looked at an element of a slot knows
-   * that the slot is kept by its elements: otherwise there are none. Of other slots it is noted now.
-   */
-  conclude(): boolean {
+  /** Ends an observation, and pins the words read. Returns undefined if the result must not be remembered. */
+  footprint(): Footprint | undefined {
+    if (!this.isRepeatable) return undefined;
     const { rows, wasSeen } = this;
+    // The code relied on these slots being split. An element that it read proves that. Otherwise the whole must.
     for (const entered of this.entered) {
       const offset = entered < rows.size ? 0 : rows.size;
       const first = rows.firstPart(entered - offset) + offset;
       const end = first + rows.partCount(entered - offset);
-      if (!wasSeen.subarray(first, end).includes(1)) this.noteContent(first, ABSENT);
+      if (!wasSeen.subarray(first, end).includes(1)) this.note(first, ABSENT);
     }
-    return this.isNumbered;
+    for (const word of this.seen.words) rows.heap.pin(word);
+    return this.seen;
   }
 
   /** Before each run of the section. */
@@ -98,29 +111,21 @@ export class ObservedMachine extends Machine {
 
   /** After a run that was not blocked: what it did. May throw TlaEvaluationError, for what was to be computed on demand. */
   outcome(): Outcome {
-    const parts: number[] = [];
-    const contents: Value[] = [];
-    const add = (part: number, content: Value): void => {
-      if (typeof content !== 'number') this.isNumbered = false;
-      // Whether it is the same must not depend on what was not looked at.
-      else if (this.wasSeen[part] === 1 && this.before[part] === content) return;
-      parts.push(part);
-      contents.push(content);
+    const outcome: Outcome = { parts: [], words: [] };
+    const wordOf = (value: Value): Word => pack(this.rows.heap, this.settled(value));
+    const put = (part: number, word: Word): void => {
+      // A write can be dropped only if the footprint shows that it changes nothing.
+      if (this.wasSeen[part] === 1 && this.before[part] === word) return;
+      outcome.parts.push(part);
+      outcome.words.push(word);
     };
     for (const [slot, value] of this.writtenSlots) {
-      if (value instanceof ObservedFunction && value.slot === slot) {
-        for (const [part, element] of value.written) add(part, this.rows.partOf(this.settled(element)));
-        continue;
-      }
-      const whole = this.settled(value);
-      const first = this.rows.firstPart(slot);
-      const count = this.rows.partCount(slot);
-      const row: Value[] = [];
-      this.rows.put(row, slot, whole);
-      for (let part = first; part < first + count; part += 1) add(part, row[part] as Value);
+      if (value instanceof ObservedFunction && value.slot === slot)
+        for (const [part, element] of value.written) put(part, wordOf(element));
+      else this.rows.spread(slot, wordOf(value), { put });
     }
-    for (const [part, value] of this.writtenParts) add(part, this.rows.partOf(this.settled(value)));
-    return { parts, contents, touched: undefined };
+    for (const [part, value] of this.writtenParts) put(part, wordOf(value));
+    return outcome;
   }
 
   /** A value that observed code has computed, evaluated and with nothing in it that observes. */
@@ -128,7 +133,7 @@ export class ObservedMachine extends Machine {
     force(value);
     const settled = this.settler.settle(value);
     // What is computed later may look at something then.
-    if (settled === undefined) this.isNumbered = false;
+    if (settled === undefined) this.isRepeatable = false;
     return settled ?? value;
   }
 
@@ -156,7 +161,7 @@ export class ObservedMachine extends Machine {
 
   /** A step that prints is taken anew each time, to print again. */
   override print(value: Value): void {
-    this.isNumbered = false;
+    this.isRepeatable = false;
     super.print(value);
   }
 
@@ -171,11 +176,9 @@ export class ObservedMachine extends Machine {
   }
 
   private begin(before: Row, after: Row): void {
-    const { wasSeen, looked } = this;
-    for (const part of looked) wasSeen[part] = 0;
-    this.looked = [];
-    this.found = [];
-    this.isNumbered = true;
+    for (const part of this.seen.parts) this.wasSeen[part] = 0;
+    this.seen = { parts: [], words: [] };
+    this.isRepeatable = true;
     this.entered.clear();
     this.before = before;
     this.after = after;
@@ -187,7 +190,7 @@ export class ObservedMachine extends Machine {
     const part = this.rows.partAt(slot, key);
     if (part < 0) return part;
     if (!this.rows.isSplitIn(this.before, slot)) {
-      this.note(this.rows.firstPart(slot), this.before, 0);
+      this.isRepeatable = false;
       return -1;
     }
     this.entered.add(slot);
@@ -201,9 +204,9 @@ export class ObservedMachine extends Machine {
       this.entered.add(slot + offset);
       return this.observed(slot, row, offset, new Map());
     }
-    const count = this.rows.partCount(slot);
-    for (let part = first; part < first + count; part += 1) this.note(part, row, offset);
-    return this.rows.valueIn(row, slot);
+    // A function that has lost its domain is read in another order, which would contradict the diagram.
+    if (this.rows.partCount(slot) > 1) this.isRepeatable = false;
+    return this.lookAt(first, row, offset);
   }
 
   private observed(
@@ -212,35 +215,27 @@ export class ObservedMachine extends Machine {
     offset: number,
     written: ReadonlyMap<number, Value>,
   ): ObservedFunction {
-    const { looked } = this;
-    const first = this.rows.firstPart(slot);
-    const contents = row.slice(first, first + this.rows.partCount(slot));
-    return new ObservedFunction(this.rows, slot, written, (part) => {
-      const content = contents[part - first] as Value;
-      // What is left to be computed on demand may come here when other rows are observed.
-      if (looked === this.looked) this.noteContent(part + offset, content);
-      return this.rows.valueOf(content);
+    const { seen, rows } = this;
+    const first = rows.firstPart(slot) + 1;
+    const words = row.slice(first, rows.firstPart(slot + 1));
+    // A lazy value may read an element much later, when its word has been collected and other rows are observed.
+    const values = words.map((word) => unpack(rows.heap, word));
+    return new ObservedFunction(rows, slot, written, (part) => {
+      if (seen === this.seen) this.note(part + offset, words[part - first] as Word);
+      return values[part - first] as Value;
     });
   }
 
   private lookAt(part: number, row: Row, offset: number): Value {
-    this.note(part, row, offset);
-    return this.rows.valueOf(row[part] as Value);
+    this.note(part + offset, row[part] as Word);
+    return unpack(this.rows.heap, row[part] as Word);
   }
 
-  private note(part: number, row: Row, offset: number): void {
-    this.noteContent(part + offset, row[part] as Value);
-  }
-
-  private noteContent(place: number, content: Value): void {
-    if (this.wasSeen[place] === 1) return;
-    if (typeof content !== 'number') {
-      this.isNumbered = false;
-      return;
-    }
-    this.wasSeen[place] = 1;
-    this.looked.push(place);
-    this.found.push(content);
+  private note(part: number, word: Word): void {
+    if (this.wasSeen[part] === 1) return;
+    this.wasSeen[part] = 1;
+    this.seen.parts.push(part);
+    this.seen.words.push(word);
   }
 
   /** The value of a slot as the section has left it so far. */

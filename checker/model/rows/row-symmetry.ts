@@ -1,144 +1,153 @@
-import type { Value } from '../../../runtime/tla/index.ts';
 import { highShare, lowShare, spread, takeLesser } from '../fingerprint.ts';
-import type { Fingerprint } from '../model.ts';
+import { Permutation } from '../machine/permutation.ts';
 import type { SymmetricImage } from '../machine/symmetry.ts';
+import type { Fingerprint } from '../model.ts';
+import { highHash, lowHash } from '../words/hashes.ts';
+import type { Heap } from '../words/heap.ts';
+import { WordPermutation } from '../words/permutation.ts';
+import type { Word } from '../words/word.ts';
+import { BOXED, FUNCTION, SET, STRING } from '../words/word.ts';
+import type { Shares } from './image-sums.ts';
 import { ImageSums } from './image-sums.ts';
-import type { Row, RowLayout } from './row-layout.ts';
-import { ABSENT, NO_ROOM } from './value-table.ts';
+import type { RowLayout } from './row-layout.ts';
+import type { Row } from './row.ts';
 
-/** Of an image: by part, the part whose value, permuted, stands there; undefined if a slot's elements would become those of other arguments. */
-type PartSources = Int32Array | undefined;
-
-/** In the memo, that nothing is known. A number of its own, since the numbers of values are positive. */
-const NOT_KNOWN = 0;
-
-/** From this many permutations on, `ImageSums` is faster than fingerprinting each image. */
-const LARGE_GROUP = 100;
-
-/** What a permutation makes of values, by their numbers. */
-class NumberedPermutation {
-  private readonly rows: RowLayout;
-  private readonly image: SymmetricImage;
-  readonly sources: PartSources;
-  private made = new Int32Array(1 << 8);
-
-  constructor(rows: RowLayout, image: SymmetricImage) {
-    this.rows = rows;
-    this.image = image;
-    this.sources = partSources(rows, image);
-  }
-
-  /** The number of the permuted value, or NO_ROOM. */
-  of(number: number): number {
-    if (number >= this.made.length) {
-      const larger = new Int32Array(Math.max(this.made.length * 2, number + 1));
-      larger.set(this.made);
-      this.made = larger;
-    }
-    const known = this.made[number] as number;
-    if (known !== NOT_KNOWN) return known;
-    const { rows, image } = this;
-    const made = rows.table.idOf(image.permutation.of(rows.valueOf(number)));
-    this.made[number] = made;
-    return made;
-  }
-
-  /** The image of a row, made from its values. */
-  slowly(row: Row): Row {
-    const { rows, image } = this;
-    const values = rows.valuesOf(row);
-    return rows.rowOf(image.sources.map((source) => image.permutation.of(values[source] as Value)));
-  }
+interface RowImage {
+  readonly permutation: WordPermutation;
+  /** By slot of the image: the slot that it comes from. */
+  readonly sources: readonly number[];
+  /** By part: the part that it moves to. Undefined if the permutation changes the domain of a split slot. */
+  readonly targets: Int32Array | undefined;
 }
 
-/** Finds the least fingerprint among the images of rows; values are permuted once, by their numbers. */
+/**
+ * Gives all symmetric images of a row one fingerprint. A cheap checksum first selects a few images, the same ones for
+ * every member of the class. The least of their fingerprints is the result.
+ */
 export class RowSymmetry {
   private readonly rows: RowLayout;
-  private readonly permutations: readonly NumberedPermutation[];
-  private readonly sums: ImageSums | undefined;
+  private readonly images: readonly RowImage[];
+  private readonly sums: ImageSums;
   private readonly candidate: Fingerprint = { low: 0, high: 0 };
 
-  /** `images` are all that the symmetry makes but the state itself. */
-  constructor(rows: RowLayout, images: readonly SymmetricImage[]) {
+  /** `others` are all images but the identity. */
+  constructor(rows: RowLayout, others: readonly SymmetricImage[]) {
+    const identity = {
+      permutation: new Permutation(new Map()),
+      sources: Array.from({ length: rows.slotCount }, (_, slot) => slot),
+    };
     this.rows = rows;
-    this.permutations = images.map((image) => new NumberedPermutation(rows, image));
-    if (images.length >= LARGE_GROUP && this.permutations.every(({ sources }) => sources !== undefined))
-      this.sums = new ImageSums(rows.size, images.length, (part, id) => this.highShares(part, id));
+    this.images = [identity, ...others].map((image) => ({
+      permutation: new WordPermutation(rows.heap, image.permutation),
+      sources: image.sources,
+      targets: partTargets(rows, image),
+    }));
+    const movesParts = this.images.every(({ targets }) => targets !== undefined);
+    this.sums = new ImageSums(rows, this.images.length, (part, word) =>
+      movesParts && !isBulky(rows.heap, word) ? this.sharesOf(part, word) : undefined,
+    );
   }
 
   fingerprint(row: Row, into: Fingerprint): void {
-    const { rows, candidate } = this;
-    rows.fingerprint(row, into);
-    for (const permutation of this.contenders(row)) {
-      if (!this.image(row, permutation)) rows.fingerprint(permutation.slowly(row), candidate);
+    const { candidate } = this;
+    const sums = this.sums.of(row);
+    let first = 0;
+    let last = 0;
+    let least = sums[0] as number;
+    for (let image = 1; image < sums.length; image += 1) {
+      const sum = sums[image] as number;
+      if (sum > least) continue;
+      if (sum < least) first = image;
+      last = image;
+      least = sum;
+    }
+    into.low = into.high = 0x7fffffff;
+    for (let image = first; image <= last; image += 1) {
+      if (sums[image] !== least) continue;
+      if (image === 0) this.rows.fingerprint(row, candidate);
+      else this.fingerprintImage(row, image);
       takeLesser(candidate, into);
     }
     spread(into);
   }
 
-  /** The permutations whose image may have the least fingerprint. */
-  private contenders(row: Row): readonly NumberedPermutation[] {
-    const sums = this.sums?.of(row);
-    if (sums === undefined) return this.permutations;
-    let least = sums[0] as number;
-    let found: NumberedPermutation[] = [];
-    for (let image = 0; image < sums.length; image += 1) {
-      const sum = sums[image] as number;
-      if (sum > least) continue;
-      if (sum < least) found = [];
-      least = sum;
-      found.push(this.permutations[image] as NumberedPermutation);
+  /** The least fingerprint among the images of a VIEW. */
+  fingerprintOfView(view: Word, into: Fingerprint): void {
+    into.low = into.high = 0x7fffffff;
+    for (const { permutation } of this.images) {
+      fingerprintOfWord(this.rows.heap, permutation.of(view), this.candidate);
+      takeLesser(this.candidate, into);
     }
-    return found;
+    spread(into);
   }
 
-  private highShares(part: number, id: number): Int32Array | undefined {
-    const shares = new Int32Array(this.permutations.length);
-    for (let image = 0; image < shares.length; image += 1) {
-      const permutation = this.permutations[image] as NumberedPermutation;
-      const number = id === ABSENT ? ABSENT : permutation.of(id);
-      if (number === NO_ROOM) return undefined;
-      shares[image] = highShare(
-        (permutation.sources as Int32Array).indexOf(part),
-        this.rows.table.highOf(number),
-      );
-    }
+  private sharesOf(part: number, word: Word): Shares {
+    const { heap } = this.rows;
+    const count = this.images.length;
+    const shares = new Int32Array(3 * count);
+    this.images.forEach(({ permutation, targets }, image) => {
+      const target = targets?.[part] as number;
+      const permuted = permutation.compute(word);
+      // The checksum is no half of the fingerprint, since choosing the least would cost that some of its bits.
+      shares[image] = lowShare(target, highHash(heap, permuted));
+      shares[count + 2 * image] = lowShare(target, lowHash(heap, permuted));
+      shares[count + 2 * image + 1] = highShare(target, highHash(heap, permuted));
+    });
     return shares;
   }
 
-  /** Puts the fingerprint of the image into the candidate; false if some value has no number. */
-  private image(row: Row, permutation: NumberedPermutation): boolean {
-    const { sources } = permutation;
-    const { table } = this.rows;
-    if (sources === undefined) return false;
+  private fingerprintImage(row: Row, index: number): void {
+    const image = this.images[index] as RowImage;
+    const { permutation, targets } = image;
+    if (targets === undefined) return this.rows.fingerprint(this.rebuilt(row, image), this.candidate);
+    const { heap } = this.rows;
+    const at = this.images.length + 2 * index;
     let low = 0;
     let high = 0;
-    for (let part = 0; part < sources.length; part += 1) {
-      const content = row[sources[part] as number];
-      if (typeof content !== 'number') return false;
-      const number = content === 0 ? 0 : permutation.of(content);
-      if (number === NO_ROOM) return false;
-      low = (low + lowShare(part, table.lowOf(number))) | 0;
-      high = (high + highShare(part, table.highOf(number))) | 0;
+    for (let part = 0; part < targets.length; part += 1) {
+      const shares = this.sums.shares[part];
+      if (shares !== undefined) {
+        low = (low + (shares[at] as number)) | 0;
+        high = (high + (shares[at + 1] as number)) | 0;
+        continue;
+      }
+      const word = permutation.of(row[part] as Word);
+      low = (low + lowShare(targets[part] as number, lowHash(heap, word))) | 0;
+      high = (high + highShare(targets[part] as number, highHash(heap, word))) | 0;
     }
     this.candidate.low = low;
     this.candidate.high = high;
-    return true;
+  }
+
+  private rebuilt(row: Row, { permutation, sources }: RowImage): Row {
+    const { rows } = this;
+    return rows.rowOfWords(sources.map((source) => permutation.of(rows.wordIn(row, source))));
   }
 }
 
-function partSources(rows: RowLayout, { permutation, sources }: SymmetricImage): PartSources {
-  const parts = new Int32Array(rows.size);
+export function fingerprintOfWord(heap: Heap, word: Word, into: Fingerprint): void {
+  into.low = lowShare(0, lowHash(heap, word));
+  into.high = highShare(0, highHash(heap, word));
+}
+
+/** A set or bag of messages takes so many values that permuting each in every way would not pay. Its images are bulky too. */
+function isBulky(heap: Heap, word: Word): boolean {
+  const kind = heap.kindOf(word);
+  if (kind === FUNCTION) return isBulky(heap, heap.linkOf(word));
+  if (kind !== SET) return kind === BOXED;
+  const size = heap.sizeOf(word);
+  return size > 2 && heap.kindOf(heap.itemOf(word, size - 1)) > STRING;
+}
+
+function partTargets(rows: RowLayout, { permutation, sources }: SymmetricImage): Int32Array | undefined {
+  const targets = new Int32Array(rows.size);
   for (const [slot, source] of sources.entries()) {
-    const first = rows.firstPart(slot);
-    const from = rows.firstPart(source);
     if (rows.partCount(slot) !== rows.partCount(source)) return undefined;
-    parts[first] = from;
-    for (const key of rows.keysOf(source)) {
-      const to = rows.partAt(slot, permutation.of(key));
-      if (to < 0) return undefined;
-      parts[to] = rows.partAt(source, key);
-    }
+    const first = rows.firstPart(source);
+    targets[first] = rows.firstPart(slot);
+    rows
+      .keysOf(source)
+      .forEach((key, index) => (targets[first + 1 + index] = rows.partAt(slot, permutation.of(key))));
   }
-  return parts;
+  return targets.includes(-1) ? undefined : targets;
 }

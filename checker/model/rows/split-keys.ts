@@ -17,9 +17,12 @@ import type { SlotValues } from '../model.ts';
 /** Functions with more arguments are kept whole. */
 const MOST_KEYS = 64;
 
+/** The variables that are candidates for splitting, each with the expressions that steps assign to it. */
+type Candidates = ReadonlyMap<ModelVariable, readonly Core[]>;
+
 /**
- * The slots whose values are kept by their elements, with the arguments of these: variables that the algorithm uses by index and never gives a
- * value of another shape, as far as the text tells, if they are functions with several arguments in the first initial state.
+ * Chooses the slots to split, and their domains. A variable is split if the spec uses it by index, if it is a function
+ * in the first initial state, and if no assignment seems to change its domain. A wrong guess costs only time.
  */
 export function splitKeys(
   layout: ModelLayout,
@@ -28,31 +31,27 @@ export function splitKeys(
   places: readonly ProcessPlace[],
   runner: Stepping,
 ): ReadonlyMap<number, readonly Value[]> {
-  const variables = new Set([
-    ...referredByIndex(layout),
-    ...usedByIndex(layout, sections),
-    ...updatedByIndex(layout, transitions),
-  ]);
-  const slots = [...variables].flatMap((variable) => slotsOf(variable, places));
-  const keys = new Map<number, readonly Value[]>();
-  if (slots.length === 0) return keys;
-  const values = firstInitial(runner);
-  for (const slot of slots) {
-    const value = values?.[slot];
-    if (!(value instanceof TlaFunctionLike)) continue;
-    const whole = value.evaluated();
-    if (whole.size < 2 || whole.size > MOST_KEYS) continue;
-    keys.set(
-      slot,
-      Array.from({ length: whole.size }, (_, position) => whole.keyAt(position)),
-    );
-  }
-  return keys;
+  const candidates = new Map(layout.pc === undefined ? updatedByIndex(layout, transitions) : usedByIndex(layout, sections));
+  for (const variable of referredByIndex(layout)) candidates.set(variable, []);
+  const domains = new Map<number, readonly Value[]>();
+  const values = candidates.size === 0 ? undefined : firstInitial(runner);
+  for (const [variable, assigned] of candidates)
+    for (const slot of slotsOf(variable, layout, places)) {
+      const value = values?.[slot];
+      if (!(value instanceof TlaFunctionLike) || value.size < 2 || value.size > MOST_KEYS) continue;
+      const keys = Array.from({ length: value.size }, (_, position) => value.keyAt(position));
+      const isTarget = (core?: Core): boolean => core?.kind === 'name' && layout.bySymbol.get(core.symbol) === variable;
+      if (assigned.every((core) => keepsDomain(core, keys, isTarget))) domains.set(slot, keys);
+    }
+  return domains;
 }
 
-function slotsOf(variable: ModelVariable, places: readonly ProcessPlace[]): readonly number[] {
+/** Packed sections expect one part for each variable of their process, so only archetypes get theirs split. */
+function slotsOf(variable: ModelVariable, layout: ModelLayout, places: readonly ProcessPlace[]): readonly number[] {
   const { place } = variable;
-  return place.kind === 'shared' ? [place.slot] : ownersAmong(variable, places).map(({ slot }) => slot);
+  if (place.kind === 'shared') return [place.slot];
+  const instances = places.filter(({ declaration }) => layout.declarations[declaration]?.instance !== undefined);
+  return ownersAmong(variable, instances).map(({ slot }) => slot);
 }
 
 /** Variables that instances give to their archetypes to use by index. */
@@ -69,42 +68,45 @@ function referredByIndex(layout: ModelLayout): ReadonlySet<ModelVariable> {
   return variables;
 }
 
-/** Variables of which sections read or write elements, and which none writes otherwise than so, or as functions and records written out. */
-function usedByIndex(layout: ModelLayout, sections: readonly ModelSection[]): ReadonlySet<ModelVariable> {
+/** The variables whose elements sections read or write. */
+function usedByIndex(layout: ModelLayout, sections: readonly ModelSection[]): Candidates {
   const used = new Set<object>();
-  const reshaped = new Set<object>();
+  const assignments: Assignment[] = [];
   for (const { section } of sections)
     for (const step of stepsWithin(section.body)) {
       for (const expression of stepExpressions(step)) noteIndexed(expression, used);
-      if (step.kind === 'set' && !keepsShape(step.value, step.target)) reshaped.add(step.target);
+      if (step.kind === 'set') assignments.push(step);
     }
-  // Calls and returns write those of procedures.
+  // Calls and returns overwrite the variables of procedures.
   for (const { params, variables } of layout.procedures)
-    for (const symbol of [...params, ...variables.map((variable) => variable.symbol)]) reshaped.add(symbol);
-  const variables = new Set<ModelVariable>();
-  for (const symbol of used) {
-    const variable = layout.bySymbol.get(symbol);
-    if (variable !== undefined && !reshaped.has(symbol)) variables.add(variable);
-  }
-  return variables;
+    for (const symbol of [...params, ...variables.map((variable) => variable.symbol)]) used.delete(symbol);
+  return candidatesOf(used, assignments, layout);
 }
 
-/** Variables of a specification without an algorithm that actions update by EXCEPT, and never resize. */
-function updatedByIndex(layout: ModelLayout, transitions: readonly Transition[]): readonly ModelVariable[] {
-  if (layout.pc !== undefined) return [];
-  const updated = new Set<object>();
-  const resized = new Set<object>();
+/** The variables that actions update with EXCEPT. */
+function updatedByIndex(layout: ModelLayout, transitions: readonly Transition[]): Candidates {
+  const assignments: Assignment[] = [];
   for (const { core } of transitions.filter(({ isInitial }) => isInitial !== true))
     anyCore(core, (node) => {
-      const [left, value] = node.kind === 'primitive' && node.operator === '=' ? node.args : [];
+      const [left, value] = node.kind === 'primitive' && ['=', '\\in'].includes(node.operator) ? node.args : [];
       const target = left?.kind === 'primitive' && left.operator === "'" ? left.args[0] : undefined;
-      if (target?.kind === 'name' && value !== undefined) {
-        if (!keepsShape(value, target.symbol)) resized.add(target.symbol);
-        else if (anyCore(value, ({ kind }) => kind === 'except')) updated.add(target.symbol);
-      }
+      if (target?.kind === 'name' && value !== undefined) assignments.push({ target: target.symbol, value });
       return false;
     });
-  return [...updated].flatMap((symbol) => (resized.has(symbol) ? [] : (layout.bySymbol.get(symbol) ?? [])));
+  const updates = assignments.filter(({ value }) => anyCore(value, ({ kind }) => kind === 'except'));
+  return candidatesOf(new Set(updates.map(({ target }) => target)), assignments, layout);
+}
+
+interface Assignment {
+  readonly target: object;
+  readonly value: Core;
+}
+
+function candidatesOf(symbols: ReadonlySet<object>, assignments: readonly Assignment[], layout: ModelLayout): Candidates {
+  const candidates = new Map<ModelVariable, Core[]>();
+  for (const [symbol, variable] of layout.bySymbol) if (symbols.has(symbol)) candidates.set(variable, []);
+  for (const { target, value } of assignments) candidates.get(layout.bySymbol.get(target) as ModelVariable)?.push(value);
+  return candidates;
 }
 
 /** Adds the symbols of names of which an expression takes elements or makes functions with other ones. */
@@ -130,22 +132,25 @@ function indexedBy(core: CoreArgument): Core | undefined {
   }
 }
 
-/** Whether the value to be written is likely to have the domain of the present one. */
-function keepsShape(value: Core, target: object): boolean {
+/** True if an assigned value is likely to have the domain `keys`. `isTarget` recognises the variable itself. */
+function keepsDomain(value: Core, keys: readonly Value[], isTarget: (core?: Core) => boolean): boolean {
+  const keeps = (inner: Core): boolean => keepsDomain(inner, keys, isTarget);
+  const isFixed = (set: Core): boolean =>
+    (set.kind === 'primitive' && set.operator === 'DOMAIN' && isTarget(set.args[0])) ||
+    !anyCore(set, (node) => node.kind === 'name' && node.symbol.kind === 'variable');
   switch (value.kind) {
     case 'function':
+      return value.bounds.every(({ set }) => isFixed(set));
     case 'record':
-      return true;
+      return value.fields.length === keys.length && value.fields.every(({ name }) => keys.includes(name));
     case 'except':
-      return keepsShape(value.base, target);
-    case 'name':
-      return value.symbol === target;
+      return keeps(value.base);
     case 'if':
-      return keepsShape(value.then, target) && keepsShape(value.else, target);
+      return keeps(value.then) && keeps(value.else);
     case 'let':
-      return keepsShape(value.body, target);
+      return keeps(value.body);
     default:
-      return false;
+      return isTarget(value);
   }
 }
 

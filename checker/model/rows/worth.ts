@@ -1,54 +1,61 @@
-/** What looking something up in vain and remembering it costs, in what finding it saves. */
-const COST_OF_MISS = 15;
-const FIRST_CREDIT = 400 * COST_OF_MISS;
-const LATER_CREDIT = 100 * COST_OF_MISS;
-/** While a table is being filled, a hit is a sign of many more to come. */
-const WORTH_OF_EARLY_HIT = 30;
-const FIRST_REST = 1 << 13;
+/** The gain of a hit and the cost of a miss, in any one unit. */
+export interface Prices {
+  readonly hit: number;
+  readonly miss: number;
+  /** The misses that a new cache may have without any hit. */
+  readonly firstMisses: number;
+}
 
-/** Tells whether remembering what a computation comes to is worth it: not where it hardly ever comes to the same again. */
+/** The prices for remembering a step or a formula. A miss runs the code under observation, which is slow. */
+export const observationPrices: Prices = { hit: 1, miss: 15, firstMisses: 400 };
+
+/** While a cache is filling, a hit promises many more. */
+const EARLY_HIT = 30;
+const FIRST_REST = 1 << 13;
+const LONGEST_REST = 1 << 29;
+const FOR_EVER = -1;
+
+/** Decides whether a cache pays. One that does not is rested, each time twice as long. */
 export class Worth {
-  private credit = FIRST_CREDIT;
-  /** Runs that are left before it is tried again. */
+  private readonly prices: Prices;
+  private readonly mostCredit: number;
+  private credit: number;
+  /** The runs left until the cache is tried again. */
   private rest = 0;
   private nextRest = FIRST_REST;
-
-  /** Misses that are left before the table counts as filled. */
+  /** The misses left until the cache counts as filled. */
   private patience: number;
 
-  constructor(isPure = true, patience = 0) {
+  constructor(prices: Prices, patience = 0) {
+    this.prices = prices;
     this.patience = patience;
-    if (!isPure) this.giveUp();
+    this.credit = this.mostCredit = prices.firstMisses * prices.miss;
   }
 
-  /** To be asked once before each run. */
+  /** Call this once before each run. */
   isTried(): boolean {
     if (this.rest === 0) return true;
-    this.rest -= 1;
+    if (this.rest !== FOR_EVER) this.rest -= 1;
     return false;
   }
 
   found(): void {
-    if (this.credit < FIRST_CREDIT) this.credit += this.patience > 0 ? WORTH_OF_EARLY_HIT : 1;
+    if (this.credit < this.mostCredit) this.credit += this.patience > 0 ? EARLY_HIT : this.prices.hit;
   }
 
-  /** True when it is given up for now: what was remembered can be forgotten. */
+  /** Returns true if the cache now rests, so that its contents can be dropped. */
   missed(): boolean {
-    this.patience -= 1;
-    this.credit -= COST_OF_MISS;
+    if (this.patience > 0) this.patience -= 1;
+    this.credit -= this.prices.miss;
     if (this.credit > 0) return false;
-    this.giveUpFor(this.nextRest);
-    this.nextRest *= 2;
-    this.credit = LATER_CREDIT;
+    this.rest = this.nextRest;
+    this.nextRest = Math.min(this.nextRest * 2, LONGEST_REST);
+    this.credit = this.mostCredit >> 2;
     return true;
   }
 
-  /** For a computation that is no function of what it looks at. */
+  /** Switches the cache off for a computation that is not a function of the parts it reads. */
   giveUp(): void {
-    this.giveUpFor(Infinity);
-  }
-
-  private giveUpFor(runs: number): void {
-    this.rest = runs;
+    this.rest = FOR_EVER;
   }
 }

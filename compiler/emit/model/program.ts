@@ -21,6 +21,10 @@ import type { ImpureUse } from '../impurity.ts';
 import { impureUses } from '../impurity.ts';
 import { foreignWrites, initialReadsBeside, modelObstacles } from './obstacles.ts';
 import { reachableOperators } from '../reachable-operators.ts';
+import { arityOf } from '../calls.ts';
+import { standardOperator } from '../standard-operators.ts';
+import type { ModelAnalysis } from './analysis.ts';
+import { Determination } from './determined.ts';
 import { StateEmitter } from './state.ts';
 import { ModuleContext } from '../module-context.ts';
 import { quote } from '../names.ts';
@@ -89,6 +93,7 @@ export interface ModelProgram {
   readonly refusals: readonly Span[];
   /** What has effects, or values, beyond those that TLA+ gives it. */
   readonly impurities: ModelImpurities;
+  readonly analysis: ModelAnalysis;
 }
 
 /** Emits a model, or expressions about its states. Undefined, with diagnostics, if something in it cannot be evaluated. */
@@ -206,11 +211,13 @@ class ProgramEmitter {
     const operators = this.operators.map((operator) => this.operatorEmitter.emit(operator, false));
     // Emitting one lazy variant may ask for another.
     for (const symbol of module.lazyOperators) operators.push(this.operatorEmitter.emitLazy(symbol));
+    const analysis = this.analysis();
     const result: Doc = [
       'return ',
       objectOf([
         ['memoSize', String(this.operatorEmitter.memoSize)],
         ['expressions', lines(expressions)],
+        ['constantDefinitions', lines(analysis.constantDefinitions.map((symbol) => module.operator(symbol).name))],
         ['transitions', lines(transitions)],
         ...algorithm,
       ]),
@@ -247,6 +254,20 @@ class ProgramEmitter {
       guards: this.guards,
       refusals: this.refusals,
       impurities: this.impurities(),
+      analysis,
+    };
+  }
+
+  private analysis(): ModelAnalysis {
+    const { definitions, strictness, constants } = this.module;
+    return {
+      definitions,
+      strictness,
+      constants,
+      determination: new Determination(definitions, this.state.variables),
+      constantDefinitions: this.operatorEmitter.memoised,
+      standardOperator: (symbol) => (symbol.kind === 'standard' ? standardOperator(symbol) : undefined),
+      arityOf,
     };
   }
 

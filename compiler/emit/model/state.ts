@@ -24,7 +24,7 @@ export class StateEmitter implements StateEmitting {
   private isEnabling = false;
   private readonly layout: ModelLayout;
   private readonly emitter: ExpressionEmitting;
-  private readonly variables: ActionVariables;
+  readonly variables: ActionVariables;
 
   constructor(layout: ModelLayout, emitter: ExpressionEmitting) {
     this.layout = layout;

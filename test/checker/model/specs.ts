@@ -1,7 +1,7 @@
 import { Source } from '../../../compiler/index.ts';
 import type { Diagnostic } from '../../../compiler/index.ts';
 import { parseConfig } from '../../../checker/config/index.ts';
-import type { Model, ModelOverrides, State } from '../../../checker/model/index.ts';
+import type { Model, ModelOverrides, Tuning, State } from '../../../checker/model/index.ts';
 import { buildModel } from '../../../checker/model/index.ts';
 import { toTlaString } from '../../../runtime/index.ts';
 
@@ -10,10 +10,17 @@ export interface SpecTexts {
   readonly config?: string;
   readonly modules?: Readonly<Record<string, string>>;
   readonly overrides?: ModelOverrides;
+  readonly tuning?: Tuning;
 }
 
 /** Builds a model and returns it with all diagnostics. */
-export function build({ spec, config = 'SPECIFICATION Spec', modules = {}, overrides = {} }: SpecTexts): {
+export function build({
+  spec,
+  config = 'SPECIFICATION Spec',
+  modules = {},
+  overrides = {},
+  tuning = {},
+}: SpecTexts): {
   readonly model: Model | undefined;
   readonly diagnostics: readonly Diagnostic[];
 } {
@@ -26,6 +33,7 @@ export function build({ spec, config = 'SPECIFICATION Spec', modules = {}, overr
     },
     config: parsed.value,
     overrides,
+    tuning,
   });
   return { model: built.value, diagnostics: [...parsed.diagnostics, ...built.diagnostics] };
 }

@@ -54,8 +54,8 @@ describe('an extra variable, declared outside the algorithm', () => {
     const within = await checked(inside, `SPECIFICATION Spec\n${config}`);
     const report = await beside(`SPECIFICATION MCSpec\n${config}`);
     expect(figures(report)).toEqual(figures(within));
-    expect(report.trace?.states.map(({ values }) => values.get('h'))).toEqual(
-      within.trace?.states.map(({ values }) => values.get('h')),
+    expect(report.trace?.states.map(({ values }) => String(values.get('h')))).toEqual(
+      within.trace?.states.map(({ values }) => String(values.get('h'))),
     );
   });
 

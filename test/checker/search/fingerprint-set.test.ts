@@ -38,17 +38,17 @@ describe('a fingerprint set', () => {
     );
   });
 
-  it('visits its fingerprints in order', () => {
+  it.each([2, 40, 30_000])('the smallest gap among %i fingerprints is exact', (length) => {
     const random = seededRandom(5);
     const set = new FingerprintSet();
-    const keys = Array.from({ length: 30_000 }, () => ({
+    const keys = Array.from({ length }, () => ({
       low: Math.floor(random() * 2 ** 32),
       high: Math.floor(random() * 2 ** 32),
     }));
     for (const { low, high } of keys) if (!set.locate(low, high)) set.insert();
-    const given: { low: number; high: number }[] = [];
-    set.forEachInOrder((low, high) => given.push({ low, high }));
-    expect(given).toEqual(keys.sort((a, b) => a.high - b.high || a.low - b.low));
+    const sorted = BigUint64Array.from(keys, ({ low, high }) => (BigInt(high) << 32n) + BigInt(low)).sort();
+    const gaps = sorted.slice(1).map((key, index) => key - (sorted[index] as bigint));
+    expect(set.smallestGap()).toBe(Number(gaps.sort()[0]));
   });
 
   it('takes at most 16 bytes per fingerprint once it has grown', () => {

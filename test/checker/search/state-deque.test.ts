@@ -7,6 +7,7 @@ import { StateDeque } from '../../../checker/search/state-deque.ts';
 import type { State } from '../../../checker/model/index.ts';
 import { makeSet, makeTuple, modelValue } from '../../../runtime/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
+import { toyCourier } from '../toy-courier.ts';
 import { lattice, toyModel } from '../toy-models.ts';
 
 class MemoryStore implements BlockStore {
@@ -45,7 +46,7 @@ describe('StateDeque', () => {
       fc.property(fc.integer(), fc.boolean(), fc.boolean(), (seed, isStack, isShort) => {
         const random = seededRandom(seed);
         const store = new MemoryStore();
-        const deque = new StateDeque({ store, memoryIsShort: () => isShort, blockLength: 50 });
+        const deque = new StateDeque(toyCourier(2), { store, memoryIsShort: () => isShort, blockLength: 50 });
         const reference: number[] = [];
         let next = 0;
         for (let round = 0; round < 12; round++) {

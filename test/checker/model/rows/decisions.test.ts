@@ -27,13 +27,6 @@ describe('decisions', () => {
     expect(decisions.find(root, [0, 8], [8, 0])).toBe(UNKNOWN);
   });
 
-  it('do not answer where a part is no number', () => {
-    const decisions = new Decisions(1);
-    const root = decisions.add();
-    decisions.learn(root, [0], [1], 1);
-    expect(decisions.find(root, ['1'], [])).toBe(UNKNOWN);
-  });
-
   it.each([
     { what: 'looks elsewhere after it found the same', parts: [0, 2], found: [1, 3], answer: 1 },
     { what: 'comes to something else', parts: [0, 1], found: [1, 2], answer: 2 },

@@ -6,6 +6,11 @@ import {
   makeSet,
   makeTupleFrom,
 } from '../../../../runtime/index.ts';
+import { Heap } from '../../../../checker/model/words/heap.ts';
+
+/** A heap that boxes collections with more items than this. */
+export const heapOf = (largestCollection: number): Heap =>
+  new Heap({ largestCollection, cellsBetweenCollections: () => 0 });
 
 export const functionOn = (keys: readonly Value[], values: readonly Value[]): Value =>
   makeFunctionFromEntries(keys.map((key, place) => [key, values[place] as Value] as const));

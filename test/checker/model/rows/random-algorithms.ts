@@ -15,8 +15,6 @@ export function drawFrom(seed: number): Draw {
 export interface RandomSpec {
   readonly spec: string;
   readonly config: string;
-  /** The same configuration, but with `Noise`, an invariant that prints: nothing is remembered then. */
-  readonly unremembered: string;
 }
 
 interface Kind {
@@ -304,7 +302,6 @@ Drop(h, k) == [j \\in DOMAIN h \\ {k} |-> h[j]]
 RECURSIVE Sum(_, _)
 Sum(h, S) == IF S = {} THEN 0 ELSE LET k == CHOOSE k \\in S : TRUE IN h[k] + Sum(h, S \\ {k})
 (* ${algorithm} *)
-Noise == PrintT(0)
 ${[...invariants, view, constraint, ...actions, ...properties].join('\n')}
 ====`;
   const config = `SPECIFICATION Spec
@@ -315,5 +312,5 @@ ACTION_CONSTRAINTS Act0 Act1 Act2
 CONSTRAINT Con
 ${draw(3) === 0 ? 'VIEW View' : ''}
 ${withSymmetry ? 'SYMMETRY Sym' : ''}`;
-  return { spec, config, unremembered: `${config}\nINVARIANT Noise` };
+  return { spec, config };
 }

@@ -1,13 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RowLayout } from '../../../../checker/model/rows/row-layout.ts';
+import type { MutableRow } from '../../../../checker/model/rows/row.ts';
 import type { Value } from '../../../../runtime/index.ts';
 import { except, makeTuple, sameValue } from '../../../../runtime/index.ts';
-import { functionOn, keys, states } from './generators.ts';
+import { functionOn, heapOf, keys, states } from './generators.ts';
 
 describe('a row', () => {
-  it.each([1 << 20, 6])('gives back the values it was made of, with room for %i numbers', (capacity) => {
-    const rows = new RowLayout(3, new Map([[1, keys]]), capacity);
+  it.each([256, 3])('a row returns its values (boxes above %i items)', (largest) => {
+    const rows = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
     fc.assert(
       fc.property(states, (values) => {
         const back = rows.valuesOf(rows.rowOf(values));
@@ -17,30 +18,28 @@ describe('a row', () => {
     );
   });
 
-  it('is the same for equal states and another for others, while there is room', () => {
+  it('rows are equal exactly if their states are', () => {
     const rows = new RowLayout(3, new Map([[1, keys]]));
     fc.assert(
       fc.property(states, states, (a, b) => {
         const equal = a.every((each, slot) => sameValue(each, b[slot] as Value));
         const [left, right] = [rows.rowOf(a), rows.rowOf(b)];
-        expect(
-          left.every((part, place) => part === right[place] || sameValue(part, right[place] as Value)),
-        ).toBe(equal);
+        expect(left.every((part, place) => part === right[place])).toBe(equal);
       }),
       { seed: 12, numRuns: 400 },
     );
   });
 
-  it.each([1 << 20, 6])('has the fingerprint of its values, step by step too (room for %i)', (capacity) => {
-    const rows = new RowLayout(3, new Map([[1, keys]]), capacity);
-    const fresh = new RowLayout(3, new Map([[1, keys]]));
+  it.each([256, 3])('an updated fingerprint equals a fresh one (boxes above %i items)', (largest) => {
+    const rows = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
+    const fresh = new RowLayout(3, new Map([[1, keys]]), heapOf(largest));
     fc.assert(
       fc.property(states, states, (a, b) => {
         const [before, after] = [rows.rowOf(a), rows.rowOf(b)];
         const [whole, stepped, other] = Array.from({ length: 3 }, () => ({ low: 0, high: 0 }));
         rows.fingerprint(after, whole as { low: number; high: number });
-        const moved = before.slice();
-        for (let part = 0; part < rows.size; part++) rows.set(moved, part, after[part] as Value);
+        const moved = before.slice() as MutableRow;
+        for (let part = 0; part < rows.size; part++) rows.set(moved, part, after[part] as number);
         expect(moved).toEqual(after);
         rows.fingerprint(moved, stepped as { low: number; high: number });
         // Another layout has given the values other numbers.

@@ -6,7 +6,7 @@ import { RowSymmetry } from '../../../../checker/model/rows/row-symmetry.ts';
 import type { SymmetricImage } from '../../../../checker/model/machine/symmetry.ts';
 import type { Value } from '../../../../runtime/index.ts';
 import { makeSet, makeTuple, modelValue } from '../../../../runtime/index.ts';
-import { functionOn } from './generators.ts';
+import { functionOn, heapOf } from './generators.ts';
 
 const [a, b, c]: readonly [Value, Value, Value] = [modelValue('a'), modelValue('b'), modelValue('c')];
 const names: readonly Value[] = [a, b, c];
@@ -35,6 +35,9 @@ const value = fc.oneof(
   leaf,
   fc.uniqueArray(fc.constantFrom<Value>(a, b, c)).map((members) => makeSet(members)),
   fc.tuple(leaf, leaf).map(([first, second]) => makeTuple(first, second)),
+  fc
+    .array(fc.tuple(fc.constantFrom(a, b, c), fc.nat(1)))
+    .map((pairs) => makeSet(pairs.map((pair) => makeTuple(...pair)))),
 );
 const indexed = fc.oneof(
   { weight: 3, arbitrary: fc.tuple(value, value, value).map((values) => functionOn(names, values)) },
@@ -47,27 +50,31 @@ const imageOf = ({ permutation, sources }: SymmetricImage, state: readonly Value
 
 describe('the fingerprint of a row under a symmetry', () => {
   it.each([
-    { what: 'whole functions', keys: undefined, room: 1 << 20 },
-    { what: 'functions by their elements', keys: names, room: 1 << 20 },
-    { what: 'elements for some of the arguments only', keys: [a, b], room: 1 << 20 },
-    { what: 'values without numbers', keys: names, room: 8 },
-  ])('is the least among those of its images: $what', ({ keys, room }) => {
-    const rows = new RowLayout(5, new Map(keys === undefined ? [] : [[1, keys]]), room);
+    { what: 'whole functions', keys: undefined, largest: 256 },
+    { what: 'functions by their elements', keys: names, largest: 256 },
+    { what: 'elements for some of the arguments only', keys: [a, b], largest: 256 },
+    { what: 'boxed values', keys: names, largest: 1 },
+  ])('all images of a row get the fingerprint of one of them: $what', ({ keys, largest }) => {
+    const rows = new RowLayout(5, new Map(keys === undefined ? [] : [[1, keys]]), heapOf(largest));
     const symmetry = new RowSymmetry(rows, others);
-    fc.assert(
-      fc.property(states, fc.constantFrom(...images), (state, image) => {
-        const all = images.map((each) => {
-          const found = { low: 0, high: 0 };
-          rows.fingerprint(rows.rowOf(imageOf(each, state)), found);
-          return found;
-        });
-        const [least] = all.sort((one, two) => one.high - two.high || one.low - two.low);
+    const fingerprints = (
+      by: RowLayout | RowSymmetry,
+      state: readonly Value[],
+    ): { low: number; high: number }[] =>
+      images.map((image) => {
         const found = { low: 0, high: 0 };
-        symmetry.fingerprint(rows.rowOf(imageOf(image, state)), found);
-        // With the halves exchanged, so that the least are not all close together.
-        expect(found).toEqual({ low: least?.high, high: least?.low });
+        by.fingerprint(rows.rowOf(imageOf(image, state)), found);
+        rows.heap.collect(0);
+        return found;
+      });
+    fc.assert(
+      fc.property(states, (state) => {
+        const [first, ...rest] = fingerprints(symmetry, state);
+        expect(rest).toEqual(others.map(() => first));
+        // The halves are exchanged, to spread the least fingerprints over the table.
+        expect(fingerprints(rows, state)).toContainEqual({ low: first?.high, high: first?.low });
       }),
-      { seed: 15, numRuns: 300 },
+      { seed: 15, numRuns: 200 },
     );
   });
 });

@@ -38,10 +38,7 @@ function reached(model: Model): { readonly states: number; readonly successors: 
 
 /** The same spec, but with an invariant that prints: nothing of such a model is remembered. */
 function unremembered(spec: string): Model {
-  return modelOf({
-    spec: spec.replace('\n====', '\nNoise == PrintT(0)\n===='),
-    config: 'SPECIFICATION Spec\nINVARIANT Noise',
-  });
+  return modelOf({ spec, tuning: { packs: false, remembers: false } });
 }
 
 describe('steps that are remembered', () => {
@@ -161,7 +158,7 @@ d: s := [s EXCEPT ![3 - self] = n, ![7] = 1];
 end process`),
     },
   ])('are the steps that the sections take: $what', ({ spec }) => {
-    const walked = reached(modelOf({ spec }));
+    const walked = reached(modelOf({ spec, tuning: { packs: false } }));
     expect(walked).toEqual(reached(unremembered(spec)));
     expect(walked.states).toBeGreaterThan(10);
   });
@@ -208,7 +205,7 @@ b: goto a;
 }
 variables f = [i \\in 1..2 |-> 0];
 process (p \\in 1..2) == instance A(ref f[_]);`);
-    const model = modelOf({ spec });
+    const model = modelOf({ spec, tuning: { packs: false } });
     expect(reached(model)).toEqual({ states: 36, successors: 72 });
     // Parts for f and each of its elements, and one for each pc.
     const parts: number[] = [];

@@ -1,4 +1,5 @@
 import type { Fingerprint, Model, State } from '../../../../checker/model/index.ts';
+import { interval } from '../../../../runtime/tla/index.ts';
 
 /** How far a walk got. */
 export interface Walk {
@@ -7,7 +8,14 @@ export interface Walk {
   readonly failures: number;
 }
 
-const valueKey = (model: Model, state: State): string => model.valuesOf(state).map(String).join('; ');
+/** A boxed set keeps the form in which it was first seen, so `1..2` has to count as `{1, 2}`. */
+const withoutIntervals = (text: string): string =>
+  text.replace(
+    /(-?\d+)\.\.(-?\d+)/g,
+    (_, low: string, high: string) => `{${interval(Number(low), Number(high)).toArray().join(', ')}}`,
+  );
+
+const valueKey = (model: Model, state: State): string => withoutIntervals(model.valuesOf(state).join('; '));
 
 function fingerprintOf(model: Model, state: State): string {
   const print: Fingerprint = { low: 0, high: 0 };
@@ -19,13 +27,13 @@ function answerOf(ask: () => unknown): string {
   try {
     return String(ask());
   } catch (error) {
-    return `failed: ${(error as Error).message}`;
+    return `failed: ${withoutIntervals((error as Error).message)}`;
   }
 }
 
 /** What a model says of the steps from a state: successors with their fingerprints, and what predicates say of each. */
 function told(model: Model, state: State, visit: (next: State) => void): readonly string[] {
-  const invariants = model.invariants.filter(({ name }) => name !== 'Noise');
+  const { invariants } = model;
   const lines = invariants.map(({ name, holds }) => `${name} ${answerOf(() => holds(state))}`);
   for (const { name, holds } of model.constraints) lines.push(`${name} ${answerOf(() => holds(state))}`);
   lines.push(`seen as ${answerOf(() => fingerprintOf(model, state))}`);
@@ -61,7 +69,18 @@ export function walkBoth(model: Model, plain: Model, limit: number): Walk {
     seen.set(key, kept);
     waiting.push(kept);
   };
-  model.initialStates(visit);
+  const initialOf = (each: Model, onState?: (state: State) => void): string => {
+    const keys: string[] = [];
+    const ending = answerOf(() =>
+      each.initialStates((state) => {
+        keys.push(valueKey(each, state));
+        onState?.(state);
+      }),
+    );
+    return [...keys, ending].join('\n');
+  };
+  if (initialOf(model, visit) !== initialOf(plain))
+    throw new Error(`initial states:\n${initialOf(model)}\nplain:\n${initialOf(plain)}`);
   let steps = 0;
   let failures = 0;
   for (let walked = 0; walked < limit; walked += 1) {

@@ -1,0 +1,126 @@
+/** Connects the layers of a model: the generated code on its machine, rows, and packed code. */
+import type { Value } from '../../runtime/tla/index.ts';
+import type { Recorder } from './machine/choice-recorder.ts';
+import { Evaluator } from './machine/evaluator.ts';
+import { Machine } from './machine/machine.ts';
+import { OwnSteps } from './machine/own-steps.ts';
+import type { Stepping } from './machine/section-runner.ts';
+import { SectionRunner, sizeOf } from './machine/section-runner.ts';
+import { StepOracle } from './machine/step-oracle.ts';
+import type { TransitionInstance } from './machine/transition-instances.ts';
+import { instancesOf } from './machine/transition-instances.ts';
+import { TransitionRunner } from './machine/transition-runner.ts';
+import type { ModelParts } from './model-parts.ts';
+import { PackedCompiler } from './packed/index.ts';
+import { ObservedMachine, ObservedSections, ObservedTransitions, RememberedFormulas, RowFormula, RowLayout, RowRunner, splitKeys } from './rows/index.ts';
+import { Heap } from './words/heap.ts';
+
+/** The generated code, which works on values. */
+interface ValueEngine {
+  readonly machine: Machine;
+  /** Evaluates the names that pcal.trans defines. */
+  readonly oracle: () => StepOracle;
+  readonly evaluator: Evaluator;
+  readonly stepping: Stepping;
+  /** The steps of a specification without an algorithm. */
+  readonly instances: readonly TransitionInstance[] | undefined;
+  /** Takes all steps if the specification adds actions to its algorithm. */
+  readonly ownSteps: OwnSteps | undefined;
+}
+
+interface RowEngine {
+  readonly rows: RowLayout;
+  readonly runner: RowRunner;
+  formula(place: number, bound: readonly Value[]): RowFormula;
+}
+
+export type Engine = ValueEngine & RowEngine;
+
+/** May throw TlaEvaluationError. */
+export function engineOf(parts: ModelParts): Engine {
+  const { program, layout } = parts;
+  const { transitions, actions } = parts.plan.specification;
+  const oracle = newOracle(parts);
+  const machine = newMachine(parts, oracle);
+  const evaluator = new Evaluator(machine, program);
+  const instances = layout.pc === undefined ? instancesOf(transitions, evaluator) : undefined;
+  const stepping = newStepping(parts, machine, instances);
+  const ownSteps = actions.length > 0 ? new OwnSteps(actions, program.transitions, machine, stepping.steps.length) : undefined;
+  const onValues = { machine, oracle, evaluator, stepping, instances, ownSteps };
+  return { ...onValues, ...rowEngineOf(parts, onValues) };
+}
+
+function rowEngineOf(parts: ModelParts, { machine, oracle, evaluator, stepping, instances }: ValueEngine): RowEngine {
+  const { layout, sections, purity } = parts;
+  const { places, procSet } = parts.population;
+  const { packs = true, remembers = true, splits = true, heap } = parts.tuning;
+  const keys = splits ? splitKeys(layout, sections, parts.transitions, places, stepping) : new Map();
+  const rows = new RowLayout(sizeOf(layout, places), keys, new Heap(heap));
+  const packed = packs ? new PackedCompiler(parts, machine, rows, stepping.steps, instances) : undefined;
+  const observedProgram = once(parts.loadAgain);
+  const observedMachine = (): ObservedMachine => {
+    const observed = new ObservedMachine(layout, parts.constants, oracle, rows);
+    observed.populate(places, procSet);
+    observed.memo = machine.memo;
+    return observed;
+  };
+  const steps = {
+    isPure: (step: number) => remembers && purity.ofStep(instances?.[step]?.place),
+    observer: once(() => {
+      const observed = observedMachine();
+      const runner =
+        instances === undefined
+          ? new ObservedSections(observed, observedProgram(), layout, sections, places)
+          : new ObservedTransitions(observed, observedProgram(), instances);
+      return { machine: observed, runner };
+    }),
+  };
+  const formulas = new RememberedFormulas(rows, evaluator, {
+    isPure: (place) => remembers && purity.ofExpression(place),
+    observer: once(() => {
+      const observed = observedMachine();
+      return { machine: observed, evaluator: new Evaluator(observed, observedProgram()) };
+    }),
+  });
+  const labels = sections.map(({ section }) => section.label);
+  return {
+    rows,
+    runner: new RowRunner(rows, stepping, packed, steps, labels),
+    formula: (place, bound) => new RowFormula(rows.heap, packed, formulas, formulas.add(place, bound)),
+  };
+}
+
+/** Compiles the steps again, to find the choices of a counterexample. */
+export function recorderOf(parts: ModelParts, { instances }: Engine): Recorder {
+  const { program, choices, guards } = parts.recording();
+  const machine = newMachine(parts, newOracle(parts));
+  const runner = newStepping({ ...parts, program }, machine, instances);
+  return { machine, runner, choices, guards, layout: parts.layout };
+}
+
+function newMachine({ layout, constants, population }: ModelParts, oracle: () => StepOracle): Machine {
+  const machine = new Machine(layout, constants, oracle);
+  machine.populate(population.places, population.procSet);
+  return machine;
+}
+
+function newSectionRunner({ program, layout, sections, population }: ModelParts, machine: Machine): SectionRunner {
+  return new SectionRunner(machine, program, layout, sections, population.places);
+}
+
+/** The two front ends meet here: the sections of an algorithm, or the actions of a plain specification. */
+function newStepping(parts: ModelParts, machine: Machine, instances: ValueEngine['instances']): Stepping {
+  if (instances === undefined) return newSectionRunner(parts, machine);
+  const { program, plan, layout } = parts;
+  return new TransitionRunner(machine, program, instances, plan.specification.initial, layout.sharedSize);
+}
+
+/** An oracle runs sections on a machine of its own. Those may mention `Next` in turn, so that machine gets an oracle too. */
+function newOracle(parts: ModelParts): () => StepOracle {
+  return once(() => new StepOracle(newSectionRunner(parts, newMachine(parts, newOracle(parts))), parts.layout, parts.population.places));
+}
+
+function once<T>(make: () => T): () => T {
+  let made: T | undefined;
+  return () => (made ??= make());
+}

@@ -1,0 +1,281 @@
+/**
+ * Compiles an action to nested loops and conditions. It yields the successors of the compiler's `TransitionEmitter`, in
+ * the same order. The next values are tracked at compile time, so the code after a branch is written once for each arm:
+ *
+ *     /\ \/ x' = 0                  if (0 > row[1]) { out.put(0, 0); out.give(); }
+ *        \/ x' \in S                for (const v of S) if (v > row[1]) { out.put(0, v); out.give(); }
+ *     /\ x' > y /\ UNCHANGED y
+ */
+import type { Core, CoreArgument, DefinitionSymbol, ModelVariable } from '../../../compiler/internals.ts';
+import { anyCore, patternSymbols } from '../../../compiler/internals.ts';
+import { LIST } from '../words/word.ts';
+import { cached } from './caching.ts';
+import { enterLet } from './calls.ts';
+import { inputsOf } from './inputs.ts';
+import { armsOf, firstArm, shortCircuit } from './logic.ts';
+import type { Range } from './loops.ts';
+import { MOST_CHOSEN, bind, forAll, forEach, iterable, rangesOf } from './loops.ts';
+import { areEqual, contains } from './membership.ts';
+import { bail, bool, boolOf, toLazy, word } from './operands.ts';
+import type { Operand, Scalar, Scope } from './scope.ts';
+import { undetermined } from './scope.ts';
+import { variableOf } from './subject.ts';
+import { assignable, read } from './variables.ts';
+
+type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
+type Determined = ReadonlyMap<ModelVariable, Operand>;
+
+/** Writes the conjuncts to the right, given the next values so far. */
+type Rest = (next: Determined) => void;
+
+/** An initial predicate reads the state that it builds. ENABLED stops at the first disjunct of a guard that holds. */
+export type Purpose = 'initial' | 'step' | 'enabled';
+
+export class ActionCompiler {
+  private readonly purpose: Purpose;
+
+  constructor(purpose: Purpose) {
+    this.purpose = purpose;
+  }
+
+  action(core: Core, scope: Scope, rest: Rest): void {
+    if (!determines(core, scope) || (isComplete(scope) && isBranching(core)))
+      return provided(this.guard(core, scope), scope, rest);
+    switch (core.kind) {
+      case 'primitive':
+        return this.primitive(core, scope, rest);
+      case 'quantifier':
+        if (core.quantifier === '\\A') break;
+        if (this.narrowed(core, scope, rest)) return;
+        return this.some(rangesOf(core.bounds, scope, MOST_CHOSEN), conjunctsOf(core.body), scope, rest);
+      case 'if':
+      case 'case':
+        return firstArm(armsOf(core), scope, (arm) =>
+          arm === undefined ? bail(scope) : this.action(arm, scope, rest),
+        );
+      case 'let':
+        return this.action(core.body, enterLet(core, scope), rest);
+      case 'action':
+        if (core.box) {
+          this.action(core.action, scope, rest);
+          return this.keep(core.subscript, scope, rest);
+        }
+        return this.action(core.action, scope, (next) => {
+          const inner = this.at(next, scope);
+          provided(`!${isUnchanged(core.subscript, inner)}`, inner, rest);
+        });
+      default:
+    }
+    // Universal and recursive actions are compiled only where they are tests.
+    if (isComplete(scope)) provided(boolOf(core, scope), scope, rest);
+    else bail(scope);
+  }
+
+  private at(next: Determined, scope: Scope): Scope {
+    return { ...scope, next, state: this.purpose === 'initial' ? next : scope.state };
+  }
+
+  private all([first, ...others]: readonly Core[], scope: Scope, rest: Rest): void {
+    if (first === undefined) rest(determined(scope));
+    else this.action(first, scope, (next) => this.all(others, this.at(next, scope), rest));
+  }
+
+  private primitive(core: CoreOf<'primitive'>, scope: Scope, rest: Rest): void {
+    const { operator, args, span } = core;
+    const [left, right] = args as readonly [Core, Core];
+    switch (operator) {
+      case '/\\':
+        return this.all(args, scope, rest);
+      case '\\/':
+        return args.forEach((part) => this.action(part, scope, rest));
+      case '=>':
+        return this.action(
+          { kind: 'if', condition: left, then: right, else: { kind: 'boolean', value: true, span }, span },
+          scope,
+          rest,
+        );
+      case 'UNCHANGED':
+        return this.keep(left, scope, rest);
+      case '=':
+      case '\\in':
+      case '\\subseteq':
+        return this.assignment(core, scope, rest);
+      default:
+        bail(scope);
+    }
+  }
+
+  private assignment({ operator, args, span }: CoreOf<'primitive'>, scope: Scope, rest: Rest): void {
+    const [left, right] = args as readonly [CoreOf<'primitive'>, Core];
+    const variable = variableOf(left.args[0], scope.subject.layout) as ModelVariable;
+    const value = scope.compile(
+      operator === '\\subseteq' ? { kind: 'primitive', operator: 'SUBSET', args: [right], span } : right,
+      scope,
+    );
+    const known = determined(scope).get(variable);
+    const assign = (chosen: Operand): void =>
+      rest(new Map(determined(scope)).set(variable, assignable(variable, chosen, scope)));
+    if (known !== undefined)
+      provided(operator === '=' ? areEqual(known, value, scope) : contains(value, known, scope), scope, rest);
+    else if (operator === '=') assign(value);
+    else forEach(iterable(value, scope, MOST_CHOSEN), scope, assign);
+  }
+
+  /** UNCHANGED */
+  private keep(operand: Core, scope: Scope, rest: Rest): void {
+    let next = determined(scope);
+    const tests: (() => string)[] = [];
+    for (const part of scope.subject.analysis.determination.unchangedParts(operand)) {
+      const inner = this.at(next, scope);
+      if ('place' in part && !next.has(part)) next = new Map(next).set(part, read(part, inner.state, inner));
+      else tests.push(() => isPartUnchanged(part, inner));
+    }
+    provided(shortCircuit(tests, false, scope).text, this.at(next, scope), rest);
+  }
+
+  /** `\E`. A leading guard runs outside the loops whose names it does not mention. */
+  private some(ranges: readonly Range[], conjuncts: readonly Core[], scope: Scope, rest: Rest): void {
+    const [range, ...others] = ranges;
+    const [first, ...later] = conjuncts;
+    if (range === undefined) return this.all(conjuncts, scope, rest);
+    if (first !== undefined && !determines(first, scope) && !mentions(first, ranges)) {
+      const hasChoices = ranges.map(({ set }) =>
+        set.type === 'interval' ? `${set.low} <= ${set.high}` : `heap.sizeOf(${toLazy(set, scope)}) > 0`,
+      );
+      return provided(hasChoices.join(' && '), scope, () =>
+        this.action(first, scope, () => this.some(ranges, later, scope, rest)),
+      );
+    }
+    forEach(range.set, scope, (element) =>
+      this.some(others, conjuncts, bind(range.pattern, element, scope), rest),
+    );
+  }
+
+  /**
+   * Narrows a choice from a constant set by the guard that follows it. In `\E Q \in SUBSET S : Q \subseteq votes /\ A`,
+   * the subsets that pass are cached by `votes`. Returns false for any other choice.
+   */
+  private narrowed(core: CoreOf<'quantifier'>, scope: Scope, rest: Rest): boolean {
+    const [predicate, ...later] = conjunctsOf(core.body) as readonly [Core, ...Core[]];
+    const [range, second] = core.bounds.flatMap(({ patterns, set }) =>
+      patterns.map((pattern) => ({ pattern, set })),
+    );
+    if (
+      range === undefined ||
+      second !== undefined ||
+      determines(predicate, scope) ||
+      !mentions(predicate, [range])
+    )
+      return false;
+    if (inputsOf(range.set, scope)?.words.length !== 0) return false;
+    const set = scope.compile(range.set, scope);
+    // Intervals and CONSTANTS are small.
+    if (set.type !== 'lazy') return false;
+    const { code } = scope;
+    const choices = cached({ kind: 'setFilter', ...range, predicate, span: core.span }, scope, () => {
+      const start = code.declare('heap.top');
+      forEach(iterable(set, scope, MOST_CHOSEN), scope, (element) =>
+        code.add(
+          `if (${this.guard(predicate, bind(range.pattern, element, scope))}) heap.push(${element.text});`,
+        ),
+      );
+      return word(code.declare(`heap.intern(${LIST}, 0, ${start})`));
+    });
+    forEach(choices, scope, (element) => this.all(later, bind(range.pattern, element, scope), rest));
+    return true;
+  }
+
+  /** TLC evaluates every branch of a guard while a variable is undetermined, so an error in a later branch shows. */
+  private guard(core: Core, scope: Scope): string {
+    const { code } = scope;
+    if (this.purpose === 'enabled' || isComplete(scope)) return boolOf(core, scope);
+    if (core.kind === 'let') return this.guard(core.body, enterLet(core, scope));
+    if (core.kind === 'primitive' && core.operator === '/\\')
+      return shortCircuit(
+        core.args.map((part) => () => this.guard(part, scope)),
+        false,
+        scope,
+      ).text;
+    if (core.kind === 'primitive' && core.operator === '\\/')
+      return code.compute(core.args.map((part) => this.guard(part, scope)).join(' || '));
+    if (core.kind !== 'quantifier' || core.quantifier !== '\\E') return boolOf(core, scope);
+    const holds = cached(core, scope, () => {
+      const result = code.declare('false');
+      forAll(rangesOf(core.bounds, scope), scope, (inner) =>
+        code.add(`if (${this.guard(core.body, inner)}) ${result} = true;`),
+      );
+      return bool(result);
+    });
+    return (holds as Scalar).text;
+  }
+}
+
+export function enabled(core: Core, scope: Scope): Scalar {
+  if (usesInstanceVariable(core, scope, new Set())) return bail(scope);
+  const { code } = scope;
+  const result = code.declare('false');
+  code.labelled((exit) =>
+    new ActionCompiler('enabled').action(core, { ...scope, next: undetermined }, () =>
+      code.add(`${result} = true; ${exit}`),
+    ),
+  );
+  return bool(result);
+}
+
+/** Under ENABLED, a variable of an instance is a variable of its own, which has no part in a row. */
+function usesInstanceVariable(core: CoreArgument, scope: Scope, seen: Set<DefinitionSymbol>): boolean {
+  return anyCore(core, (node) => {
+    if (node.kind !== 'apply' || node.operator.kind !== 'operator' || seen.has(node.operator)) return false;
+    seen.add(node.operator);
+    const body = scope.subject.analysis.definitions.get(node.operator)?.body;
+    return (
+      node.operator.isVariableOfInstance === true ||
+      (body !== undefined && usesInstanceVariable(body, scope, seen))
+    );
+  });
+}
+
+export function isUnchanged(core: Core, scope: Scope): string {
+  const parts = scope.subject.analysis.determination.unchangedParts(core);
+  return shortCircuit(
+    parts.map((part) => () => isPartUnchanged(part, scope)),
+    false,
+    scope,
+  ).text;
+}
+
+function isPartUnchanged(part: ModelVariable | Core, scope: Scope): string {
+  const valueIn = (state: Scope['state']): Operand =>
+    'place' in part ? read(part, state, scope) : scope.compile(part, { ...scope, state });
+  return areEqual(valueIn(scope.state), valueIn(scope.next), scope, true);
+}
+
+function provided(condition: string, scope: Scope, rest: Rest): void {
+  scope.code.block(`if (${condition})`, () => rest(determined(scope)));
+}
+
+function determined({ next }: Scope): Determined {
+  return next as Determined;
+}
+
+function determines(core: Core, { subject }: Scope): boolean {
+  return subject.analysis.determination.determines(core);
+}
+
+function isComplete(scope: Scope): boolean {
+  return determined(scope).size === scope.subject.layout.variables.length;
+}
+
+function isBranching(core: Core): boolean {
+  if (core.kind === 'quantifier') return core.quantifier === '\\E';
+  return core.kind === 'action' ? core.box : core.kind === 'primitive' && core.operator === '\\/';
+}
+
+function conjunctsOf(core: Core): readonly Core[] {
+  return core.kind === 'primitive' && core.operator === '/\\' ? core.args.flatMap(conjunctsOf) : [core];
+}
+
+function mentions(core: Core, ranges: readonly Pick<Range, 'pattern'>[]): boolean {
+  const symbols = new Set<object>(ranges.flatMap(({ pattern }) => patternSymbols(pattern)));
+  return anyCore(core, (node) => node.kind === 'name' && symbols.has(node.symbol));
+}

@@ -1,0 +1,174 @@
+/** Definitions and their applications. Operators are inlined, and recursive ones become local functions. */
+import type { Core, CoreArgument, CoreDefinition, CoreLet, CoreOperatorDefinition, DefinitionSymbol } from '../../../compiler/internals.ts';
+import { anyCore } from '../../../compiler/internals.ts';
+import { ABSENT } from '../words/word.ts';
+import { cached, constant, memoised } from './caching.ts';
+import { inputsOf } from './inputs.ts';
+import { bindKey, domainOf } from './loops.ts';
+import { isMember } from './membership.ts';
+import { bail, fromWord, lazy, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
+import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';
+import { noNames } from './scope.ts';
+import { variableOf } from './subject.ts';
+
+type Application = Extract<Core, { kind: 'apply' }>;
+type FunctionDefinition = Extract<CoreDefinition, { kind: 'function' }>;
+
+/** Postpones an expression, since TLA+ evaluates an argument only if it is needed. */
+export function delay(core: Core, scope: Scope): Binding {
+  const bound = core.kind === 'name' ? scope.names.get(core.symbol) : undefined;
+  if (bound !== undefined) return bound;
+  const isStored = typeof scope.state === 'string' && variableOf(core, scope.subject.layout) !== undefined;
+  if (isStored || core.kind === 'integer' || core.kind === 'string') return scope.compile(core, scope);
+  return { type: 'thunk', core, scope, cache: scope.code.declare(String(ABSENT)) };
+}
+
+export function force(binding: Binding | undefined, scope: Scope): Operand {
+  if (binding === undefined || binding.type === 'closure') return bail(scope);
+  return binding.type === 'thunk' ? scope.code.once(binding, () => forceThunk(binding)) : binding;
+}
+
+function forceThunk({ core, scope, cache }: Thunk): Scalar {
+  return scope.code.block(`if (${cache} === ${ABSENT})`, () => {
+    const value = toScalar(scope.compile(core, scope), scope);
+    scope.code.add(`${cache} = ${wordText(value)};`);
+    return fromWord(cache, value.type);
+  });
+}
+
+/** The scope of the body of a LET. */
+export function enterLet({ definitions, body }: CoreLet, scope: Scope): Scope {
+  const names = new Map(scope.names);
+  const inner = { ...scope, names };
+  const needed = scope.subject.analysis.strictness.evaluatedBy(body);
+  // RECURSIVE lets a definition use later ones.
+  for (const definition of definitions) names.set(definition.symbol, { type: 'closure', definition, names });
+  for (const definition of definitions) {
+    if (isRecursive(definition) || (definition.kind === 'operator' && definition.params.length > 0)) continue;
+    const value = valueOf(definition);
+    names.set(definition.symbol, needed.has(definition.symbol) ? inner.compile(value, inner) : delay(value, inner));
+  }
+  return inner;
+}
+
+function valueOf(definition: CoreDefinition): Core {
+  if (definition.kind === 'operator') return definition.body;
+  const { bounds, body, span } = definition;
+  return { kind: 'function', bounds, body, span };
+}
+
+function isRecursive(definition: CoreDefinition): boolean {
+  if (definition.kind === 'operator') return definition.symbol.recursive;
+  return anyCore(definition.body, (node) => node.kind === 'apply' && node.operator === definition.symbol);
+}
+
+function bindingOf(operator: object, scope: Scope): Binding | undefined {
+  const definition = scope.subject.analysis.definitions.get(operator as DefinitionSymbol);
+  return scope.names.get(operator) ?? (definition && { type: 'closure', definition, names: noNames });
+}
+
+/** Applies anything but a standard operator. */
+export function application({ operator, args }: Application, scope: Scope): Operand {
+  const { code, subject } = scope;
+  const binding = bindingOf(operator, scope);
+  if (binding?.type !== 'closure') return force(binding, scope);
+  const evaluate = subject.constantDefinitions.get(operator);
+  if (evaluate !== undefined && !isArithmetic(valueOf(binding.definition as CoreDefinition), scope))
+    return code.once(operator, () => constant(scope, () => lazy(`packLazily(heap, ${code.external(evaluate)}())`)));
+  const bindings = args.map((argument, position) => {
+    if (isOperator(argument)) return closureOf(argument, scope);
+    const isNeeded = operator.kind === 'operator' && (operator.recursive || subject.analysis.strictness.isStrict(operator, position));
+    return isNeeded ? scope.compile(argument, scope) : delay(argument, scope);
+  });
+  return invoke(binding, bindings, scope);
+}
+
+const arithmetic: ReadonlySet<string> = new Set(['+', '-', '-.', '*', '..']);
+
+/** True for a constant such as `0..N - 1`, which folds to literals. */
+function isArithmetic(core: CoreArgument, scope: Scope): boolean {
+  if (core.kind !== 'apply') return core.kind === 'integer' || core.kind === 'string' || core.kind === 'name';
+  const { operator, args } = core;
+  if (operator.kind === 'standard') return arithmetic.has(operator.name) && args.every((argument) => isArithmetic(argument, scope));
+  if (operator.kind !== 'operator' || operator.recursive || args.length > 0) return false;
+  const body = scope.subject.analysis.definitions.get(operator)?.body;
+  return body !== undefined && isArithmetic(body, scope);
+}
+
+export function isOperator(argument: CoreArgument): argument is Exclude<CoreArgument, Core> {
+  return argument.kind === 'lambda' || argument.kind === 'operatorReference';
+}
+
+export function closureOf(argument: Exclude<CoreArgument, Core>, scope: Scope): Closure {
+  const bound = argument.kind === 'operatorReference' ? scope.names.get(argument.operator as object) : undefined;
+  return bound?.type === 'closure' ? bound : { type: 'closure', definition: argument, names: scope.names };
+}
+
+export function invoke({ definition, names }: Closure, args: readonly Binding[], scope: Scope): Operand {
+  const outer = { ...scope, names };
+  switch (definition.kind) {
+    case 'function':
+      return scope.compile(valueOf(definition), outer);
+    case 'operatorReference': {
+      const { operator, span } = definition;
+      const params = args.map(() => ({ kind: 'parameter', name: '', span, arity: 0 }) as const);
+      const operands = params.map((symbol): Core => ({ kind: 'name', symbol, span }));
+      const body: Core = typeof operator === 'string' ? { kind: 'primitive', operator, args: operands, span } : { kind: 'apply', operator, args: operands, span };
+      return scope.compile(body, withArguments(params, args, outer));
+    }
+    default:
+      if (definition.kind === 'operator' && isRecursive(definition)) return recursiveCall(definition, args, outer);
+      return scope.compile(definition.body, withArguments(definition.params, args, outer));
+  }
+}
+
+function withArguments(params: readonly object[], args: readonly Binding[], scope: Scope): Scope {
+  const names = new Map(scope.names);
+  params.forEach((parameter, position) => names.set(parameter, args[position] as Binding));
+  return { ...scope, names };
+}
+
+/** Arguments are evaluated eagerly. If one fails although it was not needed, the generated code takes over. */
+function recursiveCall(definition: CoreOperatorDefinition, args: readonly Binding[], scope: Scope): Scalar {
+  const operators = args.filter(({ type }) => type === 'closure');
+  const words = args.flatMap((argument) => (argument.type === 'closure' ? [] : [toWord(force(argument, scope), scope)]));
+  return callLocal([definition, ...operators], words, scope, (params, outer) => {
+    const remaining = [...params];
+    const bindings = args.map((argument) => (argument.type === 'closure' ? argument : (remaining.shift() as Scalar)));
+    const inner = withArguments(definition.params, bindings, outer);
+    return cached(definition.body, inner, () => inner.compile(definition.body, inner));
+  });
+}
+
+/** `f[key]` where f is a recursive function that depends on the state or on arguments. Otherwise undefined. */
+export function recursiveElement(f: Core, key: Core, scope: Scope): Scalar | undefined {
+  if (f.kind !== 'apply' || f.operator.kind !== 'function' || scope.subject.constantDefinitions.has(f.operator)) return undefined;
+  const binding = bindingOf(f.operator, scope);
+  if (binding?.type !== 'closure') return undefined;
+  const definition = binding.definition as FunctionDefinition;
+  if (!isRecursive(definition)) return undefined;
+  return callLocal([definition], [wordOf(key, scope)], { ...scope, names: binding.names }, (params, outer) => {
+    const [element] = params as readonly [Scalar];
+    const inputs = inputsOf(f, outer);
+    if (inputs === undefined) return bail(outer);
+    // Without its cache, a function such as Fibonacci's takes exponential time.
+    return memoised([...inputs.words, element.text], undefined, outer, () => {
+      outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
+      return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
+    });
+  });
+}
+
+/** Calls the function of a recursive definition. Declares it first, unless the call stands in its body. */
+function callLocal(key: readonly unknown[], args: readonly string[], scope: Scope, body: (params: readonly Scalar[], inner: Scope) => Operand): Scalar {
+  const { code, recursions } = scope;
+  const identity = [...key, scope.names, scope.state, scope.next];
+  let name = recursions.find((each) => identity.every((part, index) => each.identity[index] === part))?.name;
+  if (name === undefined) {
+    name = code.name();
+    const params = args.map(() => code.name());
+    const inner = { ...scope, recursions: [...recursions, { identity, name }] };
+    code.block(`function ${name}(${params.join(', ')})`, () => code.add(`return ${toWord(body(params.map(word), inner), inner)};`), [...code.varying, ...params]);
+  }
+  return word(code.compute(`${name}(${args.join(', ')})`));
+}

@@ -1,0 +1,115 @@
+/** Inlining and branching made a function too large to be worth compiling. */
+export class TooLarge extends Error {}
+
+/** The limit on the lines written and the expressions visited for one function. */
+const BUDGET = 30_000;
+
+interface Block {
+  /** Results that the block has computed. They are valid in the rest of it, and in nested blocks. */
+  readonly known: Map<unknown, unknown>;
+  readonly varying: readonly string[];
+}
+
+/** Writes the statements of one JavaScript function, and reuses the results of expressions that occur again. */
+export class Code {
+  readonly lines: string[] = [];
+  /** Declarations that outlive a call. */
+  readonly prelude: string[] = [];
+  /** The objects that the prelude takes from `externals`. */
+  readonly externals: unknown[] = [];
+  private readonly blocks: Block[];
+  private names = 0;
+  private budget = BUDGET;
+
+  constructor(inputs: readonly string[]) {
+    this.blocks = [{ known: new Map(), varying: inputs }];
+  }
+
+  /** The variables that tell one execution of the current block from another. */
+  get varying(): readonly string[] {
+    return this.innermost.varying;
+  }
+
+  private get innermost(): Block {
+    return this.blocks[this.blocks.length - 1] as Block;
+  }
+
+  spend(): void {
+    if ((this.budget -= 1) < 0) throw new TooLarge();
+  }
+
+  name(): string {
+    return `v${(this.names += 1)}`;
+  }
+
+  /** Returns the index of the line. */
+  add(line: string): number {
+    this.spend();
+    return this.lines.push(line) - 1;
+  }
+
+  /** Evaluates an expression into a new variable. */
+  declare(expression: string): string {
+    const name = this.name();
+    this.add(`let ${name} = ${expression};`);
+    return name;
+  }
+
+  /** Evaluates an expression without side effects, unless an enclosing block has done so. */
+  compute(expression: string): string {
+    return this.once(expression, () => this.declare(expression));
+  }
+
+  bailIf(condition: string): void {
+    const line = `if (${condition}) throw BAILOUT;`;
+    this.once(line, () => this.add(line));
+  }
+
+  isPersistent(name: string): boolean {
+    return /^c\d+$/.test(name);
+  }
+
+  /** Declares a variable for a constant, which keeps its value between calls. */
+  persistent(initial: string): string {
+    const name = `c${this.prelude.length}`;
+    this.prelude.push(`var ${name} = ${initial};`);
+    return name;
+  }
+
+  /** A name for an object of the checker. */
+  external(object: unknown): string {
+    let index = this.externals.indexOf(object);
+    if (index < 0) {
+      index = this.externals.push(object) - 1;
+      this.prelude.push(`const e${index} = externals[${index}];`);
+    }
+    return `e${index}`;
+  }
+
+  /** The result that `once` has stored for a key in an enclosing block. */
+  lookUp(key: unknown): unknown {
+    return this.blocks.findLast(({ known }) => known.has(key))?.known.get(key);
+  }
+
+  once<T>(key: unknown, write: () => T): T {
+    const result = (this.lookUp(key) as T | undefined) ?? write();
+    this.innermost.known.set(key, result);
+    return result;
+  }
+
+  /** Writes `head { ... }`. */
+  block<T>(head: string, write: () => T, varying = this.varying): T {
+    this.add(`${head} {`);
+    this.blocks.push({ known: new Map(), varying });
+    const result = write();
+    this.blocks.pop();
+    this.add('}');
+    return result;
+  }
+
+  /** Writes a block that `write` may leave with the statement that it is given. */
+  labelled(write: (exit: string) => void): void {
+    const label = this.name();
+    this.block(`${label}:`, () => write(`break ${label};`));
+  }
+}

@@ -1,0 +1,143 @@
+/** Expressions that range over sets: quantifiers, CHOOSE, set comprehensions and function literals. */
+import type { Core, CoreBound, CorePattern } from '../../../compiler/internals.ts';
+import { isPatternTuple } from '../../../compiler/internals.ts';
+import { HEAD, ITEMS, KIND_BITS, SEQUENCE, SET } from '../words/word.ts';
+import { bail, bool, boolOf, int, lazy, lazyOf, toLazy, toWord, word, wordOf } from './operands.ts';
+import type { Operand, Scalar, Scope } from './scope.ts';
+import { withName } from './scope.ts';
+
+type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
+
+/** Expressions bail out on larger sets. The runtime may not have to list those. */
+export const MOST_VISITED = 1 << 17;
+/** The same limit for the choices of a step, which are always listed. */
+export const MOST_CHOSEN = 1 << 22;
+
+export interface Range {
+  readonly pattern: CorePattern;
+  readonly set: Operand;
+}
+
+/** Evaluates the sets. They cannot mention each other's names. */
+export function rangesOf(bounds: readonly CoreBound[], scope: Scope, most = MOST_VISITED): readonly Range[] {
+  return bounds.flatMap((bound) => {
+    const set = iterable(scope.compile(bound.set, scope), scope, most);
+    return bound.patterns.map((pattern) => ({ pattern, set }));
+  });
+}
+
+/** Prepares a set for `forEach`. */
+export function iterable(set: Operand, scope: Scope, most = MOST_VISITED): Operand {
+  if (set.type !== 'interval') return word(scope.code.compute(`listed(heap, ${toLazy(set, scope)}, ${most})`));
+  if (!(Number(set.high) - Number(set.low) < most)) scope.code.bailIf(`${set.high} - ${set.low} >= ${most}`);
+  return set;
+}
+
+/** Loops over an interval, or over the items of an object. */
+export function forEach(items: Operand, scope: Scope, body: (element: Scalar) => void): void {
+  const { code } = scope;
+  const element = code.name();
+  const varying = [...code.varying, element];
+  if (items.type === 'interval') {
+    code.block(`for (let ${element} = ${items.low}; ${element} <= ${items.high}; ${element}++)`, () => body(int(element)), varying);
+    return;
+  }
+  const list = toLazy(items, scope);
+  const at = code.name();
+  const end = code.compute(`${list} + ${ITEMS} + (heap.cells[${list} + ${HEAD}] >> ${KIND_BITS})`);
+  code.block(`for (let ${at} = ${list} + ${ITEMS}; ${at} < ${end}; ${at}++)`, () => {
+    code.add(`const ${element} = heap.cells[${at}];`);
+    body(word(element));
+  }, varying);
+}
+
+export function bind(pattern: CorePattern, element: Scalar, scope: Scope): Scope {
+  if (!isPatternTuple(pattern)) return withName(scope, pattern, element);
+  const parts = components(element, pattern.length, scope);
+  return pattern.reduce((inner, symbol, index) => withName(inner, symbol, parts[index] as Scalar), scope);
+}
+
+export function components(tuple: Scalar, count: number, { code }: Scope): readonly Scalar[] {
+  const items = code.compute(`itemsOf(heap, ${tuple.text})`);
+  code.bailIf(`heap.sizeOf(${items}) !== ${count}`);
+  return Array.from({ length: count }, (_, index) => word(code.compute(`heap.itemOf(${items}, ${index})`)));
+}
+
+/** Nests one loop for each range. */
+export function forAll([first, ...others]: readonly Range[], scope: Scope, body: (inner: Scope) => void): void {
+  if (first === undefined) body(scope);
+  else forEach(first.set, scope, (element) => forAll(others, bind(first.pattern, element, scope), body));
+}
+
+export function quantifier(core: CoreOf<'quantifier'>, scope: Scope): Scalar {
+  const { code } = scope;
+  const isExists = core.quantifier === '\\E';
+  const ranges = rangesOf(core.bounds, scope);
+  const result = code.declare(String(!isExists));
+  code.labelled((exit) =>
+    forAll(ranges, scope, (inner) => code.add(`if (${isExists ? '' : '!'}${boolOf(core.body, inner)}) { ${result} = ${isExists}; ${exit} }`)),
+  );
+  return bool(result);
+}
+
+/** Writes `statement` for each element that satisfies the predicate. */
+export function forMatching({ pattern, set, predicate }: CoreOf<'choose' | 'setFilter'>, scope: Scope, statement: (element: string) => string): void {
+  forEach(iterable(scope.compile(set, scope), scope), scope, (element) =>
+    scope.code.add(`if (${boolOf(predicate, bind(pattern, element, scope))}) { ${statement(element.text)} }`),
+  );
+}
+
+export function choose(core: CoreOf<'choose'>, scope: Scope): Scalar {
+  const result = scope.code.declare('0');
+  scope.code.labelled((exit) => {
+    forMatching(core, scope, (element) => `${result} = ${element}; ${exit}`);
+    bail(scope);
+  });
+  return word(result);
+}
+
+export function setFilter(core: CoreOf<'setFilter'>, scope: Scope): Scalar {
+  const start = scope.code.declare('heap.top');
+  forMatching(core, scope, (element) => `heap.push(${element});`);
+  return word(scope.code.declare(`popCollection(heap, ${SET}, 0, ${start})`));
+}
+
+/** Pushes one word for each combination of elements, and returns the start of these words. */
+function pushEach(ranges: readonly Range[], scope: Scope, item: (inner: Scope) => string): string {
+  const start = scope.code.declare('heap.top');
+  forAll(ranges, scope, (inner) => scope.code.add(`heap.push(${item(inner)});`));
+  return start;
+}
+
+export function setMap({ bounds, body }: CoreOf<'setMap'>, scope: Scope): Scalar {
+  const start = pushEach(rangesOf(bounds, scope), scope, (inner) => wordOf(body, inner));
+  return word(scope.code.declare(`popSet(heap, ${start})`));
+}
+
+/** `UNION {e : x \in S}`, whose members are never compared with each other. */
+export function unionOfMap({ bounds, body }: CoreOf<'setMap'>, scope: Scope): Scalar {
+  const start = pushEach(rangesOf(bounds, scope), scope, (inner) => lazyOf(body, inner));
+  return lazy(scope.code.declare(`popUnion(heap, ${start})`));
+}
+
+/** The domain of a function with these bounds. Several arguments form a tuple. */
+export function domainOf({ bounds, span }: Pick<CoreOf<'function'>, 'bounds' | 'span'>): Core {
+  const factors = bounds.flatMap(({ patterns, set }) => patterns.map(() => set));
+  return factors.length === 1 ? (factors[0] as Core) : { kind: 'product', factors, span };
+}
+
+/** Binds the arguments of a function to one element of its domain. */
+export function bindKey(bounds: readonly CoreBound[], key: Scalar, scope: Scope): Scope {
+  const patterns = bounds.flatMap((bound) => bound.patterns);
+  const parts = patterns.length === 1 ? [key] : components(key, patterns.length, scope);
+  return patterns.reduce((inner, pattern, index) => bind(pattern, parts[index] as Scalar, inner), scope);
+}
+
+export function functionLiteral(core: CoreOf<'function'>, scope: Scope): Scalar {
+  const { code } = scope;
+  const domain = scope.compile(domainOf(core), scope);
+  const start = code.declare('heap.top');
+  forEach(iterable(domain, scope), scope, (key) => code.add(`heap.push(${wordOf(core.body, bindKey(core.bounds, key, scope))});`));
+  if (domain.type === 'interval' && domain.low === '1') return word(code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${start})`));
+  return word(code.declare(`popFunction(heap, ${toWord(domain, scope)}, ${start})`));
+}

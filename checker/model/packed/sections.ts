@@ -1,0 +1,113 @@
+/**
+ * Compiles the sections and initial values of PlusCal processes. Choices become loops. Calls, prints and failures bail
+ * out. Archetypes are not compiled: they always run the code that programs run.
+ */
+import type { LoweredArchetype, ModelDeclaration, ModelVariable, Step } from '../../../compiler/internals.ts';
+import { programCounter } from '../../../compiler/internals.ts';
+import type { ProcessPlace } from '../machine/machine.ts';
+import { delay } from './calls.ts';
+import { MOST_CHOSEN, forEach, iterable } from './loops.ts';
+import { bail, boolOf, literal, toWord, word } from './operands.ts';
+import type { Binding, Operand, Scope } from './scope.ts';
+import type { undetermined } from "./scope.ts";
+import { SELF, withName } from './scope.ts';
+import { write } from './variables.ts';
+import { defaultInitValue } from '../../../runtime/tla/index.ts';
+
+/** `self` is the identity of the process, and `base` the first of its parts. */
+export function compileSection(steps: readonly Step[], declaration: number, self: string, base: string, outer: Scope): void {
+  const { code } = outer;
+  const { layout } = outer.subject;
+  const names = new Map<object, Binding>().set(SELF, word(self));
+  for (const [symbol, { place, owners }] of layout.bySymbol) {
+    if (place.kind === 'shared') continue;
+    const isOwn = owners?.includes(declaration) === true;
+    names.set(symbol, isOwn ? word(`row[${base} + ${place.offset}]`) : unreadable(steps, outer));
+  }
+  const store = (variable: ModelVariable, value: Operand): void => {
+    if (variable.place.kind === 'shared') write(variable, value, outer);
+    else code.add(`out.put(${base} + ${variable.place.offset}, ${toWord(value, outer)});`);
+  };
+  const finish = (label: string, scope: Scope): void => {
+    for (const [symbol, variable] of layout.bySymbol) {
+      const value = scope.names.get(symbol);
+      if (value !== names.get(symbol)) store(variable, value as Operand);
+    }
+    store(programCounter(layout), literal(label, scope));
+    code.add('out.give();');
+  };
+  compileSteps(steps, { ...outer, names }, finish);
+}
+
+/** A variable of other processes. Reading it bails out. */
+function unreadable([first]: readonly Step[], scope: Scope): Binding {
+  return delay({ kind: 'unbounded', construct: '', span: (first as Step).span }, scope);
+}
+
+/** An assignment rebinds the variable's name. Definitions do not see these names, so they read the state before the step. */
+function compileSteps([step, ...later]: readonly Step[], scope: Scope, finish: (label: string, scope: Scope) => void): void {
+  const { code } = scope;
+  const proceed = (inner: Scope, first: readonly Step[] = []): void => compileSteps([...first, ...later], inner, finish);
+  switch (step?.kind) {
+    case 'evaluate':
+      return proceed(withName(scope, step.temporary, scope.compile(step.value, scope)));
+    case 'set':
+      return proceed(withName(scope, step.target, scope.compile(step.value, scope)));
+    case 'bind':
+      return proceed(withName(scope, step.symbol, delay(step.value, scope)), step.body);
+    case 'choose':
+      return forEach(iterable(scope.compile(step.set, scope), scope, MOST_CHOSEN), scope, (element) => proceed(withName(scope, step.symbol, element), step.body));
+    case 'either':
+      return step.branches.forEach((branch) => proceed(scope, branch));
+    case 'if':
+      code.block(`if (${boolOf(step.condition, scope)})`, () => proceed(scope, step.then));
+      return code.block('else', () => proceed(scope, step.else));
+    case 'await':
+      return code.block(`if (${boolOf(step.condition, scope)})`, () => proceed(scope));
+    case 'assert':
+      code.bailIf(`!${boolOf(step.condition, scope)}`);
+      return proceed(scope);
+    case 'jump':
+      if (step.target.kind === 'fellOff') break;
+      return finish(step.target.kind === 'done' ? 'Done' : step.target.label, scope);
+    default:
+  }
+  bail(scope);
+}
+
+type Initial = LoweredArchetype['variables'][number]['initial'];
+
+/** One variable to initialise, of a process or of all. */
+interface Initialiser {
+  readonly symbol: object;
+  readonly initial: Initial;
+  readonly process?: ProcessPlace;
+}
+
+/** The initial states of an algorithm without archetypes or procedures, in the order of `SectionRunner.initialStates`. */
+export function compileInitialValues(processes: readonly ProcessPlace[], outer: Scope): void {
+  const { code } = outer;
+  const { layout } = outer.subject;
+  const bodyOf = ({ declaration }: ProcessPlace): LoweredArchetype => (layout.declarations[declaration] as ModelDeclaration).body;
+  const put = ({ place }: ModelVariable, process: ProcessPlace | undefined, value: Operand): string =>
+    `out.putSlot(${place.kind === 'shared' ? place.slot : (process?.base ?? 0) + place.offset}, ${toWord(value, outer)});`;
+  const initialise = ([first, ...others]: readonly Initialiser[], scope: Scope, writes: readonly string[]): void => {
+    if (first === undefined) return void code.add([...writes, 'out.give();'].join('\n'));
+    const { symbol, initial, process } = first;
+    const variable = layout.bySymbol.get(symbol) as ModelVariable;
+    const inner = withName(scope, SELF, literal(process?.self ?? false, scope));
+    const proceed = (value: Operand): void => {
+      const isLast = others[0]?.process !== process;
+      const state = new Map(scope.state as typeof undetermined);
+      if (variable.place.kind === 'shared') state.set(variable, value);
+      const { names } = isLast ? outer : withName(scope, symbol, value);
+      initialise(others, { ...scope, state, names }, [...writes, put(variable, process, value)]);
+    };
+    const value = initial === undefined ? literal(defaultInitValue, scope) : inner.compile(initial.value, inner);
+    if (initial?.relation === '\\in') forEach(iterable(value, inner, MOST_CHOSEN), inner, proceed);
+    else proceed(value);
+  };
+  const locals = processes.flatMap((process) => bodyOf(process).variables.map((variable) => ({ ...variable, process })));
+  const labels = processes.map((process) => put(programCounter(layout), process, literal(bodyOf(process).sections[0]?.label ?? 'Done', outer)));
+  initialise([...layout.globals, ...locals], outer, labels);
+}

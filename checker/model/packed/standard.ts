@@ -1,0 +1,172 @@
+/** Operators of the standard modules. Those without a fast path here call the runtime, so a new one needs no change. */
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import * as tla from '../../../runtime/tla/index.ts';
+import type { RuntimeOperator } from '../words/lazy.ts';
+import { packLazily } from '../words/lazy.ts';
+import { BASE, SEQUENCE, STRING } from '../words/word.ts';
+import { cached } from './caching.ts';
+import { closureOf, invoke, isOperator } from './calls.ts';
+import { forEach, forMatching } from './loops.ts';
+import { bail, bool, int, intOf, isLiteral, lazy, lazyOf, pinned, pushAll, toBool, toLazy, word, wordOf } from './operands.ts';
+import type { Operand, Scalar, Scope } from './scope.ts';
+
+type Application = Extract<Core, { kind: 'apply' }>;
+type FastPath = (args: readonly [Core, Core, Core], scope: Scope) => Operand;
+
+/** Larger results bail out, so the generated code decides whether they overflow. */
+function small(expression: string, { code }: Scope): Scalar {
+  const result = code.compute(expression);
+  code.bailIf(`${result} >= ${BASE} || ${result} <= ${-BASE}`);
+  return int(result);
+}
+
+const arithmetic =
+  (write: (a: string, b: string) => string, fold: (a: number, b: number) => number): FastPath =>
+  ([left, right], scope) => {
+    const a = intOf(left, scope);
+    const b = intOf(right, scope);
+    const folded = fold(Number(a), Number(b));
+    return Math.abs(folded) < BASE ? int(String(folded)) : small(write(a, b), scope);
+  };
+
+const division =
+  (write: (a: string, b: string) => string): FastPath =>
+  ([left, right], scope) => {
+    const a = intOf(left, scope);
+    const b = intOf(right, scope);
+    if (!(Number(b) > 0)) scope.code.bailIf(`${b} <= 0`);
+    return int(scope.code.compute(write(a, b)));
+  };
+
+const comparison =
+  (operator: string): FastPath =>
+  ([left, right], scope) =>
+    bool(`(${intOf(left, scope)} ${operator} ${intOf(right, scope)})`);
+
+/** Calls a function of `words/`. The first `lazyCount` arguments may be LAZY. */
+const direct =
+  (name: string, lazyCount: number, result = word): FastPath =>
+  (args, scope) => {
+    const words = args.map((argument, position) => (position < lazyCount ? lazyOf : wordOf)(argument, scope));
+    return result(scope.code.compute(`${name}(heap, ${words.join(', ')})`));
+  };
+
+/** By the name of the runtime's function. */
+const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
+  add: arithmetic((a, b) => `${a} + ${b}`, (a, b) => a + b),
+  subtract: arithmetic((a, b) => `${a} - ${b}`, (a, b) => a - b),
+  // Multiplying by zero may give -0, which would turn rows into arrays of floats.
+  multiply: arithmetic((a, b) => `${a} === 0 || ${b} === 0 ? 0 : ${a} * ${b}`, (a, b) => a * b),
+  divide: division((a, b) => `${a} >= 0 ? (${a} / ${b}) | 0 : ~(~${a} / ${b})`),
+  modulo: division((a, b) => `${a} >= 0 ? ${a} % ${b} : ${b} - 1 - ~${a} % ${b}`),
+  negate: ([operand], scope) => {
+    const a = intOf(operand, scope);
+    return int(isLiteral(a) ? String(-Number(a)) : scope.code.compute(`0 - ${a}`));
+  },
+  power: (args, scope) => small(callRuntime((a, b) => tla.power(a, b), args, scope).text, scope),
+  lessThan: comparison('<'),
+  lessOrEqual: comparison('<='),
+  greaterThan: comparison('>'),
+  greaterOrEqual: comparison('>='),
+  interval: ([low, high], scope) => ({ type: 'interval', low: intOf(low, scope), high: intOf(high, scope) }),
+  head: direct('head', 1),
+  tail: direct('tail', 1),
+  append: direct('append', 1),
+  subSeq: direct('subSeq', 1),
+  singletonFunction: direct('singleton', 0),
+  mergeFunctions: direct('merge', 2),
+  concat: concatenation,
+  cardinality: (args, scope) => {
+    const [set] = args;
+    if (set.kind !== 'setFilter') return direct('cardinality', 1)(args, scope);
+    return count(set, scope, (statement) => forMatching(set, scope, statement));
+  },
+  len: (args, scope) => {
+    const [sequence] = args;
+    if (!isCallOf('selectSeq', sequence, scope)) return direct('len', 1, int)(args, scope);
+    return count(sequence, scope, (statement) => forSelected(sequence.args, scope, statement));
+  },
+  selectSeq: (args, scope) => {
+    const start = scope.code.declare('heap.top');
+    forSelected(args, scope, (item) => `heap.push(${item});`);
+    return word(scope.code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${start})`));
+  },
+  // A word does not know whether its set was written as 1..2 or as {1, 2}.
+  toStringOf: (args, scope) => {
+    scope.code.bailIf(`heap.kindOf(${lazyOf(args[0], scope)}) > ${STRING}`);
+    return callRuntime(tla.toStringOf, args, scope);
+  },
+};
+
+export function standardApplication(core: Application, scope: Scope): Operand {
+  const standard = scope.subject.analysis.standardOperator(core.operator);
+  if (standard === undefined || standard.impurity !== undefined) return bail(scope);
+  const name = standard.function as keyof typeof tla;
+  if (standard.isValue) return pinned(packLazily(scope.subject.rows.heap, tla[name] as tla.Value), scope);
+  const fastPath = fastPaths[name];
+  const isHigherOrder = core.args.some(isOperator);
+  const compile = (): Operand => {
+    if (fastPath !== undefined) return fastPath(core.args as Parameters<FastPath>[0], scope);
+    if (isHigherOrder) return callWithOperators(tla[name], core.args, scope);
+    return callRuntime(tla[name] as RuntimeOperator['call'], core.args as readonly Core[], scope);
+  };
+  return isHigherOrder || fastPath === undefined ? cached(core, scope, compile) : compile();
+}
+
+/** Calls a pure function of the runtime, and caches the result. */
+export function callRuntime(call: RuntimeOperator['call'], args: readonly Core[], scope: Scope): Scalar {
+  const operator: RuntimeOperator = { computation: scope.subject.rows.heap.newComputation(), call };
+  const start = pushAll(args.map((argument) => lazyOf(argument, scope)), scope);
+  return lazy(scope.code.declare(`popCall(heap, ${scope.code.external(operator)}, ${start})`));
+}
+
+/** The result is evaluated at once: a lazy one could call an operator after its variables have changed. */
+function callWithOperators(call: unknown, args: readonly CoreArgument[], scope: Scope): Scalar {
+  const { code } = scope;
+  const values = args.map((argument) => {
+    if (!isOperator(argument)) return `unpack(heap, ${lazyOf(argument, scope)})`;
+    const name = code.name();
+    const params = Array.from({ length: scope.subject.analysis.arityOf(argument) }, () => code.name());
+    code.block(`function ${name}(${params.join(', ')})`, () => {
+      for (const parameter of params) code.add(`${parameter} = packLazily(heap, ${parameter});`);
+      code.add(`return unpack(heap, ${toLazy(invoke(closureOf(argument, scope), params.map(lazy), scope), scope)});`);
+    }, [...code.varying, ...params]);
+    return name;
+  });
+  return word(code.declare(`pack(heap, ${code.external(call)}(${values.join(', ')}))`));
+}
+
+function isCallOf(name: keyof typeof tla, core: Core, scope: Scope): core is Application {
+  return core.kind === 'apply' && scope.subject.analysis.standardOperator(core.operator)?.function === name;
+}
+
+/** Counts the matches of a filter without collecting them. */
+function count(filter: Core, scope: Scope, loop: (statement: () => string) => void): Operand {
+  return cached(filter, scope, () => {
+    const result = scope.code.declare('0');
+    loop(() => `${result}++;`);
+    return int(result);
+  });
+}
+
+function forSelected([sequence, test]: readonly CoreArgument[], scope: Scope, statement: (item: string) => string): void {
+  const closure = closureOf(test as Exclude<CoreArgument, Core>, scope);
+  forEach(word(scope.code.compute(`itemsOf(heap, ${lazyOf(sequence as Core, scope)})`)), scope, (item) =>
+    scope.code.add(`if (${toBool(invoke(closure, [item], scope), scope)}) ${statement(item.text)}`),
+  );
+}
+
+/** `SubSeq(s, 1, i) \o t \o u` copies its items once, unless an operand is a string or a box. */
+function concatenation(args: readonly Core[], scope: Scope): Scalar {
+  const { code } = scope;
+  const flatten = (core: Core): readonly Core[] => (isCallOf('concat', core, scope) ? (core.args as readonly Core[]).flatMap(flatten) : [core]);
+  const slices = args.flatMap(flatten).map((part) => {
+    if (isCallOf('subSeq', part, scope)) return part.args.map((argument) => lazyOf(argument as Core, scope)).join(', ');
+    const sequence = lazyOf(part, scope);
+    return `${sequence}, 1, len(heap, ${sequence})`;
+  });
+  const start = code.declare('heap.top');
+  const arePushed = slices.map((slice) => `pushSlice(heap, ${slice})`).join(' && ');
+  const slowly = slices.map((slice) => `subSeq(heap, ${slice})`).reduce((left, right) => `concat(heap, ${left}, ${right})`);
+  return word(code.declare(`${arePushed} ? popCollection(heap, ${SEQUENCE}, 0, ${start}) : (heap.top = ${start}, ${slowly})`));
+}

@@ -1,0 +1,80 @@
+import type { Span } from '../../compiler/internals.ts';
+import { variablesBeside } from '../../compiler/internals.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { asBoolean } from '../../runtime/tla/index.ts';
+import type { Engine } from './engine.ts';
+import { asksFigures } from './figures.ts';
+import { algorithmFairness } from './machine/fairness.ts';
+import { FormulaBinder } from './machine/formula-binder.ts';
+import type { ModelParts } from './model-parts.ts';
+import type { ActionPredicate, Slot, State, StatePredicate } from './model.ts';
+import type { PlannedPredicate } from './plan/plan.ts';
+import { asRow } from './rows/index.ts';
+import { siteOf } from './sites.ts';
+
+export type Test = (before: State, after: State) => boolean;
+
+/** Turns the expressions of a plan into predicates on the states of a model. */
+export class Predicates {
+  /** True while a state predicate runs. Tracked only for specs that call TLCGet, whose "level" depends on it. */
+  isAboutState = false;
+  readonly binder: FormulaBinder;
+  private readonly parts: ModelParts;
+  private readonly engine: Engine;
+  private readonly slots: readonly Slot[];
+
+  constructor(parts: ModelParts, engine: Engine, slots: readonly Slot[]) {
+    const { layout, sections, population } = parts;
+    const { actions, steps, stepFilters } = parts.plan.specification;
+    const { oracle, rows, runner, stepping } = engine;
+    this.parts = parts;
+    this.engine = engine;
+    this.slots = slots;
+    this.binder = new FormulaBinder(engine.evaluator, {
+      test: ({ place, span, text }, bound) => this.test(place, { span, name: text }, bound),
+      untouched: (kind, place) => this.untouched(kind, place),
+      isTerminated: (state) => runner.isTerminated(asRow(state)),
+      stepsNamed: (name, self) => oracle().stepsNamed(name, self),
+      labelOf: (step) => stepping.steps[step]?.label ?? '',
+      algorithmFairness: () => algorithmFairness(layout, sections, population.places, stepping.steps),
+      areAllOfAlgorithm: [variablesBeside(layout), actions, steps, stepFilters].every(({ length }) => length === 0),
+      asFormula: (fair) => oracle().asFormula(fair, (state) => rows.valuesOf(asRow(state))),
+    });
+  }
+
+  ofStates(predicate: PlannedPredicate): StatePredicate {
+    const { name, span, place } = predicate;
+    const test = this.test(place, predicate);
+    return { name, span, holds: (state) => test(state, state), isUntouched: this.untouched('state', place) };
+  }
+
+  ofSteps(predicate: PlannedPredicate): ActionPredicate {
+    return { name: predicate.name, span: predicate.span, holds: this.test(predicate.place, predicate) };
+  }
+
+  /** `origin` is named in the error if the value is not a Boolean. */
+  test(place: number, origin?: { readonly name: string; readonly span: Span }, bound: readonly Value[] = []): Test {
+    const formula = this.engine.formula(place, bound);
+    const test: Test = (before, after) => {
+      const value = formula.value(asRow(before), asRow(after));
+      return typeof value === 'boolean' ? value : asBoolean(value, origin && { ...siteOf(origin.span), text: origin.name });
+    };
+    return asksFigures(this.parts) ? (before, after) => this.about(before === after, () => test(before, after)) : test;
+  }
+
+  /** Evaluates with `isAboutState` set. */
+  about<T>(isState: boolean, evaluate: () => T): T {
+    const outside = this.isAboutState;
+    this.isAboutState = isState;
+    try {
+      return evaluate();
+    } finally {
+      this.isAboutState = outside;
+    }
+  }
+
+  private untouched(kind: 'state' | 'action', place: number): (() => boolean) | undefined {
+    const read = this.parts.tuning.skipsUntouched === false ? undefined : this.parts.reads(kind, place);
+    return read && this.engine.runner.watch(this.slots.flatMap(({ variable }, slot) => (read.has(variable) ? [slot] : [])));
+  }
+}

@@ -1,0 +1,78 @@
+/** Equality and order of words. Both throw the runtime's error for values that TLC cannot compare, such as 1 and "a". */
+import { compare, equals } from '../../../runtime/tla/index.ts';
+import type { Heap } from './heap.ts';
+import { unpack } from './packing.ts';
+import type { Word } from './word.ts';
+import { BASE, BOXED, FUNCTION, ITEMS, MODEL_VALUE, SEQUENCE, STRING } from './word.ts';
+
+export function equal(heap: Heap, a: Word, b: Word): boolean {
+  if (a === b) return true;
+  if (a >= BASE || b >= BASE) requireComparable(heap, a, b);
+  return false;
+}
+
+function requireComparable(heap: Heap, a: Word, b: Word): void {
+  const kind = heap.kindOf(a);
+  const other = heap.kindOf(b);
+  if (kind === other ? kind > STRING : kind !== MODEL_VALUE && other !== MODEL_VALUE)
+    structuralOrder(heap, a, b);
+}
+
+/** Negative, zero or positive, as the runtime's `compare`. */
+export function order(heap: Heap, a: Word, b: Word): number {
+  if (a === b || (a < BASE && b < BASE)) return a - b;
+  return heap.orders.get(a, b) || heap.orders.set(a, b, structuralOrder(heap, a, b));
+}
+
+/** The words differ. */
+function structuralOrder(heap: Heap, a: Word, b: Word): number {
+  const kind = heap.kindOf(a);
+  const other = heap.kindOf(b);
+  if (kind !== other) {
+    if (kind === MODEL_VALUE || other === MODEL_VALUE) return kind - other;
+    const areFunctions = Math.min(kind, other) === SEQUENCE && Math.max(kind, other) === FUNCTION;
+    return (areFunctions && heap.sizeOf(a) - heap.sizeOf(b)) || orderOfValues(heap, a, b);
+  }
+  if (kind <= STRING || kind === BOXED) return orderOfValues(heap, a, b);
+  if (heap.sizeOf(a) !== heap.sizeOf(b)) return heap.sizeOf(a) - heap.sizeOf(b);
+  if (heap.linkOf(a) !== heap.linkOf(b)) return order(heap, heap.linkOf(a), heap.linkOf(b));
+  const { cells } = heap;
+  let at = ITEMS;
+  while (cells[a + at] === cells[b + at]) at += 1;
+  return order(heap, cells[a + at] as Word, cells[b + at] as Word);
+}
+
+function orderOfValues(heap: Heap, a: Word, b: Word): number {
+  const left = unpack(heap, a);
+  const right = unpack(heap, b);
+  equals(left, right);
+  return compare(left, right) < 0 ? -1 : 1;
+}
+
+/** The index of a word among sorted ones, or `~i` if it would be inserted at index i. */
+export function search(heap: Heap, words: Int32Array, from: number, count: number, word: Word): number {
+  let low = 0;
+  let high = count;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const side = order(heap, word, words[from + middle] as Word);
+    if (side === 0) return middle;
+    if (side < 0) high = middle;
+    else low = middle + 1;
+  }
+  return ~low;
+}
+
+/** The index of an element of a SET, or -1. Never throws. */
+export function indexIn(heap: Heap, set: Word, element: Word): number {
+  const { cells } = heap;
+  const first = set + ITEMS;
+  const size = heap.sizeOf(set);
+  if (element < BASE && size > 0) {
+    // Integers are often consecutive.
+    const guess = (element - (cells[first] as Word)) | 0;
+    if (guess >= 0 && guess < size && cells[first + guess] === element) return guess;
+  }
+  for (let index = 0; index < size; index += 1) if (cells[first + index] === element) return index;
+  return -1;
+}

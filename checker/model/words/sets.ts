@@ -1,0 +1,187 @@
+/** Operators on sets. Operands that are sets may be LAZY, and so may results. Elements are canonical. */
+import * as tla from '../../../runtime/tla/index.ts';
+import { unionOfMembers } from '../../../runtime/tla/sets.ts';
+import { domain, isPackedFunction, pushMerged } from './functions.ts';
+import type { Heap } from './heap.ts';
+import { FUNCTIONS, SEQUENCES, SUBSETS, callRuntime, packLazily, runtimeOperator } from './lazy.ts';
+import { indexIn, order, search } from './order.ts';
+import { popCollection, unpack, unpackAll } from './packing.ts';
+import type { Word } from './word.ts';
+import { BASE, FALSE, ITEMS, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
+
+const runtime = {
+  has: runtimeOperator((set, element) => tla.memberOf(element, set)),
+  isSubset: runtimeOperator((a, b) => tla.subsetOf(a, b)),
+  union: runtimeOperator((a, b) => tla.union(a, b)),
+  intersection: runtimeOperator((a, b) => tla.intersection(a, b)),
+  difference: runtimeOperator((a, b) => tla.difference(a, b)),
+  bigUnion: runtimeOperator((sets) => tla.bigUnion(sets)),
+  cardinality: runtimeOperator((set) => tla.cardinality(set)),
+  interval: runtimeOperator((low, high) => tla.interval(low, high)),
+};
+
+/** More elements than this are sorted by the library, since inserting them one by one takes quadratic time. */
+const MOST_INSERTED = 256;
+
+/** Pops the elements from `start` on, which may repeat and be in any order, and returns their set. */
+export function popSet(heap: Heap, start: number): Word {
+  const { stack, top } = heap;
+  if (top - start > MOST_INSERTED) sortStack(heap, start);
+  let size = 0;
+  for (let at = start; at < top; at += 1) {
+    const element = stack[at] as Word;
+    const index = search(heap, stack, start, size, element);
+    if (index >= 0) continue;
+    for (let to = start + size; to > start + ~index; to -= 1) stack[to] = stack[to - 1] as Word;
+    stack[start + ~index] = element;
+    size += 1;
+  }
+  heap.top = start + size;
+  return popCollection(heap, SET, 0, start);
+}
+
+function sortStack(heap: Heap, start: number): void {
+  heap.stack.subarray(start, heap.top).sort((a, b) => order(heap, a, b));
+}
+
+export function has(heap: Heap, set: Word, element: Word): boolean {
+  if (heap.kindOf(set) !== SET)
+    return (
+      (heap.memberships.get(set, element) ||
+        heap.memberships.set(set, element, boxHas(heap, set, element) ? TRUE : FALSE)) === TRUE
+    );
+  if (indexIn(heap, set, element) >= 0) return true;
+  const size = heap.sizeOf(set);
+  const kind = heap.kindOf(element);
+  const isComparable =
+    size === 0 ||
+    kind === MODEL_VALUE ||
+    (kind <= STRING && kind === heap.kindOf(heap.itemOf(set, size - 1)));
+  // Searching throws if the element cannot be compared with its neighbours.
+  if (!isComparable) search(heap, heap.cells, set + ITEMS, size, element);
+  return false;
+}
+
+function boxHas(heap: Heap, set: Word, element: Word): boolean {
+  if (element < BASE) return tla.memberOf(element, unpack(heap, set));
+  if (heap.kindOf(set) === LAZY && fitsConstruction(heap, set, element))
+    return hasAll(heap, heap.itemOf(set, 1), element);
+  return callRuntime(heap, runtime.has, set, element) === TRUE;
+}
+
+/** True if membership in `SUBSET T`, `Seq(T)` or `[S -> T]` depends only on the element's items being in T. */
+function fitsConstruction(heap: Heap, set: Word, element: Word): boolean {
+  switch (heap.itemOf(set, 0)) {
+    case SUBSETS:
+      return heap.kindOf(element) === SET;
+    case SEQUENCES:
+      return heap.kindOf(element) === SEQUENCE;
+    case FUNCTIONS:
+      return isPackedFunction(heap, element) && domain(heap, element) === heap.itemOf(set, 2);
+    default:
+      return false;
+  }
+}
+
+function hasAll(heap: Heap, set: Word, collection: Word): boolean {
+  for (let index = 0, size = heap.sizeOf(collection); index < size; index += 1)
+    if (!has(heap, set, heap.itemOf(collection, index))) return false;
+  return true;
+}
+
+function isSet(heap: Heap, word: Word): boolean {
+  return heap.kindOf(word) === SET || tla.isSet(unpack(heap, word));
+}
+
+export function isSubset(heap: Heap, a: Word, b: Word): boolean {
+  if (heap.kindOf(a) === SET && isSet(heap, b)) return hasAll(heap, b, a);
+  return callRuntime(heap, runtime.isSubset, a, b) === TRUE;
+}
+
+export function union(heap: Heap, a: Word, b: Word): Word {
+  if (heap.kindOf(a) !== SET || heap.kindOf(b) !== SET) return callRuntime(heap, runtime.union, a, b);
+  const start = heap.top;
+  pushMerged(heap, a, b, a, b);
+  return popCollection(heap, SET, 0, start);
+}
+
+/** `set \cup {element}` */
+export function insert(heap: Heap, set: Word, element: Word): Word {
+  if (heap.kindOf(set) !== SET) return union(heap, set, setOf(heap, element));
+  if (indexIn(heap, set, element) >= 0) return set;
+  const size = heap.sizeOf(set);
+  const index = ~search(heap, heap.cells, set + ITEMS, size, element);
+  const start = heap.top;
+  heap.pushItems(set, 0, index);
+  heap.push(element);
+  heap.pushItems(set, index, size);
+  return popCollection(heap, SET, 0, start);
+}
+
+/** `set \ {element}` */
+export function remove(heap: Heap, set: Word, element: Word): Word {
+  if (heap.kindOf(set) !== SET) return difference(heap, set, setOf(heap, element));
+  if (!has(heap, set, element)) return set;
+  const index = indexIn(heap, set, element);
+  const start = heap.top;
+  heap.pushItems(set, 0, index);
+  heap.pushItems(set, index + 1, heap.sizeOf(set));
+  return heap.intern(SET, 0, start);
+}
+
+function setOf(heap: Heap, element: Word): Word {
+  heap.push(element);
+  return popCollection(heap, SET, 0, heap.top - 1);
+}
+
+export function intersection(heap: Heap, a: Word, b: Word): Word {
+  return heap.kindOf(a) === SET && isSet(heap, b)
+    ? select(heap, a, b, true)
+    : callRuntime(heap, runtime.intersection, a, b);
+}
+
+export function difference(heap: Heap, a: Word, b: Word): Word {
+  return heap.kindOf(a) === SET && isSet(heap, b)
+    ? select(heap, a, b, false)
+    : callRuntime(heap, runtime.difference, a, b);
+}
+
+function select(heap: Heap, from: Word, other: Word, isInOther: boolean): Word {
+  const start = heap.top;
+  for (let index = 0, size = heap.sizeOf(from); index < size; index += 1) {
+    const element = heap.itemOf(from, index);
+    if (has(heap, other, element) === isInOther) heap.push(element);
+  }
+  return heap.intern(SET, 0, start);
+}
+
+export function bigUnion(heap: Heap, sets: Word): Word {
+  if (heap.kindOf(sets) !== SET) return callRuntime(heap, runtime.bigUnion, sets);
+  const start = heap.top;
+  heap.pushItems(sets, 0, heap.sizeOf(sets));
+  return popUnion(heap, start);
+}
+
+/** Pops the sets from `start` on, and returns their union. */
+export function popUnion(heap: Heap, start: number): Word {
+  const { top } = heap;
+  for (let at = start; at < top; at += 1) {
+    const set = heap.stack[at] as Word;
+    if (heap.kindOf(set) !== SET) {
+      heap.top = start;
+      return packLazily(heap, unionOfMembers(unpackAll(heap, heap.stack, start, top - start)));
+    }
+    heap.pushItems(set, 0, heap.sizeOf(set));
+  }
+  const result = popSet(heap, top);
+  heap.top = start;
+  return result;
+}
+
+export function cardinality(heap: Heap, set: Word): Word {
+  return heap.kindOf(set) === SET ? heap.sizeOf(set) : callRuntime(heap, runtime.cardinality, set);
+}
+
+export function interval(heap: Heap, low: Word, high: Word): Word {
+  return callRuntime(heap, runtime.interval, low, high);
+}

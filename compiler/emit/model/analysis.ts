@@ -1,0 +1,19 @@
+import type { StandardOperator } from '../../../catalogue/index.ts';
+import type { CoreLambda, CoreOperatorReference, DefinitionSymbol, OperatorSymbol } from '../../lower/index.ts';
+import type { ConstantSymbol } from '../../resolve/index.ts';
+import type { Definitions } from '../definitions.ts';
+import type { Strictness } from '../strictness.ts';
+import type { Determination } from './determined.ts';
+
+/** The emitter's findings about a model. The checker's packed code follows them, so that both evaluate the same things. */
+export interface ModelAnalysis {
+  /** All definitions that the model uses, those of LETs included. */
+  readonly definitions: Definitions;
+  readonly strictness: Strictness;
+  readonly determination: Determination;
+  readonly constants: readonly ConstantSymbol[];
+  /** The definitions that have one value for the whole search, in the order of the program's `constantDefinitions`. */
+  readonly constantDefinitions: readonly DefinitionSymbol[];
+  standardOperator(symbol: OperatorSymbol): StandardOperator | undefined;
+  arityOf(operator: CoreLambda | CoreOperatorReference): number;
+}
