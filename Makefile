@@ -22,7 +22,7 @@ $(MODULES): package.json package-lock.json
 
 install: $(MODULES) ## Install the dependencies
 
-$(DIST): $(MODULES) $(SOURCES) $(wildcard bundle*.ts) tsconfig.json tsconfig.build.json
+$(DIST): $(MODULES) $(SOURCES) bundle.ts $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
 	npm run --silent build
 	@touch $(DIST)
 

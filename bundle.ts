@@ -1,8 +1,10 @@
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { build } from 'esbuild';
-import { bundleForBrowsers } from './bundle-browser.ts';
-import { withConstantBindings } from './bundle-constants.ts';
+import { bundleForBrowsers } from './bundling/browser.ts';
+import { withClassNames } from './bundling/class-names.ts';
+import { withConstantBindings } from './bundling/constants.ts';
+import { bundleProgram } from './bundling/program.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
@@ -31,16 +33,9 @@ const entries = new Set(builtFiles([bin, exports, imports]));
 const browserEntry = 'checker/browser';
 entries.delete(browserEntry);
 
-/**
- * esbuild renames a class that refers to itself: `var Name = class _Name { ... }`. Class names appear in errors and
- * stack traces, so this restores them. A space replaces the underscore to keep the source map's columns valid.
- */
-function withNamesOfClasses(text: string): string {
-  const renamed = [...text.matchAll(/^var (\w+) = class _\1\b/gmu)].map(([, name]) => name);
-  return renamed.length === 0
-    ? text
-    : text.replace(new RegExp(`(?<![\\w$.#])_(${renamed.join('|')})(?![\\w$])`, 'gu'), ' $1');
-}
+/** These export nothing, so they can have their own copy of every module. */
+const programs = ['cli/main', 'checker/parallel/worker'];
+for (const program of programs) entries.delete(program);
 
 rmSync('dist', { recursive: true, force: true });
 const { outputFiles } = await build({
@@ -63,7 +58,8 @@ const { outputFiles } = await build({
 });
 for (const { path, text } of outputFiles) {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, path.endsWith('.js') ? withConstantBindings(path, withNamesOfClasses(text)) : text);
+  writeFileSync(path, path.endsWith('.js') ? withConstantBindings(path, withClassNames(text)) : text);
 }
+await Promise.all(programs.map(bundleProgram));
 for (const name of builtFiles(bin)) chmodSync(`dist/${name}.js`, 0o755);
 await bundleForBrowsers(`${browserEntry}.ts`, `dist/${browserEntry}.js`);

@@ -78,7 +78,7 @@ const doors = {
   'pino-pretty': ['systems'],
   'prom-client': ['systems'],
   'hdr-histogram-js': ['bench'],
-  esbuild: ['bundle.ts', 'bundle-browser.ts'],
+  esbuild: ['bundle.ts', 'bundling'],
 };
 
 const ours = [

@@ -1,5 +1,9 @@
 #!/usr/bin/env node
 import { runProgram } from './program.ts';
-import { processTerminal } from './terminal.ts';
+import { exitCode, processTerminal } from './terminal.ts';
 
-process.exitCode = await runProgram(process.argv.slice(2), processTerminal());
+// The bundle is a script, which has no top-level await. A command that never settles must not look like a success.
+process.exitCode = exitCode.internal;
+void runProgram(process.argv.slice(2), processTerminal()).then((code) => {
+  process.exitCode = code;
+});

@@ -5,7 +5,7 @@ import { packageManifest } from './own-package.ts';
 import { protectedArguments } from './protected-arguments.ts';
 import { exitCode } from './terminal.ts';
 import type { ExitCode, Terminal } from './terminal.ts';
-import { usageProblem, verbOf, withoutTypes } from './usage.ts';
+import { usageProblem, verbOf, withoutHelpCache, withoutTypes } from './usage.ts';
 
 const summary =
   'Modular PlusCal in TypeScript: check specifications of distributed systems, and compile them to programs that run.';
@@ -18,7 +18,7 @@ export async function runProgram(given: readonly string[], terminal: Terminal): 
   const args = protectedArguments(given);
   let code: ExitCode = exitCode.ok;
   try {
-    const parser = addCommands(withoutTypes(yargs([...args])), terminal, (result) => {
+    const parser = addCommands(withoutHelpCache(withoutTypes(yargs([...args]))), terminal, (result) => {
       code = result;
     })
       .scriptName('mpcal-ts')

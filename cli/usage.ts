@@ -22,6 +22,15 @@ export function withoutTypes<T>(parser: Argv<T>): Argv<T> {
   return configurable.usageConfiguration({ 'hide-types': true });
 }
 
+/** yargs lays out the help whenever it runs a command, in case the command asks for it. None does, and it takes 40 ms. */
+export function withoutHelpCache<T>(parser: Argv<T>): Argv<T> {
+  const internal = parser as Argv<T> & {
+    getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
+  };
+  internal.getInternalMethods().getUsageInstance().cacheHelpMessage = () => undefined;
+  return parser;
+}
+
 /** Returns the verb on a command line, if any. */
 export function verbOf(args: readonly string[]): string | undefined {
   return args.find((word) => !word.startsWith('-'));

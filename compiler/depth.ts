@@ -22,6 +22,16 @@ function isNode(value: object): value is Node {
   return 'kind' in value && 'span' in value;
 }
 
+/** False for primitives, sources and spans. */
+function mayHoldNodes(value: unknown): value is object {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !(value instanceof Source) &&
+    (value as Partial<Span>).end === undefined
+  );
+}
+
 /** A `with` nests once for each name that it binds. */
 function levelsOf(node: Node): number {
   return node.kind === 'with' ? (node as WithStatement).bindings.length : 1;
@@ -32,10 +42,9 @@ export function depthProblem(
   module: Module,
   use: keyof typeof weightOfParentheses = 'whenLowered',
 ): Diagnostic | undefined {
-  const pending: { readonly value: unknown; readonly depth: number }[] = [{ value: module, depth: 0 }];
+  const pending: { readonly value: object; readonly depth: number }[] = [{ value: module, depth: 0 }];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     const { value, depth } = next;
-    if (typeof value !== 'object' || value === null || value instanceof Source) continue;
     const weight = !isNode(value)
       ? 0
       : value.kind === 'parenthesized'
@@ -51,7 +60,8 @@ export function depthProblem(
           hint: 'give parts of it names, by operators or LET',
         },
       );
-    for (const child of Object.values(value)) pending.push({ value: child, depth: inside });
+    for (const child of Object.values(value))
+      if (mayHoldNodes(child)) pending.push({ value: child, depth: inside });
   }
   return undefined;
 }

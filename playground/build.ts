@@ -1,6 +1,6 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundleForBrowsers } from '../bundle-browser.ts';
+import { bundleForBrowsers } from '../bundling/browser.ts';
 
 const [folder = 'site'] = process.argv.slice(2);
 for (const name of ['page', 'worker'])

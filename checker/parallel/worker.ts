@@ -94,4 +94,4 @@ async function main({ recipe }: ThreadStart): Promise<void> {
   }
 }
 
-await main(workerData as ThreadStart);
+void main(workerData as ThreadStart);

@@ -100,6 +100,8 @@ export function mapChildren(core: CoreArgument, replace: Replace): CoreArgument 
 
 /** The operands of an expression, including operator arguments, in source order. */
 export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
+  // Most nodes are of these kinds, and need no copy.
+  if (core.kind === 'apply' || core.kind === 'primitive') return core.args;
   const children: CoreArgument[] = [];
   mapChildren(core, (child) => {
     children.push(child);

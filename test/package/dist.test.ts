@@ -15,6 +15,8 @@ const built = readdirSync(join(root, 'dist'), { recursive: true, withFileTypes: 
   .filter((entry) => entry.isFile() && entry.name.endsWith('.js'))
   .map((entry) => relative(root, join(entry.parentPath, entry.name)));
 
+const programs = ['dist/cli/main.js', 'dist/checker/parallel/worker.js'];
+
 interface Loaded {
   readonly files: readonly string[];
   readonly libraries: readonly string[];
@@ -93,7 +95,7 @@ console.log(JSON.stringify([
 describe('the build', () => {
   it('imports only libraries that are declared as dependencies', () => {
     const libraries = built.flatMap((file) => importsOf(file, anyhow).libraries);
-    expect(libraries).toContain('yargs');
+    expect(libraries).toContain('level');
     const declared = Object.keys(manifest.dependencies as object);
     expect(libraries.filter((name) => !declared.includes(name))).toEqual([]);
   });
@@ -109,8 +111,10 @@ describe('the build', () => {
     expect(targets.filter((file) => !existsSync(join(root, file)))).toEqual([]);
   });
 
-  it('has every module in one file only, apart from the bundle for browsers', () => {
-    const modules = built.filter((file) => file !== 'dist/checker/browser.js').flatMap(modulesIn);
+  it('has every module in one file only, apart from the self-contained bundles', () => {
+    const modules = built
+      .filter((file) => ![...programs, 'dist/checker/browser.js'].includes(file))
+      .flatMap(modulesIn);
     expect(modules).toContain('runtime/tla/tuple.ts');
     expect(modules.filter((module, index) => modules.indexOf(module) !== index)).toEqual([]);
   });
@@ -126,15 +130,16 @@ describe('the build', () => {
     expect(lines.filter((line) => !/^(\w+) \1$/u.test(line))).toEqual([]);
   });
 
-  it('starts the command line without loading compiler phases, the checker or the runtime', () => {
-    const { files, libraries } = loadedWith('dist/cli/main.js');
-    const folders = new Set(
-      files.flatMap(modulesIn).map((module) => module.split('/').slice(0, 2).join('/')),
-    );
-    expect(
-      [...folders].filter((folder) => !/^(?:cli|compiler\/(?:diagnostics|source))/u.test(folder)),
-    ).toEqual([]);
-    expect(libraries).toEqual(['yargs']);
+  it.each(programs)('%s has bytecode that Node accepts, and the licences of its libraries', (program) => {
+    const script = program.replace(/js$/u, 'cjs');
+    const bytecode = `${script}.${process.version}-${process.platform}-${process.arch}`;
+    const load = `new vm.Script(fs.readFileSync('${script}', 'latin1'), { cachedData: fs.readFileSync('${bytecode}') })`;
+    expect(run(process.execPath, '--print', `String(${load}.cachedDataRejected)`)).toBe('false\n');
+    expect(readFileSync(join(root, `${script}.LICENSES.txt`), 'utf8')).toContain('===== chevrotain =====');
+  });
+
+  it('the command line works when V8 rejects the bytecode', () => {
+    expect(run(process.execPath, '--no-opt', 'dist/cli/main.js', 'eval', '2 ∈ ℕ')).toBe('TRUE\n');
   });
 
   it('loads the checker without resources or networking', () => {

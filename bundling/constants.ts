@@ -41,7 +41,7 @@ export function withConstantBindings(path: string, text: string): string {
     const own = statement.getText(file);
     result += text.slice(statement.pos, statement.getStart(file));
     if (ts.isImportDeclaration(statement)) {
-      moved += own;
+      moved += `\n${own}`;
       result += own.replace(/[^\n]/gu, '');
     } else
       result += own.replace(/^var ([\w$]+) = /u, (whole, name: string) =>
