@@ -48,13 +48,13 @@ export function valueExamples(text: string): readonly ValueExample[] {
   let lines: string[] = [];
   for (const line of text.split('\n')) {
     if (line === '' && lines.length === 0) continue;
-    const mark = /^(.*?)\s*\\\* (?:= (.*)|(has no value)|(is no expression))$/.exec(line);
+    const mark = /^(.*?)\s*\\\* (?:= (.*)|(evaluation error)|(compile error))$/.exec(line);
     lines.push(mark?.[1] ?? line);
     if (mark === null) continue;
     const value = mark[2] ?? (mark[3] === undefined ? null : undefined);
     found.push({ expression: lines.join('\n'), value });
     lines = [];
   }
-  if (lines.length > 0) throw new Error(`nothing is said of ${lines.join('\n')}`);
+  if (lines.length > 0) throw new Error(`no expected result for ${lines.join('\n')}`);
   return found;
 }

@@ -38,13 +38,13 @@ const spec = example('countdown.tla');
 const run = (command: string, ...args: readonly string[]): string =>
   execFileSync(command, args, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 
-/** Type-checks files with strict options, and throws on errors. */
-function typeCheck(...files: readonly string[]): void {
+/** Compiles files to dist/ like the project's `npm run build`, but with stricter options. Throws on errors. */
+function build(...files: readonly string[]): void {
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   const strict = ['--strict', '--noUncheckedIndexedAccess', '--exactOptionalPropertyTypes', '--skipLibCheck'];
   const types = ['--types', 'node', '--typeRoots', join(root, 'node_modules/@types')];
   const modules = ['--module', 'NodeNext', '--moduleResolution', 'NodeNext', '--target', 'ES2023'];
-  run(process.execPath, tsc, ...strict, ...types, ...modules, ...files);
+  run(process.execPath, tsc, ...strict, ...types, ...modules, '--outDir', 'dist', ...files);
 }
 
 interface RunTest {
@@ -114,9 +114,9 @@ describe('the npm package, in an empty folder', () => {
   it('compiles a spec to TypeScript that type-checks under strict and runs against mpcal-ts/runtime', () => {
     run('npx', '--no', 'mpcal-ts', 'compile', 'countdown.tla');
     expect(readdirSync(folder)).toContain('countdown.ts');
-    typeCheck('--noEmit', 'main.ts', 'countdown.ts', 'countdown.test.ts');
-    const tsx = join(root, 'node_modules/tsx/dist/cli.mjs');
-    expect(run(process.execPath, tsx, 'main.ts').split('\n')).toEqual(['3', '2', '1', '"liftoff"', '']);
+    build('main.ts', 'countdown.ts', 'countdown.test.ts');
+    expect(readme).toContain('npm run build\nnode dist/main.js\n');
+    expect(run(process.execPath, 'dist/main.js').split('\n')).toEqual(['3', '2', '1', '"liftoff"', '']);
   }, 60_000);
 
   it('bundles with a program into one standalone file, without the native code of LevelDB', () => {
@@ -157,8 +157,8 @@ describe('the npm package, in an empty folder', () => {
     );
     const [tests = [], [test] = []] = runVitest('countdown.test.ts', 'broken.test.ts');
     expect(tests.map(({ title, status }) => [title, status])).toEqual([
-      ['counts down by one, and lands', 'passed'],
-      ['has more to say than liftoff', 'passed'],
+      ['the countdown falls by one and reaches zero', 'passed'],
+      ['the countdown outputs 1', 'passed'],
     ]);
     expect(test?.status).toBe('failed');
     expect(test?.failureMessages.join('\n')).toMatch(

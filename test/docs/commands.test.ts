@@ -1,0 +1,193 @@
+/**
+ * Runs the manual's commands in a project that holds the README's countdown. test/package/tutorial.ts describes the
+ * notation of the blocks. Here, `npx mpcal-ts` runs in this process, and whitespace in the output is ignored.
+ */
+import { execSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { parseAssumptions } from '../../checker/conformance/assumptions.ts';
+import * as runtime from '../../runtime/index.ts';
+import { logsOf } from '../checker/conformance/log-lines.ts';
+import { folderWith } from '../cli/check-spec.ts';
+import { begin, figures, folderWithJava, initialStates, noError, toolOutput } from '../cli/fake-java.ts';
+import { runIn } from '../cli/harness.ts';
+import { blocksOf } from '../package/tutorial.ts';
+import { captures, firstBlock, pages, read, root, savedFiles, wordsOf } from './pages.ts';
+
+function projectFor(page: string): string {
+  const folder = folderWith({
+    'package.json': '{ "type": "module" }',
+    ...savedFiles('README.md'),
+    ...savedFiles(page),
+  });
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(root, join(folder, 'node_modules/mpcal-ts'));
+  symlinkSync(join(root, 'specs'), join(folder, 'specs'));
+  return folder;
+}
+
+const shell = (folder: string, command: string): string =>
+  execSync(command, { cwd: folder, encoding: 'utf8' });
+
+/** Does the work of `npm run build` without the slow type check. */
+async function build(folder: string): Promise<void> {
+  await runIn(folder, 'compile', 'countdown.tla');
+  shell(folder, 'node_modules/mpcal-ts/node_modules/.bin/esbuild *.ts --outdir=dist --log-level=error');
+}
+
+async function run(folder: string, command: string, shouldFail = false): Promise<string> {
+  if (!command.startsWith('npx mpcal-ts ')) return shell(folder, command);
+  const { code, out, error } = await runIn(folder, ...wordsOf(command).slice(2));
+  expect(code !== 0, `${command}\n${out}${error}`).toBe(shouldFail);
+  return out + error;
+}
+
+async function follow(folder: string, transcript: string, shouldFail: boolean): Promise<void> {
+  for (const entry of transcript.split(/^\$ /mu).slice(1)) {
+    const [command = '', ...expected] = entry.split('\n');
+    let rest = (await run(folder, command, shouldFail)).replace(/\s/gu, '');
+    for (const part of expected.join('').replace(/\s/gu, '').split('...')) {
+      expect(rest, command).toContain(part);
+      rest = rest.slice(rest.indexOf(part) + part.length);
+    }
+  }
+}
+
+const withTranscripts = pages.filter(
+  (page) => page !== 'docs/tutorial.md' && read(page).includes('```console'),
+);
+
+it.each(withTranscripts)('the commands in %s print their documented output', async (page) => {
+  const folder = projectFor(page);
+  if (read(page).includes('dist/main.js')) await build(folder);
+  for (const { language, argument, text } of blocksOf(read(page))) {
+    if (language === 'console') await follow(folder, text, argument === 'fails');
+    else if (argument !== '') expect(readFileSync(join(folder, argument), 'utf8')).toContain(text);
+  }
+});
+
+describe('the flags in the manual', async () => {
+  const verbs = captures((await runIn(root, '--help')).out, /^ +mpcal-ts (\w+)/gmu);
+  const helpTexts = new Map<string, string>();
+  for (const verb of verbs) helpTexts.set(verb, (await runIn(root, verb, '--help')).out);
+  const flagsIn = (text: string): readonly string[] => captures(text, /[ `](--[a-z][a-z-]*)/gu);
+
+  it('docs/command-line.md lists every verb', () => {
+    expect(verbs).toContain('compile');
+    expect(verbs.filter((verb) => !read('docs/command-line.md').includes(`\`${verb}\``))).toEqual([]);
+  });
+
+  it.each(pages)('every mpcal-ts command in %s uses an existing verb and its flags', (page) => {
+    for (const command of captures(read(page), /(?:npx |`)mpcal-ts (\w[^`\n]*)/gu)) {
+      const known = flagsIn(helpTexts.get(wordsOf(command)[0] ?? '') ?? '');
+      expect(known, command).toEqual(expect.arrayContaining(['--help', ...flagsIn(command)]));
+    }
+  });
+
+  const topics = [
+    'check-report',
+    'checking',
+    'command-line',
+    'configuration',
+    'deviations',
+    'from-tlc',
+    'plain-tla',
+    'recording',
+    'step-logs',
+    'tlc',
+    'validating',
+  ];
+  it.each(topics)('every flag in the text of docs/%s.md exists', (name) => {
+    const known = flagsIn([...helpTexts.values()].join(''));
+    const text = read(`docs/${name}.md`).replace(/^```[^]*?^```$|`npm [^`]*`/gmu, '');
+    expect(flagsIn(text).filter((flag) => !known.includes(flag))).toEqual([]);
+  });
+});
+
+it('the first command in docs/tlc.md reports the result of a fake TLC', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const output = begin() + toolOutput([...initialStates(), noError, ...figures('7', '6', 6)]);
+  const folder = folderWithJava({ ...savedFiles('README.md'), output }, [
+    'case "$*" in *tlc2.TLC*) cat "$FOLDER/output";; esac',
+  ]);
+  expect(await run(folder, firstBlock('docs/tlc.md', 'sh').split('\n')[1] ?? '')).toContain('6 distinct');
+});
+
+it('trace show reads the log line in docs/recording.md', async () => {
+  const header = {
+    format: 'mpcal-trace',
+    version: 1,
+    context: 'AClient(1)@9f2c',
+    constants: {},
+    origin: 0,
+    start: 0,
+  };
+  const line = firstBlock('docs/recording.md', 'json').replaceAll('\n', '');
+  const folder = folderWith({ 'run.log': `${JSON.stringify(header)}\n${line}\n` });
+  await run(folder, 'npx mpcal-ts trace show run.log');
+  expect(readFileSync(join(folder, 'trace.html'), 'utf8')).toContain('granted');
+});
+
+describe('docs/from-pgo.md', () => {
+  it('the host program prints its documented output', async () => {
+    const folder = projectFor('docs/from-pgo.md');
+    const program = firstBlock('docs/from-pgo.md', 'ts');
+    writeFileSync(join(folder, 'main.ts'), program);
+    await build(folder);
+    expect(shell(folder, 'FORCE_COLOR=0 node dist/main.js')).toBe(
+      captures(program, /\/\/ => (.*\n)/gu).join(''),
+    );
+  });
+
+  it('the runtime exports every function and class in the table of names', () => {
+    const ours = captures(read('docs/from-pgo.md'), /^\|.*\|(.*)\|$/gmu).join('');
+    const names = captures(ours, /(?<!the type )`(\w+)`/gu);
+    expect(names).toContain('newMPCalContext');
+    expect(names.filter((name) => !(name in runtime))).toEqual([]);
+  });
+});
+
+describe('docs/validating.md', () => {
+  it('the example test accepts a recording of the countdown', async () => {
+    const folder = projectFor('docs/validating.md');
+    await build(folder);
+    shell(folder, 'MPCAL_TRACE_DIR=logs node dist/main.js');
+    writeFileSync(join(folder, 'example.ts'), firstBlock('docs/validating.md', 'ts'));
+    process.chdir(folder);
+    onTestFinished(() => process.chdir(root));
+    expect.hasAssertions();
+    await import(join(folder, 'example.ts'));
+  });
+
+  it('a reordered message gives the documented rejection', async () => {
+    const message = (n: number): string => `[item |-> <<1, ${n}>>, number |-> ${n}, producer |-> 1]`;
+    const sends = [1, 2].flatMap((n) => [
+      { of: 'AProducer(1)', step: 'producerLoop -> produce', does: [`read stream[1] = <<1, ${n}>>`] },
+      { of: 'AProducer(1)', step: 'produce -> producerLoop', does: [`write net[4] = ${message(n)}`] },
+    ]);
+    const does = [`read net[4] = ${message(2)}`, `write out[4] = ${message(2)}`];
+    const receipt = {
+      of: 'AConsumer(4)',
+      step: 'consumerLoop -> consumerLoop',
+      does,
+      knows: { 'AProducer(1)': 4 },
+    };
+    const [producer = '', consumer = ''] = logsOf([...sends, receipt]).values();
+    const folder = projectFor('docs/validating.md');
+    mkdirSync(join(folder, 'logs'));
+    writeFileSync(join(folder, 'logs/producer-1.log'), producer);
+    writeFileSync(join(folder, 'logs/consumer-4.log'), consumer);
+    const command = 'npx mpcal-ts trace validate specs/dqueue/dqueue.tla logs --const BufferSize=2';
+    const withoutPositions = (text: string): string => text.replace(/:\d+:\d+/gu, '');
+    expect(withoutPositions(await run(folder, command, true))).toContain(
+      withoutPositions(firstBlock('docs/validating.md', 'text')),
+    );
+  });
+
+  it('the example assumptions are valid', () => {
+    expect(
+      parseAssumptions('example.json', firstBlock('docs/validating.md', 'json')).knownDifferences,
+    ).toHaveLength(1);
+  });
+});

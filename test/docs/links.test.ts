@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { captures, firstBlock, pages, read, root } from './pages.ts';
+
+const withoutBlocks = (page: string): string => read(page).replace(/^```[^]*?^```$/gmu, '');
+
+function anchorsOf(page: string): readonly string[] {
+  return captures(withoutBlocks(page), /^#+ (.*)$/gmu).map((heading) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\w -]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function isBroken(page: string, link: string): boolean {
+  const [path = '', anchor] = link.split('#');
+  const target = path === '' ? page : join(dirname(page), path);
+  return !existsSync(join(root, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+}
+
+const folders =
+  'bench|catalogue|checker|cli|compiler|dist/(?:checker|cli|systems)|docs|generated|playground|runtime|specs|systems|template|test';
+const repositoryPath = new RegExp(
+  `(?:[\\s\`(]|node_modules/mpcal-ts/)((?:${folders})/(?:[\\w./-]*\\w)?)`,
+  'gu',
+);
+const targets = captures(read('Makefile'), /^([a-z-]+):/gmu);
+
+describe.each(pages)('%s', (page) => {
+  it('every link leads to an existing file and heading', () => {
+    const links = captures(withoutBlocks(page).replace(/`[^`]*`/gu, ''), /\]\((?!https?:)([^)]+)\)/gu);
+    expect(links.filter((link) => isBroken(page, link))).toEqual([]);
+  });
+
+  it('every path in the repository exists', () => {
+    expect(captures(read(page), repositoryPath).filter((path) => !existsSync(join(root, path)))).toEqual([]);
+  });
+
+  it('every make target exists', () => {
+    const blocks = captures(read(page), /^```([^]*?)^```$/gmu).join('');
+    const lists = [
+      ...captures(read(page), /`make((?: [a-z][a-z-]*)+)/gu),
+      ...captures(blocks, /^make((?: [a-z][a-z-]*)+)/gmu),
+    ];
+    expect(lists.flatMap((list) => list.trim().split(' ')).filter((name) => !targets.includes(name))).toEqual(
+      [],
+    );
+  });
+});
+
+it('the link check rejects a missing file and a missing heading', () => {
+  const links = ['docs/none.md', 'docs/tlc.md#none', '#none', '#install'];
+  expect(links.map((link) => isBroken('README.md', link))).toEqual([true, true, true, false]);
+});
+
+it('the README links to every page in docs/', () => {
+  const topics = pages.filter((page) => dirname(page) === 'docs');
+  expect(topics.filter((page) => !read('README.md').includes(`](${page})`))).toEqual([]);
+});
+
+it("the README installs with the tutorial's commands, which test/package runs", () => {
+  const tested = captures(read('docs/tutorial.md'), /^\$ (.*)$/gmu);
+  expect(tested).toEqual(expect.arrayContaining(firstBlock('README.md', 'sh').trim().split('\n')));
+});

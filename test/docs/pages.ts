@@ -1,0 +1,45 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { blocksOf } from '../package/tutorial.ts';
+
+export const root = fileURLToPath(new URL('../..', import.meta.url));
+
+export const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+function pagesIn(folder: string): readonly string[] {
+  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `${folder}/${name}`);
+}
+
+/** The pages of the manual, relative to the root. */
+export const pages = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'test/golden/README.md',
+  ...['docs', 'specs', 'cli', 'systems'].flatMap(pagesIn),
+];
+
+/** Returns the text of a page's first code block in a language. */
+export function firstBlock(page: string, language: string): string {
+  const block = blocksOf(read(page)).find((each) => each.language === language);
+  if (block === undefined) throw new Error(`${page} has no ${language} block`);
+  return block.text;
+}
+
+/** Returns the files that a page asks the reader to save. Each follows a comment `<!-- example: NAME -->`. */
+export function savedFiles(page: string): Readonly<Record<string, string>> {
+  const found = read(page).matchAll(/<!-- example: (\S+) -->\n```\w*\n([^]*?)```/gu);
+  return Object.fromEntries([...found].map(([, name = '', text = '']) => [name, text]));
+}
+
+/** Returns the first capture group of every match. */
+export function captures(text: string, pattern: RegExp): readonly string[] {
+  return [...text.matchAll(pattern)].map(([, captured = '']) => captured);
+}
+
+/** Splits a command into words. Single quotes group words, as in a shell. */
+export function wordsOf(command: string): readonly string[] {
+  return [...command.matchAll(/'([^']*)'|\S+/gu)].map(([word, quoted]) => quoted ?? word);
+}
