@@ -1,12 +1,19 @@
 /** Definitions and their applications. Operators are inlined, and recursive ones become local functions. */
-import type { Core, CoreArgument, CoreDefinition, CoreLet, CoreOperatorDefinition, DefinitionSymbol } from '../../../compiler/internals.ts';
+import type {
+  Core,
+  CoreArgument,
+  CoreDefinition,
+  CoreLet,
+  CoreOperatorDefinition,
+  DefinitionSymbol,
+} from '../../../compiler/internals.ts';
 import { anyCore } from '../../../compiler/internals.ts';
 import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
 import { inputsOf } from './inputs.ts';
 import { bindKey, domainOf } from './loops.ts';
 import { isMember } from './membership.ts';
-import { bail, fromWord, lazy, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
+import { bail, fromWord, lazy, lazyOf, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
 import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';
 import { noNames } from './scope.ts';
 import { variableOf } from './subject.ts';
@@ -46,7 +53,10 @@ export function enterLet({ definitions, body }: CoreLet, scope: Scope): Scope {
   for (const definition of definitions) {
     if (isRecursive(definition) || (definition.kind === 'operator' && definition.params.length > 0)) continue;
     const value = valueOf(definition);
-    names.set(definition.symbol, needed.has(definition.symbol) ? inner.compile(value, inner) : delay(value, inner));
+    names.set(
+      definition.symbol,
+      needed.has(definition.symbol) ? inner.compile(value, inner) : delay(value, inner),
+    );
   }
   return inner;
 }
@@ -74,10 +84,14 @@ export function application({ operator, args }: Application, scope: Scope): Oper
   if (binding?.type !== 'closure') return force(binding, scope);
   const evaluate = subject.constantDefinitions.get(operator);
   if (evaluate !== undefined && !isArithmetic(valueOf(binding.definition as CoreDefinition), scope))
-    return code.once(operator, () => constant(scope, () => lazy(`packLazily(heap, ${code.external(evaluate)}())`)));
+    return code.once(operator, () =>
+      constant(scope, () => lazy(`packLazily(heap, ${code.external(evaluate)}())`)),
+    );
   const bindings = args.map((argument, position) => {
     if (isOperator(argument)) return closureOf(argument, scope);
-    const isNeeded = operator.kind === 'operator' && (operator.recursive || subject.analysis.strictness.isStrict(operator, position));
+    const isNeeded =
+      operator.kind === 'operator' &&
+      (operator.recursive || subject.analysis.strictness.isStrict(operator, position));
     return isNeeded ? scope.compile(argument, scope) : delay(argument, scope);
   });
   return invoke(binding, bindings, scope);
@@ -89,7 +103,8 @@ const arithmetic: ReadonlySet<string> = new Set(['+', '-', '-.', '*', '..']);
 function isArithmetic(core: CoreArgument, scope: Scope): boolean {
   if (core.kind !== 'apply') return core.kind === 'integer' || core.kind === 'string' || core.kind === 'name';
   const { operator, args } = core;
-  if (operator.kind === 'standard') return arithmetic.has(operator.name) && args.every((argument) => isArithmetic(argument, scope));
+  if (operator.kind === 'standard')
+    return arithmetic.has(operator.name) && args.every((argument) => isArithmetic(argument, scope));
   if (operator.kind !== 'operator' || operator.recursive || args.length > 0) return false;
   const body = scope.subject.analysis.definitions.get(operator)?.body;
   return body !== undefined && isArithmetic(body, scope);
@@ -100,24 +115,34 @@ export function isOperator(argument: CoreArgument): argument is Exclude<CoreArgu
 }
 
 export function closureOf(argument: Exclude<CoreArgument, Core>, scope: Scope): Closure {
-  const bound = argument.kind === 'operatorReference' ? scope.names.get(argument.operator as object) : undefined;
+  const bound =
+    argument.kind === 'operatorReference' ? scope.names.get(argument.operator as object) : undefined;
   return bound?.type === 'closure' ? bound : { type: 'closure', definition: argument, names: scope.names };
 }
+
+/** A recursive function on a larger domain is not built as a whole. The runtime computes only the elements in use. */
+const MOST_TABULATED = 256;
 
 export function invoke({ definition, names }: Closure, args: readonly Binding[], scope: Scope): Operand {
   const outer = { ...scope, names };
   switch (definition.kind) {
     case 'function':
+      if (isRecursive(definition))
+        scope.code.bailIf(`cardinality(heap, ${lazyOf(domainOf(definition), outer)}) > ${MOST_TABULATED}`);
       return scope.compile(valueOf(definition), outer);
     case 'operatorReference': {
       const { operator, span } = definition;
       const params = args.map(() => ({ kind: 'parameter', name: '', span, arity: 0 }) as const);
       const operands = params.map((symbol): Core => ({ kind: 'name', symbol, span }));
-      const body: Core = typeof operator === 'string' ? { kind: 'primitive', operator, args: operands, span } : { kind: 'apply', operator, args: operands, span };
+      const body: Core =
+        typeof operator === 'string'
+          ? { kind: 'primitive', operator, args: operands, span }
+          : { kind: 'apply', operator, args: operands, span };
       return scope.compile(body, withArguments(params, args, outer));
     }
     default:
-      if (definition.kind === 'operator' && isRecursive(definition)) return recursiveCall(definition, args, outer);
+      if (definition.kind === 'operator' && isRecursive(definition))
+        return recursiveCall(definition, args, outer);
       return scope.compile(definition.body, withArguments(definition.params, args, outer));
   }
 }
@@ -131,10 +156,14 @@ function withArguments(params: readonly object[], args: readonly Binding[], scop
 /** Arguments are evaluated eagerly. If one fails although it was not needed, the generated code takes over. */
 function recursiveCall(definition: CoreOperatorDefinition, args: readonly Binding[], scope: Scope): Scalar {
   const operators = args.filter(({ type }) => type === 'closure');
-  const words = args.flatMap((argument) => (argument.type === 'closure' ? [] : [toWord(force(argument, scope), scope)]));
+  const words = args.flatMap((argument) =>
+    argument.type === 'closure' ? [] : [toWord(force(argument, scope), scope)],
+  );
   return callLocal([definition, ...operators], words, scope, (params, outer) => {
     const remaining = [...params];
-    const bindings = args.map((argument) => (argument.type === 'closure' ? argument : (remaining.shift() as Scalar)));
+    const bindings = args.map((argument) =>
+      argument.type === 'closure' ? argument : (remaining.shift() as Scalar),
+    );
     const inner = withArguments(definition.params, bindings, outer);
     return cached(definition.body, inner, () => inner.compile(definition.body, inner));
   });
@@ -142,25 +171,40 @@ function recursiveCall(definition: CoreOperatorDefinition, args: readonly Bindin
 
 /** `f[key]` where f is a recursive function that depends on the state or on arguments. Otherwise undefined. */
 export function recursiveElement(f: Core, key: Core, scope: Scope): Scalar | undefined {
-  if (f.kind !== 'apply' || f.operator.kind !== 'function' || scope.subject.constantDefinitions.has(f.operator)) return undefined;
+  if (
+    f.kind !== 'apply' ||
+    f.operator.kind !== 'function' ||
+    scope.subject.constantDefinitions.has(f.operator)
+  )
+    return undefined;
   const binding = bindingOf(f.operator, scope);
   if (binding?.type !== 'closure') return undefined;
   const definition = binding.definition as FunctionDefinition;
   if (!isRecursive(definition)) return undefined;
-  return callLocal([definition], [wordOf(key, scope)], { ...scope, names: binding.names }, (params, outer) => {
-    const [element] = params as readonly [Scalar];
-    const inputs = inputsOf(f, outer);
-    if (inputs === undefined) return bail(outer);
-    // Without its cache, a function such as Fibonacci's takes exponential time.
-    return memoised([...inputs.words, element.text], undefined, outer, () => {
-      outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
-      return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
-    });
-  });
+  return callLocal(
+    [definition],
+    [wordOf(key, scope)],
+    { ...scope, names: binding.names },
+    (params, outer) => {
+      const [element] = params as readonly [Scalar];
+      const inputs = inputsOf(f, outer);
+      if (inputs === undefined) return bail(outer);
+      // Without its cache, a function such as Fibonacci's takes exponential time.
+      return memoised([...inputs.words, element.text], undefined, outer, () => {
+        outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
+        return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
+      });
+    },
+  );
 }
 
 /** Calls the function of a recursive definition. Declares it first, unless the call stands in its body. */
-function callLocal(key: readonly unknown[], args: readonly string[], scope: Scope, body: (params: readonly Scalar[], inner: Scope) => Operand): Scalar {
+function callLocal(
+  key: readonly unknown[],
+  args: readonly string[],
+  scope: Scope,
+  body: (params: readonly Scalar[], inner: Scope) => Operand,
+): Scalar {
   const { code, recursions } = scope;
   const identity = [...key, scope.names, scope.state, scope.next];
   let name = recursions.find((each) => identity.every((part, index) => each.identity[index] === part))?.name;
@@ -168,7 +212,14 @@ function callLocal(key: readonly unknown[], args: readonly string[], scope: Scop
     name = code.name();
     const params = args.map(() => code.name());
     const inner = { ...scope, recursions: [...recursions, { identity, name }] };
-    code.block(`function ${name}(${params.join(', ')})`, () => code.add(`return ${toWord(body(params.map(word), inner), inner)};`), [...code.varying, ...params]);
+    code.block(
+      `function ${name}(${params.join(', ')})`,
+      () => {
+        code.checkCeiling();
+        code.add(`return ${toWord(body(params.map(word), inner), inner)};`);
+      },
+      [...code.varying, ...params],
+    );
   }
   return word(code.compute(`${name}(${args.join(', ')})`));
 }

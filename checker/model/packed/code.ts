@@ -65,6 +65,16 @@ export class Code {
     this.once(line, () => this.add(line));
   }
 
+  /** Bails out if the run has made too much garbage. JavaScript can collect that of the generated code at any time. */
+  checkCeiling(): void {
+    this.add('if (heap.allocated > heap.ceiling) throw BAILOUT;');
+  }
+
+  /** Passes the finished successor to the sink. */
+  give(): void {
+    this.add('out.give(); heap.resetCeiling();');
+  }
+
   isPersistent(name: string): boolean {
     return /^c\d+$/.test(name);
   }

@@ -16,6 +16,7 @@ export function load(code: Code, parameters: string, rows: RowLayout): unknown {
     `const { ${Object.keys(library).join(', ')}, rows, heap } = library;`,
     ...code.prelude,
     `return (function packed(${parameters}) {`,
+    'heap.resetCeiling();',
     ...code.lines,
     '});',
   ].join('\n');

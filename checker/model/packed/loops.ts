@@ -12,6 +12,8 @@ type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
 export const MOST_VISITED = 1 << 17;
 /** The same limit for the choices of a step, which are always listed. */
 export const MOST_CHOSEN = 1 << 22;
+/** The runtime filters a longer interval on demand. */
+const MOST_FILTERED = 1 << 16;
 
 export interface Range {
   readonly pattern: CorePattern;
@@ -28,7 +30,8 @@ export function rangesOf(bounds: readonly CoreBound[], scope: Scope, most = MOST
 
 /** Prepares a set for `forEach`. */
 export function iterable(set: Operand, scope: Scope, most = MOST_VISITED): Operand {
-  if (set.type !== 'interval') return word(scope.code.compute(`listed(heap, ${toLazy(set, scope)}, ${most})`));
+  if (set.type !== 'interval')
+    return word(scope.code.compute(`listed(heap, ${toLazy(set, scope)}, ${most})`));
   if (!(Number(set.high) - Number(set.low) < most)) scope.code.bailIf(`${set.high} - ${set.low} >= ${most}`);
   return set;
 }
@@ -38,17 +41,26 @@ export function forEach(items: Operand, scope: Scope, body: (element: Scalar) =>
   const { code } = scope;
   const element = code.name();
   const varying = [...code.varying, element];
+  code.checkCeiling();
   if (items.type === 'interval') {
-    code.block(`for (let ${element} = ${items.low}; ${element} <= ${items.high}; ${element}++)`, () => body(int(element)), varying);
+    code.block(
+      `for (let ${element} = ${items.low}; ${element} <= ${items.high}; ${element}++)`,
+      () => body(int(element)),
+      varying,
+    );
     return;
   }
   const list = toLazy(items, scope);
   const at = code.name();
   const end = code.compute(`${list} + ${ITEMS} + (heap.cells[${list} + ${HEAD}] >> ${KIND_BITS})`);
-  code.block(`for (let ${at} = ${list} + ${ITEMS}; ${at} < ${end}; ${at}++)`, () => {
-    code.add(`const ${element} = heap.cells[${at}];`);
-    body(word(element));
-  }, varying);
+  code.block(
+    `for (let ${at} = ${list} + ${ITEMS}; ${at} < ${end}; ${at}++)`,
+    () => {
+      code.add(`const ${element} = heap.cells[${at}];`);
+      body(word(element));
+    },
+    varying,
+  );
 }
 
 export function bind(pattern: CorePattern, element: Scalar, scope: Scope): Scope {
@@ -64,25 +76,70 @@ export function components(tuple: Scalar, count: number, { code }: Scope): reado
 }
 
 /** Nests one loop for each range. */
-export function forAll([first, ...others]: readonly Range[], scope: Scope, body: (inner: Scope) => void): void {
+export function forAll(
+  [first, ...others]: readonly Range[],
+  scope: Scope,
+  body: (inner: Scope) => void,
+): void {
   if (first === undefined) body(scope);
   else forEach(first.set, scope, (element) => forAll(others, bind(first.pattern, element, scope), body));
+}
+
+type Loop = (body: (element: Scalar) => void) => void;
+
+/** Evaluates a set for a loop that may stop early. A set such as `SUBSET x` is listed only as far as the loop gets. */
+function searchOf(core: Core, scope: Scope): Loop {
+  const { code } = scope;
+  const operand = scope.compile(core, scope);
+  if (operand.type === 'interval') {
+    const items = iterable(operand, scope);
+    return (body) => forEach(items, scope, body);
+  }
+  const set = toLazy(operand, scope);
+  const beyond = (count: string): string => `listedBeyond(heap, ${set}, ${count}, ${MOST_VISITED})`;
+  const first = code.compute(beyond('0'));
+  return (body) => {
+    const [index, element] = [code.name(), code.name()];
+    const list = code.declare(first);
+    const size = code.declare(`heap.cells[${list} + ${HEAD}] >> ${KIND_BITS}`);
+    const hasMore = `${list} !== ${set} && ${index} < (${size} = heap.sizeOf(${list} = ${beyond(index)}))`;
+    code.checkCeiling();
+    code.block(
+      `for (let ${index} = 0; ${index} < ${size} || ${hasMore}; ${index}++)`,
+      () => {
+        code.add(`const ${element} = heap.cells[${list} + ${ITEMS} + ${index}];`);
+        body(word(element));
+      },
+      [...code.varying, element],
+    );
+  };
 }
 
 export function quantifier(core: CoreOf<'quantifier'>, scope: Scope): Scalar {
   const { code } = scope;
   const isExists = core.quantifier === '\\E';
-  const ranges = rangesOf(core.bounds, scope);
+  const searches = core.bounds.flatMap(({ patterns, set }) => {
+    const loop = searchOf(set, scope);
+    return patterns.map((pattern) => ({ pattern, loop }));
+  });
   const result = code.declare(String(!isExists));
-  code.labelled((exit) =>
-    forAll(ranges, scope, (inner) => code.add(`if (${isExists ? '' : '!'}${boolOf(core.body, inner)}) { ${result} = ${isExists}; ${exit} }`)),
-  );
+  const nest = ([first, ...others]: typeof searches, inner: Scope, exit: string): void => {
+    if (first !== undefined)
+      return first.loop((element) => nest(others, bind(first.pattern, element, inner), exit));
+    code.add(`if (${isExists ? '' : '!'}${boolOf(core.body, inner)}) { ${result} = ${isExists}; ${exit} }`);
+  };
+  code.labelled((exit) => nest(searches, scope, exit));
   return bool(result);
 }
 
 /** Writes `statement` for each element that satisfies the predicate. */
-export function forMatching({ pattern, set, predicate }: CoreOf<'choose' | 'setFilter'>, scope: Scope, statement: (element: string) => string): void {
-  forEach(iterable(scope.compile(set, scope), scope), scope, (element) =>
+export function forMatching(
+  { pattern, set, predicate }: CoreOf<'choose' | 'setFilter'>,
+  scope: Scope,
+  statement: (element: string) => string,
+  loop = searchOf(set, scope),
+): void {
+  loop((element) =>
     scope.code.add(`if (${boolOf(predicate, bind(pattern, element, scope))}) { ${statement(element.text)} }`),
   );
 }
@@ -97,9 +154,20 @@ export function choose(core: CoreOf<'choose'>, scope: Scope): Scalar {
 }
 
 export function setFilter(core: CoreOf<'setFilter'>, scope: Scope): Scalar {
-  const start = scope.code.declare('heap.top');
-  forMatching(core, scope, (element) => `heap.push(${element});`);
-  return word(scope.code.declare(`popCollection(heap, ${SET}, 0, ${start})`));
+  const { code } = scope;
+  const set = scope.compile(core.set, scope);
+  const items =
+    set.type === 'interval'
+      ? iterable(set, scope, MOST_FILTERED)
+      : word(code.compute(`filterable(heap, ${toLazy(set, scope)}, ${MOST_VISITED})`));
+  const start = code.declare('heap.top');
+  forMatching(
+    core,
+    scope,
+    (element) => `heap.push(${element});`,
+    (body) => forEach(items, scope, body),
+  );
+  return word(code.declare(`popCollection(heap, ${SET}, 0, ${start})`));
 }
 
 /** Pushes one word for each combination of elements, and returns the start of these words. */
@@ -137,7 +205,10 @@ export function functionLiteral(core: CoreOf<'function'>, scope: Scope): Scalar 
   const { code } = scope;
   const domain = scope.compile(domainOf(core), scope);
   const start = code.declare('heap.top');
-  forEach(iterable(domain, scope), scope, (key) => code.add(`heap.push(${wordOf(core.body, bindKey(core.bounds, key, scope))});`));
-  if (domain.type === 'interval' && domain.low === '1') return word(code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${start})`));
+  forEach(iterable(domain, scope), scope, (key) =>
+    code.add(`heap.push(${wordOf(core.body, bindKey(core.bounds, key, scope))});`),
+  );
+  if (domain.type === 'interval' && domain.low === '1')
+    return word(code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${start})`));
   return word(code.declare(`popFunction(heap, ${toWord(domain, scope)}, ${start})`));
 }

@@ -31,7 +31,13 @@ export class PackedCompiler implements PackedCode {
   /** Undefined for a function that is too large. */
   private readonly functions = new Map<string, unknown>();
 
-  constructor(parts: ModelParts, machine: Machine, rows: RowLayout, steps: readonly ModelStep[], instances: readonly TransitionInstance[] | undefined) {
+  constructor(
+    parts: ModelParts,
+    machine: Machine,
+    rows: RowLayout,
+    steps: readonly ModelStep[],
+    instances: readonly TransitionInstance[] | undefined,
+  ) {
     const { layout, analysis, program } = parts;
     this.parts = parts;
     this.steps = steps;
@@ -41,8 +47,15 @@ export class PackedCompiler implements PackedCode {
       rows,
       analysis,
       storages: layout.variables.map((variable) => storageOf(variable, machine.ownersOf(variable), rows)),
-      constants: new Map(analysis.constants.map((symbol, index) => [symbol, parts.constants[index] as Value])),
-      constantDefinitions: new Map(program.constantDefinitions.map((evaluate, index) => [analysis.constantDefinitions[index] as object, () => evaluate(machine)])),
+      constants: new Map(
+        analysis.constants.map((symbol, index) => [symbol, parts.constants[index] as Value]),
+      ),
+      constantDefinitions: new Map(
+        program.constantDefinitions.map((evaluate, index) => [
+          analysis.constantDefinitions[index] as object,
+          () => evaluate(machine),
+        ]),
+      ),
       procSet: parts.population.procSet,
     };
   }
@@ -51,9 +64,13 @@ export class PackedCompiler implements PackedCode {
     const { layout, plan, population } = this.parts;
     const { initial } = plan.specification;
     if (initial !== undefined) return this.transition(initial.place, [], 'initial');
-    const isPlain = layout.procedures.length === 0 && layout.declarations.every(({ instance }) => instance === undefined);
-    if (!isPlain || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside)) return undefined;
-    return this.compile('initial values', 'out', [], (scope) => compileInitialValues(population.places, { ...scope, state: undetermined }));
+    const isPlain =
+      layout.procedures.length === 0 && layout.declarations.every(({ instance }) => instance === undefined);
+    if (!isPlain || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside))
+      return undefined;
+    return this.compile('initial values', 'out', [], (scope) =>
+      compileInitialValues(population.places, { ...scope, state: undetermined }),
+    );
   }
 
   step(step: number): Speculation<StepCode> | undefined {
@@ -64,25 +81,37 @@ export class PackedCompiler implements PackedCode {
     const { declaration, base, self = false } = population.places[process] as ProcessPlace;
     const own = layout.declarations[declaration];
     const { body, section } = sections.findLast(
-      (each) => each.section.label === label && (each.body === own?.body || layout.procedures.includes(each.body)),
+      (each) =>
+        each.section.label === label && (each.body === own?.body || layout.procedures.includes(each.body)),
     ) as ModelSection;
     if (own?.instance !== undefined || body.params.some(({ ref }) => ref)) return undefined;
     const firstPart = layout.isSequential ? 0 : this.subject.rows.firstPart(base);
-    return this.compile(`section ${declaration} ${label}`, 'out', [self, firstPart], (scope, [identity = '', first = '']) =>
-      compileSection(section.body, declaration, identity, first, scope),
+    return this.compile(
+      `section ${declaration} ${label}`,
+      'out',
+      [self, firstPart],
+      (scope, [identity = '', first = '']) =>
+        compileSection(section.body, declaration, identity, first, scope),
     );
   }
 
   formula(place: number, values: readonly Value[]): Speculation<FormulaCode> | undefined {
     const { core, bound } = this.parts.expressions[place] as ModelExpression;
     return this.compile(`formula ${place}`, 'after', values.slice(0, bound.length), (outer, args) => {
-      const scope = bound.reduce<Scope>((inner, symbol, index) => withName(inner, symbol, word(args[index] as string)), { ...outer, next: 'after' });
+      const scope = bound.reduce<Scope>(
+        (inner, symbol, index) => withName(inner, symbol, word(args[index] as string)),
+        { ...outer, next: 'after' },
+      );
       scope.code.add(`return ${wordOf(core, scope)};`);
     });
   }
 
   /** `elements` fix the outermost ranges. The others become loops. */
-  private transition(place: number, elements: readonly Value[], purpose: Purpose): Speculation<StepCode> | undefined {
+  private transition(
+    place: number,
+    elements: readonly Value[],
+    purpose: Purpose,
+  ): Speculation<StepCode> | undefined {
     const { core, ranges } = this.parts.transitions[place] as Transition;
     return this.compile(`transition ${place} ${elements.length}`, 'out', elements, (outer, args) => {
       const within = (depth: number, scope: Scope): void => {
@@ -90,13 +119,21 @@ export class PackedCompiler implements PackedCode {
         const fixed = args[depth];
         if (range === undefined) new ActionCompiler(purpose).action(core, scope, (next) => give(next, scope));
         else if (fixed !== undefined) within(depth + 1, bind(range.pattern, word(fixed), scope));
-        else forEach(iterable(scope.compile(range.set, scope), scope, MOST_CHOSEN), scope, (element) => within(depth + 1, bind(range.pattern, element, scope)));
+        else
+          forEach(iterable(scope.compile(range.set, scope), scope, MOST_CHOSEN), scope, (element) =>
+            within(depth + 1, bind(range.pattern, element, scope)),
+          );
       };
       within(0, purpose === 'initial' ? { ...outer, state: undetermined } : outer);
     });
   }
 
-  private compile<Run>(key: string, second: 'out' | 'after', values: readonly Value[], body: (scope: Scope, args: readonly string[]) => void): Speculation<Run> | undefined {
+  private compile<Run>(
+    key: string,
+    second: 'out' | 'after',
+    values: readonly Value[],
+    body: (scope: Scope, args: readonly string[]) => void,
+  ): Speculation<Run> | undefined {
     const { subject, functions } = this;
     const { heap, size } = subject.rows;
     try {
@@ -106,14 +143,26 @@ export class PackedCompiler implements PackedCode {
         const args = values.map((_, index) => `a${index}`);
         const code = new Code([...args, ...Array.from({ length: size }, (_, part) => `row[${part}]`)]);
         args.forEach((name, index) => code.add(`const ${name} = args[${index}];`));
-        body({ subject, code, compile: compileExpression, names: noNames, state: 'row', next: undetermined, recursions: [] }, args);
+        body(
+          {
+            subject,
+            code,
+            compile: compileExpression,
+            names: noNames,
+            state: 'row',
+            next: undetermined,
+            recursions: [],
+          },
+          args,
+        );
         functions.set(key, load(code, `row, ${second}, args`, subject.rows));
       }
       const run = functions.get(key) as Run | undefined;
       return run && new Speculation(heap, run, words);
     } catch (error) {
       // A RangeError means that the code is nested too deeply for the stack.
-      if (error instanceof TooLarge || error instanceof RangeError || error instanceof TlaEvaluationError) return undefined;
+      if (error instanceof TooLarge || error instanceof RangeError || error instanceof TlaEvaluationError)
+        return undefined;
       throw error;
     }
   }
@@ -122,5 +171,5 @@ export class PackedCompiler implements PackedCode {
 function give(next: typeof undetermined, scope: Scope): void {
   if (next.size < scope.subject.layout.variables.length) return void bail(scope);
   for (const [variable, value] of next) write(variable, value, scope);
-  scope.code.add('out.give();');
+  scope.code.give();
 }

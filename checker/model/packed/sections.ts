@@ -9,13 +9,19 @@ import { delay } from './calls.ts';
 import { MOST_CHOSEN, forEach, iterable } from './loops.ts';
 import { bail, boolOf, literal, toWord, word } from './operands.ts';
 import type { Binding, Operand, Scope } from './scope.ts';
-import type { undetermined } from "./scope.ts";
+import type { undetermined } from './scope.ts';
 import { SELF, withName } from './scope.ts';
 import { write } from './variables.ts';
 import { defaultInitValue } from '../../../runtime/tla/index.ts';
 
 /** `self` is the identity of the process, and `base` the first of its parts. */
-export function compileSection(steps: readonly Step[], declaration: number, self: string, base: string, outer: Scope): void {
+export function compileSection(
+  steps: readonly Step[],
+  declaration: number,
+  self: string,
+  base: string,
+  outer: Scope,
+): void {
   const { code } = outer;
   const { layout } = outer.subject;
   const names = new Map<object, Binding>().set(SELF, word(self));
@@ -34,7 +40,7 @@ export function compileSection(steps: readonly Step[], declaration: number, self
       if (value !== names.get(symbol)) store(variable, value as Operand);
     }
     store(programCounter(layout), literal(label, scope));
-    code.add('out.give();');
+    code.give();
   };
   compileSteps(steps, { ...outer, names }, finish);
 }
@@ -45,9 +51,14 @@ function unreadable([first]: readonly Step[], scope: Scope): Binding {
 }
 
 /** An assignment rebinds the variable's name. Definitions do not see these names, so they read the state before the step. */
-function compileSteps([step, ...later]: readonly Step[], scope: Scope, finish: (label: string, scope: Scope) => void): void {
+function compileSteps(
+  [step, ...later]: readonly Step[],
+  scope: Scope,
+  finish: (label: string, scope: Scope) => void,
+): void {
   const { code } = scope;
-  const proceed = (inner: Scope, first: readonly Step[] = []): void => compileSteps([...first, ...later], inner, finish);
+  const proceed = (inner: Scope, first: readonly Step[] = []): void =>
+    compileSteps([...first, ...later], inner, finish);
   switch (step?.kind) {
     case 'evaluate':
       return proceed(withName(scope, step.temporary, scope.compile(step.value, scope)));
@@ -56,7 +67,9 @@ function compileSteps([step, ...later]: readonly Step[], scope: Scope, finish: (
     case 'bind':
       return proceed(withName(scope, step.symbol, delay(step.value, scope)), step.body);
     case 'choose':
-      return forEach(iterable(scope.compile(step.set, scope), scope, MOST_CHOSEN), scope, (element) => proceed(withName(scope, step.symbol, element), step.body));
+      return forEach(iterable(scope.compile(step.set, scope), scope, MOST_CHOSEN), scope, (element) =>
+        proceed(withName(scope, step.symbol, element), step.body),
+      );
     case 'either':
       return step.branches.forEach((branch) => proceed(scope, branch));
     case 'if':
@@ -88,11 +101,19 @@ interface Initialiser {
 export function compileInitialValues(processes: readonly ProcessPlace[], outer: Scope): void {
   const { code } = outer;
   const { layout } = outer.subject;
-  const bodyOf = ({ declaration }: ProcessPlace): LoweredArchetype => (layout.declarations[declaration] as ModelDeclaration).body;
+  const bodyOf = ({ declaration }: ProcessPlace): LoweredArchetype =>
+    (layout.declarations[declaration] as ModelDeclaration).body;
   const put = ({ place }: ModelVariable, process: ProcessPlace | undefined, value: Operand): string =>
     `out.putSlot(${place.kind === 'shared' ? place.slot : (process?.base ?? 0) + place.offset}, ${toWord(value, outer)});`;
-  const initialise = ([first, ...others]: readonly Initialiser[], scope: Scope, writes: readonly string[]): void => {
-    if (first === undefined) return void code.add([...writes, 'out.give();'].join('\n'));
+  const initialise = (
+    [first, ...others]: readonly Initialiser[],
+    scope: Scope,
+    writes: readonly string[],
+  ): void => {
+    if (first === undefined) {
+      code.add(writes.join('\n'));
+      return code.give();
+    }
     const { symbol, initial, process } = first;
     const variable = layout.bySymbol.get(symbol) as ModelVariable;
     const inner = withName(scope, SELF, literal(process?.self ?? false, scope));
@@ -103,11 +124,16 @@ export function compileInitialValues(processes: readonly ProcessPlace[], outer: 
       const { names } = isLast ? outer : withName(scope, symbol, value);
       initialise(others, { ...scope, state, names }, [...writes, put(variable, process, value)]);
     };
-    const value = initial === undefined ? literal(defaultInitValue, scope) : inner.compile(initial.value, inner);
+    const value =
+      initial === undefined ? literal(defaultInitValue, scope) : inner.compile(initial.value, inner);
     if (initial?.relation === '\\in') forEach(iterable(value, inner, MOST_CHOSEN), inner, proceed);
     else proceed(value);
   };
-  const locals = processes.flatMap((process) => bodyOf(process).variables.map((variable) => ({ ...variable, process })));
-  const labels = processes.map((process) => put(programCounter(layout), process, literal(bodyOf(process).sections[0]?.label ?? 'Done', outer)));
+  const locals = processes.flatMap((process) =>
+    bodyOf(process).variables.map((variable) => ({ ...variable, process })),
+  );
+  const labels = processes.map((process) =>
+    put(programCounter(layout), process, literal(bodyOf(process).sections[0]?.label ?? 'Done', outer)),
+  );
   initialise([...layout.globals, ...locals], outer, labels);
 }

@@ -36,6 +36,9 @@ const usualLimits: HeapLimits = {
 /** The approximate size of a cached `Value`, in cells. */
 const CELLS_PER_VALUE = 32;
 
+/** The cells that packed code may allocate for one value or successor. No garbage is collected meanwhile. */
+export const CELLS_PER_RUN = 1 << 23;
+
 /**
  * Stores each distinct value once (hash-consing). An object is built by pushing its items and interning them:
  *
@@ -48,6 +51,8 @@ export class Heap extends Arena {
   readonly largestCollection: number;
   stack = new Int32Array(1 << 10);
   top = 0;
+  /** Packed code bails out at its next loop or recursive call once `allocated` exceeds this. */
+  ceiling = 0;
   /** Cleared whenever a word is handed out. A collector stores itself here, to detect other users of the heap. */
   lastUser: object | undefined = undefined;
   /** Indexed by an object's SLOT. */
@@ -160,6 +165,10 @@ export class Heap extends Arena {
   /** Returns an unused LINK for MEMO objects. Negative numbers are reserved for this folder. */
   newComputation(): number {
     return (this.computations += 1);
+  }
+
+  resetCeiling(): void {
+    this.ceiling = this.allocated + CELLS_PER_RUN;
   }
 
   get needsCollection(): boolean {

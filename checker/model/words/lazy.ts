@@ -1,12 +1,14 @@
 /** Results of the runtime's operators. Sets such as `[S -> T]` stay unlisted, since most only serve in membership tests. */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { LazyFunction, TlaFunctionLike, TlaSet } from '../../../runtime/tla/index.ts';
+import { isCostly } from '../../../runtime/tla/deferred-set.ts';
 import { Kind } from '../../../runtime/tla/value.ts';
 import { BAILOUT } from './bailout.ts';
 import type { Heap } from './heap.ts';
+import { CELLS_PER_RUN } from './heap.ts';
 import { pack, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
-import { ABSENT, ITEMS, LAZY, LINK, LIST, LOW, MEMO, SET } from './word.ts';
+import { ABSENT, BOXED, ITEMS, LAZY, LINK, LIST, LOW, MEMO, SET } from './word.ts';
 
 // The first item of a LAZY object says how the set was built. Its operands follow.
 export const OPAQUE = 0;
@@ -31,7 +33,7 @@ function constructionOf(heap: Heap, { constructedBy, parts }: TlaSet): readonly 
   const [first, second] = parts as readonly [TlaSet, TlaSet];
   if (constructedBy === 'SUBSET') return [SUBSETS, packLazily(heap, first)];
   if (constructedBy === 'Seq') return [SEQUENCES, packLazily(heap, first)];
-  if (constructedBy === '->' && first.size <= heap.largestCollection)
+  if (constructedBy === '->' && !first.isDeferred && first.size <= heap.largestCollection)
     return [FUNCTIONS, packLazily(heap, second), pack(heap, first)];
   return [OPAQUE];
 }
@@ -73,14 +75,27 @@ export function canonical(heap: Heap, word: Word): Word {
   return heap.kindOf(word) === LAZY ? evaluated(heap, word) : word;
 }
 
+/** Limits on the size of a lazy value that is evaluated only to get its word. The second is for constants. */
+const MOST_FORCED = 1 << 10;
+const MOST_FORCED_ONCE = 1 << 17;
+/** Boxing may hash a whole collection, which would make a recursion over a long sequence quadratic. */
+const BOXES_PER_RUN = 64;
+
+/** True for a large value that the runtime may never need to evaluate. */
+function staysLazy(value: Value, most: number): boolean {
+  if (value instanceof LazyFunction) return value.size > most;
+  if (!(value instanceof TlaSet)) return false;
+  return value.isDeferred || (value.kind === Kind.LazySet && value.size > most && value.size !== Infinity);
+}
+
 function evaluated(heap: Heap, word: Word): Word {
   heap.push(word);
   const memo = heap.intern(MEMO, CANONICAL, heap.top - 1);
   if (heap.cells[memo + LOW] === ABSENT) {
     const value = unpack(heap, word);
-    // The runtime may never need to list this set.
-    if (value instanceof TlaSet && value.isDeferred) throw BAILOUT;
+    if (staysLazy(value, heap.isKept(word) ? MOST_FORCED_ONCE : MOST_FORCED)) throw BAILOUT;
     const result = pack(heap, value);
+    if (heap.kindOf(result) === BOXED) heap.ceiling -= CELLS_PER_RUN / BOXES_PER_RUN;
     heap.cells[memo + LOW] = result;
   }
   return heap.cells[memo + LOW] as Word;
@@ -91,18 +106,49 @@ export function listed(heap: Heap, set: Word, most: number): Word {
   return heap.kindOf(set) === SET ? set : listOfBox(heap, set, most);
 }
 
-function listOfBox(heap: Heap, set: Word, most: number): Word {
-  if (heap.kindOf(set) === LIST) return set;
-  const value = unpack(heap, set);
+/** Like `listed`, but bails out if the runtime would filter the set on demand. */
+export function filterable(heap: Heap, set: Word, most: number): Word {
+  if (heap.kindOf(set) === SET) return set;
+  if (isCostly(setIn(heap, set))) throw BAILOUT;
+  return listOfBox(heap, set, most);
+}
+
+/** Like `listed`, but for a loop that may stop early. Returns more than `count` of the first elements, or all. */
+export function listedBeyond(heap: Heap, set: Word, count: number, most: number): Word {
+  return heap.kindOf(set) === SET ? set : listOfBox(heap, set, most, count);
+}
+
+function setIn(heap: Heap, word: Word): TlaSet {
+  const value = unpack(heap, word);
   if (!(value instanceof TlaSet)) throw BAILOUT;
-  if (heap.linkOf(set) !== 0) return heap.linkOf(set);
+  return value;
+}
+
+const SHORTEST_PREFIX = 16;
+const PREFIX_GROWTH = 4;
+
+/** The LINK of the box keeps the longest prefix of its elements that has been listed. */
+function listOfBox(heap: Heap, set: Word, most: number, count = most): Word {
+  if (heap.kindOf(set) === LIST) return set;
+  const value = setIn(heap, set);
+  const prefix = heap.linkOf(set);
+  const known = prefix === 0 ? 0 : heap.sizeOf(prefix);
+  if (prefix !== 0 && known === value.size) return prefix;
   if (value.size > most) throw BAILOUT;
-  const start = heap.top;
+  if (known > count) return prefix;
+  const { top: start, allocated } = heap;
+  const length = Math.max(SHORTEST_PREFIX, count * PREFIX_GROWTH);
+  let index = 0;
   value.some((element) => {
-    heap.push(pack(heap, element));
-    return false;
+    heap.push(index < known ? heap.itemOf(prefix, index) : pack(heap, element));
+    return (index += 1) === length;
   });
   const list = heap.intern(LIST, 0, start);
-  heap.cells[set + LINK] = heap.isKept(set) ? heap.pin(list) : list;
+  heap.cells[set + LINK] = list;
+  if (heap.isKept(set)) {
+    heap.pin(list);
+    // The elements of a constant are not garbage.
+    heap.ceiling += heap.allocated - allocated;
+  }
   return list;
 }

@@ -1,0 +1,157 @@
+/** Small specs that aim at the weak points of packed code. Add a row here for each bug that is found in it. */
+import type { SpecTexts } from '../specs.ts';
+import { pluscal } from '../specs.ts';
+
+const tla = String.raw;
+
+/** A spec whose x and y take all values in 0..2. The action may use `Move` to change them. */
+export function withAction(action: string, definitions = '', config = ''): SpecTexts {
+  return {
+    spec: tla`---- MODULE Spec ----
+EXTENDS Integers, Sequences, FiniteSets, TLC
+CONSTANTS m, A_1, B_1
+VARIABLES x, y, z
+Move == x' = (x + 1) % 3 /\ y' = y
+${definitions}
+Init == x \in 0..2 /\ y \in 0..2 /\ z = 0
+Next == ${action}
+====`,
+    config: `INIT Init NEXT Next CONSTANTS m = m A_1 = A_1 B_1 = B_1 ${config}`,
+    modules: {
+      Inner: tla`---- MODULE Inner ----
+EXTENDS Integers
+VARIABLE v
+Up == v < 2 /\ v' = v + 1
+Near == {v + i : i \in 1..3}
+f[i \in 1..2] == v + i
+====`,
+    },
+  };
+}
+
+/** A spec that stores the value of an expression in z. */
+export const withValue = (expression: string, definitions = ''): SpecTexts =>
+  withAction(tla`Move /\ z' = (${expression})`, definitions);
+
+/** A spec with one step for each expression, so that a bailout in one does not hide the others. */
+const withValues = (expressions: string, definitions = ''): SpecTexts =>
+  withAction(
+    expressions
+      .split(';')
+      .map((each) => tla`(Move /\ z' = (${each.trim()}))`)
+      .join(tla` \/ `),
+    definitions,
+  );
+
+const withAlgorithm = (algorithm: string, invariant = 'TRUE'): SpecTexts => ({
+  spec: pluscal(algorithm, `Inv == ${invariant}`),
+  config: 'SPECIFICATION Spec INVARIANT Inv',
+});
+
+export const cornerSpecs: Readonly<Record<string, SpecTexts>> = {
+  'primed arguments and LET definitions': withValues(
+    tla`LET a == x + 1 IN <<a, a'>>; P(x); P(x + y); LET a == x IN UNCHANGED a; LET g[i \in 1..2] == x + i IN <<g[1], g[1]', g'[2]>>;
+      LET G(i) == {x + j : j \in 1..i} IN <<G(2), G(2)'>>; Q(LAMBDA i : x + i); [<<x>> EXCEPT ![1] = @']`,
+    `P(a) == <<a, a'>>\nQ(G(_)) == <<G(1), G(1)'>>`,
+  ),
+  'primes in recursive operators': withValues(
+    `R(x, 2); S(2)'; S(2) + S(2)'`,
+    `RECURSIVE R(_, _), S(_)\nR(a, n) == IF n = 0 THEN a + x' ELSE R(a, n - 1)\nS(n) == IF n = 0 THEN x ELSE S(n - 1)`,
+  ),
+  'primed parameters of recursive operators': withValues(
+    `R(x, 2); R(x + 1, 0)`,
+    `RECURSIVE R(_, _)\nR(a, n) == IF n = 0 THEN a' ELSE R(a, n - 1)`,
+  ),
+  'primed parameters of operator arguments': withValues(
+    `H(P); H(LAMBDA a : a'); LET L(a) == a' IN L(x)`,
+    `P(a) == a'\nH(G(_)) == G(x)`,
+  ),
+  'ENABLED within a step': withValues(
+    tla`LET a == x' IN ENABLED (x' = 1 /\ a = 1); E(x' = 1 /\ x > 0); (ENABLED (x > 0 /\ Move))'; ENABLED (x' = 1 /\ ENABLED (x' = 2));
+      ENABLED <<x' = y>>_x; ENABLED (x' \in Nat); ENABLED (x' > 1); {i \in 0..3 : ENABLED (x' = i /\ x' > y)}; ENABLED (x' = {1, "a"}); ENABLED (x' = Nat)`,
+    'E(A) == ENABLED A',
+  ),
+  instances: withValues(
+    tla`ENABLED I!Up; I!Near; I!Near'; J(y)!Near; ENABLED J(y)!Up; J(x)!f[2]; LET a == I!Up IN ENABLED a; ENABLED (x' = 0 /\ y' = 0 /\ I!f[1]' = 1)`,
+    'I == INSTANCE Inner WITH v <- x + y\nJ(a) == INSTANCE Inner WITH v <- a',
+  ),
+  'recursion with captured names': withValues(
+    tla`{LET g[n \in 0..4] == IF n = 0 THEN i + x ELSE g[n - 1] + y IN g[3] : i \in 1..3}; Fold(LAMBDA a : a + x, 3); Even(x + y); Outer(2);
+      LET g[a, b \in 0..2] == IF a = 0 THEN b ELSE g[a - 1, y] IN g; LET g[n \in 0..1] == IF n = 0 THEN y ELSE g[n - 1] IN g[x]; Wrap(LAMBDA a : a + y, x)`,
+    tla`RECURSIVE Even(_), Odd(_), Outer(_)
+Fold(G(_), k) == LET g[n \in 0..k] == IF n = 0 THEN 0 ELSE G(g[n - 1]) IN g[k]
+Wrap(G(_), k) == Fold(LAMBDA a : Fold(G, a + 1), k)
+Even(n) == n = 0 \/ Odd(n - 1)
+Odd(n) == n # 0 /\ Even(n - 1)
+Outer(n) == LET RECURSIVE In(_)
+                In(k) == IF k = 0 THEN (IF n = 0 THEN x ELSE Outer(n - 1)) ELSE n + In(k - 1) IN In(y)`,
+  ),
+  'the order of lazy sets': withValues(
+    tla`[s \in SUBSET (0..x) |-> s]; {s \in SUBSET (0..x) : TRUE}; CHOOSE s \in SUBSET (0..2) : x \in s \/ Cardinality(s) = 2; [r \in [b : 0..x, a : 0..y] |-> r.a];
+      [g \in [{"b", "a"} -> 0..x] |-> g.a]; [s \in (SUBSET {1, x}) \cup (SUBSET {y}) |-> s]; [s \in UNION {SUBSET {i, 5} : i \in 0..x} |-> s]; [p \in {m, 2, x} |-> p]`,
+  ),
+  'infinite sets': withValues(
+    tla`x \in Nat \ {0}; <<x>> \in Seq(Nat \ {1}); {x} \cap Nat; Nat = Nat; Nat = Int; <<Nat, x>>[2]; x \in UNION {Nat, {y}}; [i \in Nat |-> i + x][y]; Nat; {} \subseteq x;
+      m \in Nat; m \in 1..x; "a" \in 1..x; m \in SUBSET {x}; <<>> \in [{} -> Nat]; <<"a", x>> \in [1..2 -> {"b"}]; <<x, "a">> \in Seq({1}); LET s == Seq({x}) IN s = s`,
+  ),
+  'values that cannot be compared': withValues(
+    tla`A_1 = B_1; A_1 = x; A_1 \in {x}; A_1 \in {B_1}; {A_1, B_1, x}; x \in {m, "a"}; <<x, 1>> = <<y, "a">>; {x} \ {"a"}; {x} \cap {"a"}; {} = <<>>; [a |-> x] = <<1>>;
+      [a |-> x, b |-> 1] = [a |-> "s", c |-> 1]; <<x, "a">> \in {<<0, 1>>, <<1, "a">>, <<2, 1>>}; {<<0, 1>>, <<x, "a">>, <<y, 1>>}; (1 :> 1) @@ ("a" :> x); x \in {}; {m, x} = {m, "a"}`,
+  ),
+  'strings as sequences': withValues(
+    tla`"" \o ""; "" \o "a"; "" \o <<x>>; <<>> \o "a"; SubSeq("abc", 1, x) \o "d"; <<x>> \o ""; Len("ab"); SubSeq(<<1>>, x, y); Tail("ab"); ToString(x) \o ToString(1..y)`,
+  ),
+  'large and negative integers': withValues(
+    tla`1073741822 + x; -1073741822 - x; 2147483646 + x; 65536 * 16384 * x; (x - 2) \div 2; (x - 5) % 3; x \div (y - 1); (-2) ^ (29 + x); x ^ y; x - (-1);
+      {1073741824, x, -1073741824}; 1073741824 \in 0..x; Cardinality(SUBSET (1..29 + x)); Cardinality(-1073741823..1073741822 + x); [i \in {-1073741824, 1, 3} |-> x]`,
+  ),
+  'collections around 256 items': withValues(
+    tla`Append([i \in 1..255 + x |-> i], 0) = [i \in 1..257 |-> i % 257]; Tail([i \in 1..256 + x |-> 0]) = [i \in 1..256 |-> 0]; ((1..256 + x) \ {1}) = 2..257;
+      [i \in {j : j \in 1..256 + x} |-> 0] = [i \in 1..257 |-> 0]; Len([i \in 1..256 |-> 0] @@ (256 + x :> 1)); Cardinality({1..256 + x, {j : j \in 1..257}})`,
+  ),
+  'errors in values that are not needed': withValues(
+    tla`LET a == 1 \div x IN IF x = 0 THEN 0 ELSE a; K(1, 1 \div x); [i \in 0..2 |-> 1 \div i][x]; 1 \in {i \in 0..x : 1 \div i = 1}; <<1, 1 \div x>>[1]; DOMAIN [i \in 0..x |-> 1 \div i];
+      [<<1>> EXCEPT ![x] = 1 \div y]; \E i \in {}, j \in x : TRUE; 1 \notin {i \in {0, x} : 1 \div i = 1}; K(1, <<>>[x]); LET g[i \in 0..2] == 1 \div i IN g[x];
+      LET g == [i \in 0..2 |-> y \div i] IN g[x]; F[x]; G[x]; x \in S; LET s == {i \in 0..2 : y \div i = 1} IN x \in s; [i, j \in 0..1 |-> i \div j][x, y]; F["a"]`,
+    tla`K(a, b) == a
+F[i \in 0..1] == y \div i
+G == [i \in 0..1 |-> y \div i]
+S == {i \in 0..2 : y \div i = 1}`,
+  ),
+  'unused arguments of operator parameters': withValues(
+    tla`H(LAMBDA a : 1); H(K); LET L(a) == 1 IN H(L); B(=>)`,
+    tla`K(a) == 1
+H(G(_)) == G(1 \div x)
+B(G(_, _)) == G(FALSE, 1 \div x = 1)`,
+  ),
+  'operators of the runtime': withValues(
+    tla`Assert(x > 0, "no"); Assert(TRUE, 1 \div x); SortSeq(<<x, y, 1>>, <); SortSeq(<<1, 2>>, LAMBDA a, b : a \div x < b); TLCEval(1..x); Permutations(0..x); SelectSeq(<<>>, LAMBDA a : 1); SelectSeq("a", LAMBDA a : TRUE)`,
+  ),
+  'searches that list a set in several rounds': withValues(
+    tla`CHOOSE s \in SUBSET (x..7) : Cardinality(s) = 4 + y; \E s, t \in SUBSET (x..5) : Cardinality(s \cap t) = 4 + y; Cardinality({s \in SUBSET (x..5) : y \in s});
+      LET S == SUBSET (x..6) IN <<\E s \in S : y \in s, {Cardinality(s) : s \in S}>>; \A g \in [1..x -> {}] : FALSE`,
+  ),
+  'repeated successors': withAction(
+    tla`(z' = 0 /\ [Move]_<<x, y>> /\ (x' = 1 \/ y' = 1)) \/ (Move /\ (x' = 1 \/ y' = 1) /\ z' = 1) \/ (Move /\ \E i, j \in 0..x : i > 0 /\ z' = 0 /\ \A k \in 1..2 : x' = 0 \/ y' = 0)`,
+  ),
+  'a LET that reads a later choice': withAction(tla`LET a == x' + 1 IN x' \in 0..1 /\ y' = a /\ z' = a`),
+  'processes declared out of order': withAlgorithm(
+    tla`variables g = [i \in 1..3 |-> 0];
+define Sum == g[1] + g[2] + g[3] end define;
+process P \in {3, 1} variables a \in {1, 0}, b = [i \in 1..2 |-> a], c = 0;
+begin p: b[1] := Sum; g[self] := a; c := Cardinality({g[i] + b[1] : i \in 1..3}); q: with v = g[1] do g := <<1, 2, 3, v>>; a := v end with; end process;
+process Q = 2 variables d = g[2];
+begin r: d := pc; s: with v = 1 \div g[1] do skip end with; end process;`,
+    tla`a[1] < a[3] \/ b = [i \in {1, 3} |-> <<0, 0>>]`,
+  ),
+  procedures: withAlgorithm(
+    tla`variables g = 0;
+procedure F(n = 0) variables t = <<n, 0>>; begin f: t[2] := n + self; g := g + t[1]; h: if n > 0 then call F(n - 1) end if; k: g := Len(stack); l: return; end procedure;
+process P = 2 variables a = 1, b = 2; begin p: call F(a); end process;
+process Q = 1 begin q: call F(0); r: g := n; end process;`,
+    'n[1] = n[2]',
+  ),
+  'variables of other processes': withAlgorithm(tla`variables g = 0;
+process P \in 1..2 variables a = self; begin p: a := a + 1; o: g := b; end process;
+process Q = 3 variables b = 5; begin q: either g := a or b := 6 end either; end process;`),
+};

@@ -1,0 +1,106 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { PackedCompiler } from '../../../../checker/model/packed/index.ts';
+import { Speculation } from '../../../../checker/model/rows/index.ts';
+import { CELLS_PER_RUN, Heap } from '../../../../checker/model/words/heap.ts';
+import type { SpecTexts } from '../specs.ts';
+import { explore, modelOf, pluscal } from '../specs.ts';
+import { withAction, withValue } from './corner-specs.ts';
+
+const tla = String.raw;
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+const withInvariant = (formula: string, definitions = ''): SpecTexts =>
+  withAction(tla`Move /\ UNCHANGED z`, `${definitions}\nInv == ${formula}`, 'INVARIANT Inv');
+
+describe('typical specs run packed, without bailouts', () => {
+  it.each(
+    Object.entries({
+      'a type invariant': withInvariant(
+        tla`[a |-> <<x>>, b |-> {y}, c |-> m :> x] \in [a : Seq(Nat), b : SUBSET (0..2), c : [{m} -> Int]]`,
+      ),
+      ENABLED: withInvariant('ENABLED <<Move>>_x'),
+      quorums: withAction(
+        tla`\E Q \in SUBSET (0..2) : Q \subseteq {x, y} /\ Move /\ z' = {[from |-> i] : i \in Q}`,
+      ),
+      'a recursive operator': withValue(
+        'Sum({x, y})',
+        tla`RECURSIVE Sum(_)
+Sum(S) == IF S = {} THEN 0 ELSE LET e == CHOOSE i \in S : TRUE IN e + Sum(S \ {e})`,
+      ),
+      'a recursive function': withValue(
+        tla`LET f[n \in Nat] == IF n < 2 THEN x ELSE f[n - 1] + f[n - 2] IN f[20]`,
+      ),
+      'an instance': withAction(tla`I!Up /\ UNCHANGED <<y, z>>`, 'I == INSTANCE Inner WITH v <- x'),
+      'PlusCal processes with queues': {
+        spec: pluscal(
+          tla`variables queue = [i \in 1..2 |-> <<>>];
+process P \in 1..2 variables got = 0; begin
+  send: with v \in 1..2 do queue[3 - self] := Append(@, [value |-> v]) end with;
+  receive: await queue[self] # <<>>; got := Head(queue[self]).value;
+    either queue[self] := Tail(queue[self]) or assert got > 0 end either;
+end process;`,
+          tla`Inv == \A p \in 1..2 : pc[p] = "Done" => got[p] > 0`,
+        ),
+        config: 'SPECIFICATION Spec INVARIANT Inv',
+      },
+    }),
+  )('%s', (_, texts) => {
+    const recover = vi.spyOn(Speculation.prototype, 'recover');
+    const spies = (['initialStates', 'step', 'formula'] as const).map((method) =>
+      vi.spyOn(PackedCompiler.prototype, method),
+    );
+    expect(explore(modelOf(texts)).distinct).toBeGreaterThan(8);
+    const compiled = spies.flatMap(({ mock }) => mock.results.map(({ value }): unknown => value));
+    expect(compiled).not.toContain(undefined);
+    expect(compiled.some((each) => each instanceof Speculation && each.runs > 0)).toBe(true);
+    expect(recover).not.toHaveBeenCalled();
+  });
+});
+
+/** Checks that a formula holds in one state, and returns the cost to packed code. */
+function costOf(formula: string, definitions = ''): { cells: number; bailouts: number } {
+  const reset = vi.spyOn(Heap.prototype, 'resetCeiling');
+  const recover = vi.spyOn(Speculation.prototype, 'recover');
+  const model = modelOf(withInvariant(formula, definitions));
+  expect(model.invariants[0]?.holds(model.stateOf([1, 1, 0]))).toBe(true);
+  return { cells: (reset.mock.contexts[0] as Heap).allocated, bailouts: recover.mock.calls.length };
+}
+
+describe('packed code avoids work that the runtime does not do', () => {
+  it.each([tla`\E s \in SUBSET (x..16) : s = {2}`, tla`{1} = CHOOSE s \in SUBSET (x..16) : s # {}`])(
+    'lists only a prefix for %s',
+    (formula) => {
+      const { cells, bailouts } = costOf(formula);
+      expect(cells).toBeLessThan(2000);
+      expect(bailouts).toBe(0);
+    },
+  );
+
+  it.each([
+    ['a filter of a long interval', tla`x \in S`, tla`S == {i \in 1..100000 : i >= x}`],
+    ['a filter of a deferred set', tla`x \in S`, tla`S == {i \in (1..100000) \ {2} : i >= x}`],
+    ['a large power set in a record', tla`{} \in R.a`, 'R == [a |-> SUBSET (x..15)]'],
+    [
+      'a large recursive function as an argument',
+      'G(f) = x',
+      tla`G(g) == g[2] f[i \in 0..20000] == IF i = 0 THEN x ELSE f[i - 1]`,
+    ],
+    [
+      'a recursion over a long sequence',
+      tla`L([i \in 1..600 |-> x]) = 600`,
+      'RECURSIVE L(_) L(s) == IF s = <<>> THEN 0 ELSE 1 + L(Tail(s))',
+    ],
+  ])('leaves %s to the generated code', (_, formula, definitions) => {
+    const { cells, bailouts } = costOf(formula, definitions);
+    expect(cells).toBeLessThan(50_000);
+    expect(bailouts).toBe(1);
+  });
+
+  it('limits the garbage of one evaluation', () => {
+    const { cells } = costOf(tla`\A a, b \in 1..300 : Len([i \in 1..200 |-> 1000 * a + b]) > x`);
+    expect(cells).toBeLessThan(1.1 * CELLS_PER_RUN);
+  });
+});
