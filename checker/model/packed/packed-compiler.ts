@@ -11,6 +11,7 @@ import { pack } from '../words/packing.ts';
 import type { Purpose } from './actions.ts';
 import { ActionCompiler } from './actions.ts';
 import { Code, TooLarge } from './code.ts';
+import { constantDefinitionsOf } from './constant-definitions.ts';
 import { compileExpression } from './expressions.ts';
 import { load } from './load.ts';
 import { MOST_CHOSEN, bind, forEach, iterable } from './loops.ts';
@@ -38,7 +39,7 @@ export class PackedCompiler implements PackedCode {
     steps: readonly ModelStep[],
     instances: readonly TransitionInstance[] | undefined,
   ) {
-    const { layout, analysis, program } = parts;
+    const { layout, analysis } = parts;
     this.parts = parts;
     this.steps = steps;
     this.instances = instances;
@@ -50,12 +51,7 @@ export class PackedCompiler implements PackedCode {
       constants: new Map(
         analysis.constants.map((symbol, index) => [symbol, parts.constants[index] as Value]),
       ),
-      constantDefinitions: new Map(
-        program.constantDefinitions.map((evaluate, index) => [
-          analysis.constantDefinitions[index] as object,
-          () => evaluate(machine),
-        ]),
-      ),
+      constantDefinitions: constantDefinitionsOf(parts, machine),
       procSet: parts.population.procSet,
     };
   }
