@@ -62,11 +62,11 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   const recordGraph = options.keepGraph || temporal.length > 0;
   if (options.checkpoint !== undefined && recordGraph)
     throw new NotSaveable(temporal.map(({ name }) => name));
-  const reason = options.workers > 1 ? whyOneThread(model, options, recordGraph) : undefined;
+  const reason = options.workers > 1 ? whyOneThread(model, options) : undefined;
   const workers = reason === undefined ? options.workers : 1;
   const outcome = await tellingMemory(
-    () => 'what is known of the states that were found',
-    () => (workers > 1 ? searchByThreads(model, options) : searchAlone(model, options, recordGraph)),
+    () => 'the visited states',
+    () => (workers > 1 ? searchByThreads : searchAlone)(model, options, recordGraph),
   );
   const finding = findingOf(model, outcome.verdict);
   const ownNotes = reason === undefined ? [] : [`One thread searched: ${reason}`];
@@ -74,7 +74,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   if (graph === undefined || temporal.length === 0)
     return { finding, outcome, graph, workers, notes: ownNotes };
   const checked = await tellingMemory(
-    () => `properties of whole behaviours of ${graph.stateCount} states`,
+    () => `the liveness check of ${graph.stateCount} states`,
     () =>
       withStatistics(
         (name) => figureOf(model, figuresAfter(outcome, options.order, workers, undefined), name),
@@ -97,14 +97,14 @@ export function figuresAfter(
 }
 
 /** The reason that the search cannot run in parallel, or undefined if it can. */
-function whyOneThread(model: Model, options: ExploreOptions, recordGraph: boolean): string | undefined {
-  if (asksFigures(model))
-    return 'TLCGet is asked for registers or figures, of which several would have different ones';
-  if (setsRegisters(model)) return 'TLCSet writes registers, and each thread would have its own';
-  if (prints(model)) return 'what is printed by several would be mixed up';
-  if (options.order === 'depth-first') return 'several search breadth-first only';
-  if (options.keepGraph) return 'several do not keep the graph';
-  return recordGraph ? 'properties of whole behaviours need the graph of all states' : undefined;
+function whyOneThread(model: Model, options: ExploreOptions): string | undefined {
+  if (asksFigures(model)) return 'TLCGet would return different values in each thread.';
+  if (setsRegisters(model)) return 'TLCSet writes registers, and each thread would have its own.';
+  if (prints(model)) return 'the printed output of several threads would be interleaved.';
+  if (options.order === 'depth-first') return 'only a breadth-first search can use several.';
+  return options.keepGraph
+    ? 'several would number the states of the graph differently in each run.'
+    : undefined;
 }
 
 function supervisionOf({ signal, onProgress }: ExploreOptions): Supervision {
@@ -154,7 +154,11 @@ async function tellingFigures(
   }
 }
 
-async function searchByThreads(model: Model, options: ExploreOptions): Promise<SearchOutcome> {
+async function searchByThreads(
+  model: Model,
+  options: ExploreOptions,
+  recordGraph: boolean,
+): Promise<SearchOutcome> {
   const { checkpoint, crew, maximumDepth, workerSpill, workers, recipe } = options;
   // Only assumptions can call TLCGet here, and they run before the search starts.
   const nothing = { distinct: 0, generated: 0, queue: 0, diameter: 0, traces: 0, level: 0, seconds: 0 };
@@ -164,6 +168,7 @@ async function searchByThreads(model: Model, options: ExploreOptions): Promise<S
     recipe,
     {
       workers,
+      recordGraph,
       ...(maximumDepth === undefined ? {} : { maximumDepth }),
       ...(workerSpill === undefined ? {} : { spill: workerSpill }),
       ...(crew === undefined ? {} : { crew }),

@@ -19,6 +19,9 @@ const JOINED = 9;
 const OF_WORKERS = 10;
 const WORDS_PER_WORKER = 2;
 
+/** Most waits end within some 100 microseconds, which is about what it takes to sleep and wake up. */
+const SPINS = 10_000;
+
 const FREE = 0;
 const HELD = 1;
 const HELD_AND_WANTED = 2;
@@ -120,7 +123,8 @@ export class Control implements Exclusion {
 
   /** True if the search is stopped, the set is about to grow, or a worker needs states. */
   get wantsAttention(): boolean {
-    return Atomics.load(this.#words, ATTENTION) !== 0;
+    // This is read for every state. A stale answer only delays the request, so it need not be atomic.
+    return this.#words[ATTENTION] !== 0;
   }
 
   /** Stops all workers. Any thread may call it. */
@@ -173,6 +177,7 @@ export class Control implements Exclusion {
         if (awaited.isOver()) return awaited.finish();
         if (hasWaited && patienceMilliseconds < Infinity) return undefined;
         this.#unlock();
+        for (let spins = 0; spins < SPINS && Atomics.load(this.#words, CHANGES) === changes; spins++);
         Atomics.wait(this.#words, CHANGES, changes, patienceMilliseconds);
         this.#lock();
       }

@@ -12,6 +12,7 @@ export interface WorkerTask {
   readonly control: ControlMemory;
   readonly visited: FingerprintMemory;
   readonly maximumDepth: number;
+  readonly recordsGraph: boolean;
   /** The first free state id. Lower ids belong to the resumed checkpoint. */
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;

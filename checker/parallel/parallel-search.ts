@@ -21,6 +21,7 @@ import { Control, newControlMemory } from './control.ts';
 import type { Crew } from './crew.ts';
 import { spillOf } from './file-block-store.ts';
 import type { DoneMessage, SpillPlan } from './messages.ts';
+import { joinedGraph } from './graph-share.ts';
 import { Numbering } from './numbering.ts';
 import type { ModelRecipe } from './recipe.ts';
 import type { Member } from './saving.ts';
@@ -33,6 +34,8 @@ export interface ParallelOptions {
   readonly workers: number;
   /** The depth limit. Initial states have depth 1. */
   readonly maximumDepth?: number;
+  /** Returns the state graph too. Its ids are in no particular order. Such a search cannot be saved. */
+  readonly recordGraph?: boolean;
   /** Storage for the frontier when memory runs low. */
   readonly spill?: SpillPlan;
   /** The heap limit of each worker thread. Default: Node's own. */
@@ -71,8 +74,9 @@ export async function parallelSearch(
   supervision: Supervision,
 ): Promise<SearchOutcome> {
   const assumption = model.violatedAssumption();
-  const visitedMemory = newFingerprintMemory(false);
-  const visited = new FingerprintSet({ memory: visitedMemory });
+  const recordsGraph = options.recordGraph === true;
+  const visitedMemory = newFingerprintMemory(recordsGraph);
+  const visited = new FingerprintSet({ memory: visitedMemory, numbered: recordsGraph });
   if (assumption !== undefined) {
     const statistics = statisticsOf(new Counters(model.steps.length), visited, 0, 0, false);
     return { verdict: { kind: 'assumption', ...assumption }, statistics, graph: undefined };
@@ -90,6 +94,7 @@ export async function parallelSearch(
     control: controlMemory,
     visited: visitedMemory,
     maximumDepth,
+    recordsGraph,
     firstNumber: earlier.size,
     spill: options.spill,
     heapMegabytesPerWorker: options.heapMegabytesPerWorker,
@@ -118,21 +123,22 @@ export async function parallelSearch(
     const hasInitial = head !== undefined || done.some((message) => message.hasInitial);
     const depth = hasInitial ? control.level + (done.some(({ isLevelBegun }) => isLevelBegun) ? 1 : 0) : 0;
     const statistics = statisticsOf(counters, visited, depth, ancestryBytes, verdict.kind === 'ok');
+    const members: (Member | undefined)[] = results.map(
+      (result, worker) =>
+        result && {
+          ...result,
+          part: (part) => (worker === 0 ? searcher.part(part) : team.part(worker, part)),
+        },
+    );
     if (checkpoint?.save !== undefined && verdict.kind === 'incomplete' && verdict.reason === 'stopped') {
-      const members: (Member | undefined)[] = results.map(
-        (result, worker) =>
-          result && {
-            ...result,
-            part: (part) => (worker === 0 ? searcher.part(part) : team.part(worker, part)),
-          },
-      );
       const { identity } = checkpoint;
       const { level } = control;
       await checkpoint.save(
         savedByMany({ identity, mode, level, numbering, visited, ancestry: earlier, members }),
       );
     }
-    return { verdict, statistics, graph: undefined };
+    const graph = recordsGraph ? await joinedGraph(model, searcher.graph, members, numbering) : undefined;
+    return { verdict, statistics, graph };
   } finally {
     control.stop();
     await team.end();

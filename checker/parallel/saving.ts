@@ -2,8 +2,8 @@ import type { Ancestry, CheckpointHead, CounterData, FingerprintSet } from '../s
 import { Counters, NO_PARENT, foundPieces, lastPiece } from '../search/index.ts';
 import type { Numbering } from './numbering.ts';
 
-/** The parts of a worker's share of a checkpoint: its ancestry, and its frontier on the current and next levels. */
-export type SharePart = 'parents' | 'ordinals' | 'level' | 'nextLevel';
+/** The parts of a worker's share of a search: its ancestry, its frontier on two levels, and its piece of the graph. */
+export type SharePart = 'parents' | 'ordinals' | 'level' | 'nextLevel' | 'states' | 'edges';
 
 /** A worker whose search has been stopped. */
 export interface Member {

@@ -1,5 +1,5 @@
 import { receiveMessageOnPort } from 'node:worker_threads';
-import type {StateCollector, Model, State } from '../model/index.ts';
+import type { StateCollector, Model, State } from '../model/index.ts';
 import { collectorOf } from '../model/index.ts';
 import {
   Ancestry,
@@ -15,6 +15,7 @@ import type { CheckpointHead, Spill } from '../search/index.ts';
 import type { Awaited } from './control.ts';
 import { Control } from './control.ts';
 import type { DoneMessage, StateBlock, WorkerTask } from './messages.ts';
+import { GraphShare } from './graph-share.ts';
 import { Numbering } from './numbering.ts';
 import type { SharePart } from './saving.ts';
 
@@ -30,6 +31,8 @@ const PUBLISH_EVERY = 64;
  */
 export class Searcher {
   readonly ancestry = new Ancestry();
+  /** Empty unless the task records the graph. */
+  readonly graph: GraphShare;
   readonly #model: Model;
   readonly #task: WorkerTask;
   readonly #control: Control;
@@ -50,17 +53,24 @@ export class Searcher {
     this.#model = model;
     this.#task = task;
     this.#control = new Control(task.control, task.worker);
-    this.#visited = new FingerprintSet({ memory: task.visited, exclusion: this.#control });
+    this.#visited = new FingerprintSet({
+      memory: task.visited,
+      exclusion: this.#control,
+      numbered: task.recordsGraph,
+    });
+    this.graph = new GraphShare(model);
     this.#level = new StateDeque(model, spill);
     this.#nextLevel = new StateDeque(model, spill);
-this.#collecting = collectorOf(model, (visit) => {
-this.#level.forEachInMemory(visit);
-this.#nextLevel.forEachInMemory(visit);
-});
+    this.#collecting = collectorOf(model, (visit) => {
+      this.#level.forEachInMemory(visit);
+      this.#nextLevel.forEachInMemory(visit);
+      this.graph.states.forEachInMemory(visit);
+    });
     this.#explorer = new Explorer(model, {
       visited: this.#visited,
       ancestry: this.ancestry,
       frontier: { push: (state, id) => this.#nextLevel.push(state, id) },
+      graph: task.recordsGraph ? this.graph : undefined,
       checks: safetyChecksOf(model),
       numbering: new Numbering(task.firstNumber, task.control.workers).of(task.worker),
     });
@@ -87,13 +97,17 @@ this.#nextLevel.forEachInMemory(visit);
     this.#wasCut = head.wasCut;
   }
 
-  /** Serialises one part for a checkpoint. The worker must have ended. */
+  /** Serialises one part for a checkpoint or the graph. The worker must have ended. */
   part(part: SharePart): Generator<Uint8Array<ArrayBuffer>> {
     switch (part) {
       case 'parents':
         return this.ancestry.parents.parts();
       case 'ordinals':
         return this.ancestry.ordinals.parts();
+      case 'states':
+        return this.graph.statePieces();
+      case 'edges':
+        return this.graph.edges.parts();
       case 'level':
         return waitingPieces(this.#model, this.#level);
       case 'nextLevel':
@@ -136,6 +150,7 @@ this.#nextLevel.forEachInMemory(visit);
 
   /** Publishes this worker's progress. */
   publish(): void {
+    this.#visited.publish();
     this.#control.publish(this.#explorer.counters.generated, this.#level.length + this.#nextLevel.length);
   }
 
@@ -180,7 +195,7 @@ this.#nextLevel.forEachInMemory(visit);
       this.#awaited = this.#control.waitingForWork(this.#nextLevel.length);
       return;
     }
-    if (this.#control.level >= this.#task.maximumDepth) {
+    if (this.#task.maximumDepth < Infinity && this.#control.level >= this.#task.maximumDepth) {
       this.#wasCut = true;
       return;
     }

@@ -27,6 +27,7 @@ export interface TeamPlan {
   readonly control: ControlMemory;
   readonly visited: FingerprintMemory;
   readonly maximumDepth: number;
+  readonly recordsGraph: boolean;
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;
   readonly heapMegabytesPerWorker: number | undefined;
@@ -123,12 +124,13 @@ export class Team {
   }
 
   taskOf(worker: number): WorkerTask {
-    const { control, visited, maximumDepth, firstNumber, spill } = this.#plan;
+    const { control, visited, maximumDepth, recordsGraph, firstNumber, spill } = this.#plan;
     return {
       worker,
       control,
       visited,
       maximumDepth,
+      recordsGraph,
       firstNumber,
       spill,
       channels: this.#channels[worker] ?? [],

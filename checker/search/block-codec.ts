@@ -2,7 +2,7 @@ import type { Model, State } from '../model/index.ts';
 
 /** Converts a block of states to bytes and back. */
 export interface BlockCodec {
-  encode(states: readonly State[]): Uint8Array;
+  encode(states: readonly State[]): Uint8Array<ArrayBuffer>;
   decode(bytes: Uint8Array, visit: (state: State) => void): void;
 }
 
@@ -29,7 +29,11 @@ export function blockCodecOf(model: Pick<Model, 'newSender' | 'newReceiver'>): B
       const all = new Int32Array(new Uint8Array(bytes).buffer, 0, bytes.length >> 2);
       const middle = HEAD_WORDS + (all[0] as number);
       const end = middle + (all[1] as number);
-      const message = { words: all.subarray(HEAD_WORDS, middle), numbers: all.subarray(middle, end), values: bytes.subarray(4 * end) };
+      const message = {
+        words: all.subarray(HEAD_WORDS, middle),
+        numbers: all.subarray(middle, end),
+        values: bytes.subarray(4 * end),
+      };
       model.newReceiver().receive(message, visit);
     },
   };

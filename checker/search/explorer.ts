@@ -3,7 +3,7 @@ import type { ActionPredicate, Model, State, StatePredicate, SuccessorSink } fro
 import { StepFailure } from '../model/model.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
-import type { GraphBuilder } from './graph-builder.ts';
+import type { GraphRecorder } from './graph-builder.ts';
 import type { SafetyChecks, StateCheck } from './safety.ts';
 import { allHold } from './safety.ts';
 import { NO_PARENT, OUTSIDE } from './state-graph.ts';
@@ -40,7 +40,7 @@ export interface ExplorerParts {
   readonly ancestry: Ancestry;
   readonly frontier: Frontier;
   readonly checks: SafetyChecks;
-  readonly graph?: GraphBuilder | undefined;
+  readonly graph?: GraphRecorder | undefined;
   /** The length of the path by which each state was reached. */
   readonly depths?: NumberList | undefined;
   /** Expands a state again when a shorter path reaches it. Needs `depths` and a numbered set. */
@@ -140,7 +140,6 @@ export class Explorer {
     this.#ordinal = 0;
     this.#newStates = 0;
     const graph = this.#parts.graph;
-    graph?.beginState();
     try {
       this.#model.successors(state, this.#sink);
     } catch (error) {
@@ -227,12 +226,12 @@ export class Explorer {
   #admit(next: State, step: number, ordinal: number): boolean {
     const visited = this.#visited;
     const { ancestry, graph, depths } = this.#parts;
-    if (this.#isLocated ? this.#wasKnown : this.#isKnown(next)) {
+    const id = ancestry.size * this.#stride + this.#offset;
+    // Another thread may add the state between the look-up and the insertion.
+    if ((this.#isLocated ? this.#wasKnown : this.#isKnown(next)) || !visited.insert(id)) {
       if (this.#numbered) this.#meetAgain(visited.numberFound(), next, step, ordinal);
       return false;
     }
-    const id = ancestry.size * this.#stride + this.#offset;
-    if (!visited.insert(id)) return false;
     ancestry.add(this.#id, ordinal);
     depths?.push(this.#depthOfNext());
     if (graph !== undefined) {

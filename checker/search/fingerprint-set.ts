@@ -11,7 +11,7 @@ import { nextPiece, numbersOf } from './pieces.ts';
  *
  * Threads may share the table. A writer claims a slot with a compare-exchange on its first word, then writes the
  * second. A reader that matches the first word spins until the second appears. Growing needs exclusive access (see
- * Exclusion). A `numbered` set also stores a state id in each slot, which takes twelve bytes, and cannot be shared.
+ * Exclusion). A `numbered` set also stores a state id in each slot, which then takes twelve bytes.
  */
 
 /** Runs an action while no other thread uses the set. Another thread may have done the same work during the wait. */
@@ -53,6 +53,10 @@ const HIGHEST_SHARED_LOAD = 0.9;
 /** Most duplicates were seen a moment ago. A cache of this size stays in the CPU's, unlike the table. */
 const RECENT_WORDS = 1 << 15;
 const GROWTH = 1.4;
+/** All threads wait while a shared set grows. So it doubles while it takes less memory than a thread does. */
+const MOST_HOMES_DOUBLED = 1 << 22;
+/** Threads that counted every insertion would contend for the counter. */
+const PUBLISHED_AT_ONCE = 64;
 const WORD_BYTES = 4;
 const TWO_TO_32 = 2 ** 32;
 const PIECE_BYTES = 1 << 22;
@@ -122,6 +126,7 @@ export class FingerprintSet {
   #homesPerHash = 0;
   /** The size as this thread last saw it. Reading the shared counter each time would contend with threads that insert. */
   #count = 0;
+  #unpublished = 0;
   /** Index of the first word of the slot at which the last `locate` stopped. */
   #at = 0;
   #first = 0;
@@ -136,8 +141,6 @@ export class FingerprintSet {
     } = {},
   ) {
     const numbered = options.numbered ?? false;
-    if (numbered && options.exclusion !== undefined)
-      throw new Error('a set with numbers is not shared between threads');
     this.memory = options.memory ?? newFingerprintMemory(numbered);
     this.#table = this.memory.table as GrowableBuffer;
     this.#header = new Int32Array(this.memory.header);
@@ -150,7 +153,7 @@ export class FingerprintSet {
 
   /** The number of fingerprints. */
   get size(): number {
-    return Atomics.load(this.#header, HEADER_COUNT);
+    return Atomics.load(this.#header, HEADER_COUNT) + this.#unpublished;
   }
 
   /** The current memory use. */
@@ -213,7 +216,15 @@ export class FingerprintSet {
 
   /** The number given to the fingerprint that the last `locate` found. */
   numberFound(): number {
+    // This load pairs with the writer's store.
+    if (this.#exclusion !== undefined) Atomics.load(this.#words, this.#at + 1);
     return (this.#words[this.#at + 2] ?? 0) >>> 0;
+  }
+
+  /** Adds this thread's latest insertions to the `size` that other threads see. */
+  publish(): void {
+    this.#count = Atomics.add(this.#header, HEADER_COUNT, this.#unpublished) + this.#unpublished;
+    this.#unpublished = 0;
   }
 
   /**
@@ -228,7 +239,7 @@ export class FingerprintSet {
       if (this.#probe()) return false;
     }
     this.#noteRecent();
-    if (this.#exclusion !== undefined) return this.#insertShared();
+    if (this.#exclusion !== undefined) return this.#insertShared(number);
     const words = this.#words;
     words[this.#at] = this.#first;
     words[this.#at + 1] = this.#second;
@@ -237,13 +248,19 @@ export class FingerprintSet {
     return true;
   }
 
-  #insertShared(): boolean {
+  #insertShared(number: number): boolean {
     while (Atomics.compareExchange(this.#words, this.#at, 0, this.#first) !== 0) {
       if (this.#probe()) return false;
-      if (this.#at >= this.#words.length) return this.insert();
+      if (this.#at >= this.#words.length) return this.insert(number);
     }
-    Atomics.store(this.#words, this.#at + 1, this.#second);
-    this.#count = Atomics.add(this.#header, HEADER_COUNT, 1) + 1;
+    if (this.#stride === 2) this.#words[this.#at + 1] = this.#second;
+    else {
+      // A reader that sees the second word must see the number too.
+      this.#words[this.#at + 2] = number | 0;
+      Atomics.store(this.#words, this.#at + 1, this.#second);
+    }
+    this.#count++;
+    if (++this.#unpublished === PUBLISHED_AT_ONCE) this.publish();
     return true;
   }
 
@@ -294,7 +311,8 @@ export class FingerprintSet {
     const stride = this.#stride;
     const oldEnd = this.#words.length;
     const overflowPlaces = oldEnd / stride - this.#homes;
-    const homes = Math.ceil(this.#homes * GROWTH);
+    const doubles = this.#exclusion !== undefined && this.#homes <= MOST_HOMES_DOUBLED;
+    const homes = Math.ceil(this.#homes * (doubles ? 2 : GROWTH));
     const bytes = (homes + overflowPlaces) * stride * WORD_BYTES;
     let words = this.#extend(bytes - this.#table.byteLength);
     const homesPerHash = homes / TWO_TO_32;

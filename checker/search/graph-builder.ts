@@ -85,6 +85,7 @@ export class GraphBuilder {
   endState(id: number): void {
     this.#firstEdge.set(id, this.#edgesStart);
     this.#edgeCount.set(id, this.#targets.length - this.#edgesStart);
+    this.beginState();
   }
 
   /**
@@ -130,3 +131,6 @@ export class GraphBuilder {
     };
   }
 }
+
+/** The part of a `GraphBuilder` that an `Explorer` uses. */
+export type GraphRecorder = Pick<GraphBuilder, 'addState' | 'addEdge' | 'endState'>;

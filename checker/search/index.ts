@@ -34,7 +34,7 @@ export { supervise } from './supervise.ts';
 /** Building blocks for checker/parallel. */
 export type { Exclusion, FingerprintMemory } from './fingerprint-set.ts';
 export type { CounterData } from './statistics.ts';
-export { Ancestry } from './ancestry.ts';
+export { Ancestry, NumberList } from './ancestry.ts';
 export type { CheckpointHead } from './checkpoint.ts';
 export {
   foundPieces,
@@ -50,3 +50,6 @@ export { Explorer } from './explorer.ts';
 export { FingerprintSet, newFingerprintMemory } from './fingerprint-set.ts';
 export { StateDeque } from './state-deque.ts';
 export { Counters, statisticsOf } from './statistics.ts';
+export { blockCodecOf } from './block-codec.ts';
+export { GraphBuilder } from './graph-builder.ts';
+export type { GraphRecorder } from './graph-builder.ts';

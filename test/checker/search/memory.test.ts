@@ -22,7 +22,7 @@ describe('running out of memory', () => {
       checkpoint: undefined,
     });
     await expect(exploring).rejects.toThrow(OutOfMemory);
-    await expect(exploring).rejects.toThrow('out of memory: what is known of the states that were found');
+    await expect(exploring).rejects.toThrow('out of memory: the visited states');
   });
 
   it('other errors are not reported as OutOfMemory', async () => {
