@@ -245,7 +245,9 @@ export class Hub {
    * features, and undefined if there has been no connection yet.
    */
   featuresOf(address: string): readonly string[] | undefined {
-    return this.context.peers.featuresOf(formatAddress(parseAddress(address)));
+    const { peers } = this.context;
+    // Recording asks for every message, and most addresses are in canonical form already.
+    return peers.featuresOf(address) ?? peers.featuresOf(formatAddress(parseAddress(address)));
   }
 
   /** Like `featuresOf`, for the connected process that announced mailbox `id`. Undefined if there is none. */

@@ -52,9 +52,9 @@ const MAX_KNOWN_LENGTH = 64;
 const knownStrings = new Map<string, readonly [number, number]>();
 
 export function hashString(s: string, lane: Lane): number {
+  if (s.length > MAX_KNOWN_LENGTH) return computeStringHash(s, lane);
   const known = knownStrings.get(s);
   if (known !== undefined) return known[lane];
-  if (s.length > MAX_KNOWN_LENGTH) return computeStringHash(s, lane);
   if (knownStrings.size >= MAX_KNOWN_STRINGS) knownStrings.clear();
   const hashes = [computeStringHash(s, 0), computeStringHash(s, 1)] as const;
   knownStrings.set(s, hashes);

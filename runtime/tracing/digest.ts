@@ -28,7 +28,7 @@ function checksum(given: Value): number {
     return sampled(size, (place) => {
       if (!(value instanceof TlaFunction)) return hashOf(value.valueAt(place));
       const entry = value.entryAt(place);
-      return combined(hashOf(entry.key), hashOf(entry.value));
+      return combined(hashOf(entry.key), hashOfSample(entry.value));
     });
   if (!(value instanceof TlaRecord)) return hashOf(value);
   // The fields of a record may be large collections.
@@ -36,6 +36,20 @@ function checksum(given: Value): number {
   for (let place = 0; place < size; place += 1)
     sum = combined(combined(sum, value.shape.nameHash(place, 0)), checksum(value.valueAt(place)));
   return sum;
+}
+
+/** Successive versions of a collection have mostly the same samples, and a long string does not cache its hash. */
+const sampleHashes = new Map<string, number>();
+const mostSampleHashes = 16;
+
+function hashOfSample(value: Value): number {
+  if (typeof value !== 'string') return hashOf(value);
+  let hash = sampleHashes.get(value);
+  if (hash === undefined) {
+    if (sampleHashes.size === mostSampleHashes) sampleHashes.clear();
+    sampleHashes.set(value, (hash = hashOf(value)));
+  }
+  return hash;
 }
 
 function sampled(size: number, hashAt: (place: number) => number): number {

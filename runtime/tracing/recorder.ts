@@ -1,13 +1,14 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
-import { ByteText, bytesOf } from './byte-text.ts';
 import type { Clock } from './clock.ts';
 import { nowMicroseconds } from './clock.ts';
 import { lifeOf } from './lives.ts';
 import type { TracingOptions } from './options.ts';
 import { TraceFiles } from './trace-files.ts';
 import type { TraceHost } from './trace-files.ts';
-import type { VariableText } from './variable-text.ts';
+import { RecentAborts } from './recent-aborts.ts';
+import { flattened } from './value-text.ts';
+import type { Access, VariableText } from './variable-text.ts';
 
 /** The header of every file. Increase the version when the line format or `digestOf` changes. */
 export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
@@ -34,14 +35,11 @@ interface Use {
 const uses = new WeakMap<object, Use>();
 
 interface LoggedEntry {
-  readonly prefix: Uint8Array;
+  readonly prefix: string;
   count: number;
 }
 
-const kinds = { read: bytesOf(',["read",'), receive: bytesOf(',["receive",'), write: bytesOf(',["write",') };
-const endings = { refused: bytesOf('],"next":null'), waiting: bytesOf('],"next":null,"waits":true') };
-const commitEndings = new Map<string, Uint8Array>();
-const mostRememberedAborts = 16;
+const endings = { refused: '],"next":null', waiting: '],"next":null,"waits":true' };
 
 /** The context that a recorder describes. */
 export interface RecordedProcess {
@@ -56,30 +54,27 @@ export class Recorder {
   private readonly life: string;
   private readonly context: string;
   private readonly linePrefix: string;
-  /** The cached line prefix for each label. */
-  private readonly heads = new Map<string, Uint8Array>();
-  private readonly clockPrefix: Uint8Array;
+  private readonly clockPrefix: string;
   private count = 0;
   /** The last clock entry logged for each context. */
   private readonly logged = new Map<string, LoggedEntry>();
   private label = '';
   private startMicroseconds = 0;
-  private readonly accesses = new ByteText();
+  private accesses: Access[] = [];
   private choices = '';
   private causes: Clock[] = [];
   private used: Use[] = [];
   private lastUse: Use | undefined = undefined;
   private isReceiving = false;
-  /** The attempts aborted since the last commit. Repeats are not logged. */
-  private readonly aborted = new Set<string>();
+  private readonly aborts = new RecentAborts();
 
   constructor({ archetype, self, constants }: RecordedProcess, options: TracingOptions, host: TraceHost) {
     const selfText = toTlaString(self);
     const process = `${archetype}(${selfText})`;
     this.life = lifeOf(host, process);
     this.context = `${process}@${this.life}`;
-    this.linePrefix = `{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`;
-    this.clockPrefix = bytesOf(`,"clock":{${JSON.stringify(this.context)}:`);
+    this.linePrefix = flattened(`{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`);
+    this.clockPrefix = flattened(`,"clock":{${JSON.stringify(this.context)}:`);
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
@@ -99,7 +94,7 @@ export class Recorder {
   beginAttempt(label: string): void {
     this.label = label;
     this.startMicroseconds = nowMicroseconds();
-    this.accesses.length = 0;
+    this.accesses = [];
     this.choices = '';
     this.causes = [];
     this.used = [];
@@ -122,16 +117,14 @@ export class Recorder {
   }
 
   read(variable: VariableText, indices: readonly Value[], value: Value): void {
-    const { isReceiving } = this;
+    const kind = this.isReceiving ? 'receive' : this.lastUse?.isWritten === true ? 'read' : 'input';
     this.isReceiving = false;
-    this.accesses.add(isReceiving ? kinds.receive : kinds.read);
-    variable.write(this.accesses, indices, value, !isReceiving && this.lastUse?.isWritten !== true);
+    this.accesses.push({ kind, variable, indices, value });
   }
 
   write(variable: VariableText, indices: readonly Value[], value: Value): void {
     if (this.lastUse !== undefined) this.lastUse.isWritten = true;
-    this.accesses.add(kinds.write);
-    variable.write(this.accesses, indices, value, false);
+    this.accesses.push({ kind: 'write', variable, indices, value });
   }
 
   choice(chosen: number): void {
@@ -140,26 +133,21 @@ export class Recorder {
 
   /** @param isWaiting True if a condition in the section blocked the attempt, rather than a resource. */
   abort(isWaiting = false): void {
-    const seen = this.accesses.bytes.toString('latin1', 0, this.accesses.length);
-    if (seen === '' || this.aborted.has(seen)) return;
-    if (this.aborted.size >= mostRememberedAborts) this.aborted.clear();
-    this.aborted.add(seen);
-    this.log(isWaiting ? endings.waiting : endings.refused);
+    if (this.accesses.length > 0 && this.aborts.add(this.label, this.accesses))
+      this.log(isWaiting ? endings.waiting : endings.refused);
   }
 
   /** Logs the attempt as committed. Returns the clock that its messages carry. */
   commit(next: string): Clock {
-    if (this.aborted.size > 0) this.aborted.clear();
-    let ending = commitEndings.get(next);
-    if (ending === undefined) commitEndings.set(next, (ending = bytesOf(`],"next":"${next}"`)));
-    return this.log(ending);
+    this.aborts.commits += 1;
+    return this.log(`],"next":"${next}"`);
   }
 
   end(failure: string | undefined): void {
     this.files.close(failure === undefined ? { stopped: 'end' } : { stopped: 'failure', message: failure });
   }
 
-  private log(ending: Uint8Array): Clock {
+  private log(ending: string): Clock {
     this.count += 1;
     const clock = { context: this.context, count: this.count };
     for (const use of this.used) {
@@ -173,32 +161,20 @@ export class Recorder {
       use.clock = clock;
       use.life = this.life;
     }
-    const line = this.files.beginLine();
-    if (line !== undefined) this.writeLine(line, ending);
+    if (this.files.isRecording()) this.files.add(this.line(ending));
     return clock;
   }
 
-  private writeLine(line: ByteText, ending: Uint8Array): void {
-    let head = this.heads.get(this.label);
-    if (head === undefined)
-      this.heads.set(this.label, (head = bytesOf(`${this.linePrefix}${this.label}","choices":[`)));
-    line.add(head);
-    line.ascii(this.choices);
-    line.ascii('],"accesses":[');
-    // Skips the comma before the first access.
-    line.add(this.accesses.view(1));
-    line.add(ending);
-    line.add(this.clockPrefix);
-    line.integer(this.count);
-    for (const { prefix, count } of this.raisedEntries()) {
-      line.add(prefix);
-      line.integer(count);
+  private line(ending: string): string {
+    let line = `${this.linePrefix}${this.label}","choices":[${this.choices}],"accesses":[`;
+    let separator = '';
+    for (const access of this.accesses) {
+      line = line + separator + access.variable.format(access);
+      separator = ',';
     }
-    line.ascii('},"start":');
-    line.integer(this.startMicroseconds);
-    line.ascii(',"end":');
-    line.integer(nowMicroseconds());
-    line.ascii('}\n');
+    line += `${ending}${this.clockPrefix}${this.count}`;
+    for (const { prefix, count } of this.raisedEntries()) line += `${prefix}${count}`;
+    return `${line}},"start":${this.startMicroseconds},"end":${nowMicroseconds()}}\n`;
   }
 
   private raisedEntries(): readonly LoggedEntry[] {
@@ -207,7 +183,7 @@ export class Recorder {
       if (context === this.context) continue;
       let entry = this.logged.get(context);
       if (entry === undefined)
-        this.logged.set(context, (entry = { prefix: bytesOf(`,${JSON.stringify(context)}:`), count: 0 }));
+        this.logged.set(context, (entry = { prefix: flattened(`,${JSON.stringify(context)}:`), count: 0 }));
       if (count <= entry.count) continue;
       entry.count = count;
       if (!raised.includes(entry)) raised.push(entry);

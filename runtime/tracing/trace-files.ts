@@ -1,6 +1,5 @@
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { ByteText } from './byte-text.ts';
 import type { TracingOptions } from './options.ts';
 
 /** The part of a scheduler that recording uses. */
@@ -9,7 +8,9 @@ export interface TraceHost {
   firstAtSliceEnd(action: () => void): void;
 }
 
-const mostPendingBytes = 1 << 18;
+const mostPendingBytes = 1 << 16;
+/** For encoding. A character takes up to three bytes. */
+const scratch = Buffer.allocUnsafeSlow(4 * mostPendingBytes);
 
 /** The files with unwritten lines, for each scheduler. */
 const unflushed = new WeakMap<TraceHost, TraceFiles[]>();
@@ -26,7 +27,7 @@ export class TraceFiles {
   private readonly header: string;
   private readonly host: TraceHost;
   private readonly queue: TraceFiles[];
-  private readonly pending = new ByteText();
+  private pending = '';
   private descriptor: number | undefined = undefined;
   private fileBytes = 0;
   private totalBytes = 0;
@@ -57,30 +58,34 @@ export class TraceFiles {
       this.fail(error);
     }
     this.fileBytes = 0;
-    this.pending.text(`${this.header}\n`);
+    this.pending += `${this.header}\n`;
     this.flush();
   }
 
-  /** The buffer for one more line; undefined once recording has stopped. */
-  beginLine(): ByteText | undefined {
-    if (this.descriptor === undefined) return undefined;
+  /** Applies the size limits before a line is added. Returns false once recording has stopped. */
+  isRecording(): boolean {
+    if (this.descriptor === undefined) return false;
     if (this.totalBytes + this.pending.length >= this.maxBytes) {
       this.close({ stopped: 'limit' });
       this.warn(`at the limit of ${this.maxBytes} bytes. Raise MPCAL_TRACE_MAX_BYTES to record more.`);
-      return undefined;
+      return false;
     }
     if (this.fileBytes + this.pending.length >= this.maxFileBytes) {
       this.flush();
       if (this.descriptor !== undefined) this.open();
     }
+    return true;
+  }
+
+  add(line: string): void {
     if (this.pending.length === 0) this.scheduleFlush();
     else if (this.pending.length >= mostPendingBytes) this.flush();
-    return this.pending;
+    this.pending += line;
   }
 
   /** Writes the pending lines and a last line that says why the log ends. */
   close(trailer: object): void {
-    this.pending.text(`${JSON.stringify(trailer)}\n`);
+    this.pending += `${JSON.stringify(trailer)}\n`;
     this.flush();
     this.closeFile();
   }
@@ -98,8 +103,10 @@ export class TraceFiles {
 
   private flush(): void {
     const { descriptor } = this;
-    const { bytes, length } = this.pending;
-    this.pending.length = 0;
+    const fits = this.pending.length * 3 <= scratch.length;
+    const bytes = fits ? scratch : Buffer.from(this.pending);
+    const length = fits ? scratch.write(this.pending) : bytes.length;
+    this.pending = '';
     if (descriptor === undefined) return;
     try {
       for (let written = 0; written < length;)

@@ -1,45 +1,46 @@
 import { TlaFunctionLike, TlaRecord, TlaSet, TlaTuple, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { Kind } from '../tla/value.ts';
-import type { ByteText } from './byte-text.ts';
-import { bytesOf } from './byte-text.ts';
 
 const fieldName = /^[A-Za-z]\w*$/;
 
 /** For each record shape, the text before each field's value. Null if a key is not a valid field name. */
-const fieldPrefixes = new WeakMap<object, readonly Uint8Array[] | null>();
+const fieldPrefixes = new WeakMap<object, readonly string[] | null>();
 
-/** Writes a value in TLA+ notation, escaped for use inside a JSON string. The common kinds take one pass. */
-export function writeValue(out: ByteText, value: Value): void {
+/** Printable ASCII without quotes and backslashes. */
+const needsNoEscapes = /^[ !#-[\]-~]*$/;
+
+/** A value in TLA+ notation, escaped for use inside a JSON string. The common kinds take one pass. */
+export function textOf(value: Value): string {
+  if (typeof value === 'number') return `${value}`;
+  if (typeof value === 'boolean') return value ? 'TRUE' : 'FALSE';
+  if (typeof value === 'string' && needsNoEscapes.test(value)) return `\\"${value}\\"`;
   const prefixes = value instanceof TlaRecord ? prefixesOf(value) : null;
-  if (typeof value === 'number') {
-    out.integer(value);
-  } else if (typeof value === 'boolean') {
-    out.ascii(value ? 'TRUE' : 'FALSE');
-  } else if (prefixes !== null) {
-    for (let place = 0; place < prefixes.length; place += 1) {
-      out.add(prefixes[place] as Uint8Array);
-      writeValue(out, (value as TlaRecord).valueAt(place));
-    }
-    out.ascii(']');
-  } else if (value instanceof TlaTuple) {
-    out.ascii('<<');
-    for (let place = 0; place < value.size; place += 1) {
-      if (place > 0) out.ascii(', ');
-      writeValue(out, value.valueAt(place));
-    }
-    out.ascii('>>');
-  } else if (typeof value !== 'string' || !out.quotedIfPlain(value)) {
-    out.text(JSON.stringify(toTlaString(value)).slice(1, -1));
+  if (prefixes !== null) {
+    const { fields } = value as TlaRecord;
+    let text = '';
+    for (let index = 0; index < fields.length; index += 1)
+      text += (prefixes[index] as string) + textOf(fields[index] as Value);
+    return `${text}]`;
   }
+  if (!(value instanceof TlaTuple)) return JSON.stringify(toTlaString(value)).slice(1, -1);
+  let text = '<<';
+  for (let index = 0; index < value.size; index += 1)
+    text += (index === 0 ? '' : ', ') + textOf(value.valueAt(index));
+  return `${text}>>`;
 }
 
-function prefixesOf(record: TlaRecord): readonly Uint8Array[] | null {
+/** Copies a concatenation into one piece. V8 would otherwise walk all its pieces for every line that contains it. */
+export function flattened(text: string): string {
+  return Buffer.from(text).toString();
+}
+
+function prefixesOf(record: TlaRecord): readonly string[] | null {
   let prefixes = fieldPrefixes.get(record.shape);
   if (prefixes === undefined) {
     const names = Array.from({ length: record.size }, (_, place) => String(record.keyAt(place)));
     prefixes = names.every((name) => fieldName.test(name))
-      ? names.map((name, place) => bytesOf(`${place === 0 ? '[' : ', '}${name} |-> `))
+      ? names.map((name, place) => flattened(`${place === 0 ? '[' : ', '}${name} |-> `))
       : null;
     fieldPrefixes.set(record.shape, prefixes);
   }

@@ -2,13 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { except, interval, makeFunction, makeTupleFrom, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { parseTlaValue } from '../../../runtime/tla/parse.ts';
-import { ByteText } from '../../../runtime/tracing/byte-text.ts';
 import { VariableText, digestOf } from '../../../runtime/tracing/index.ts';
 
 function logged(variable: VariableText, value: Value, mayBeInput: boolean): unknown {
-  const out = new ByteText();
-  variable.write(out, [], value, mayBeInput);
-  return (JSON.parse(`[${out.bytes.toString('utf8', 0, out.length)}`) as unknown[])[2];
+  const text = variable.format({ kind: mayBeInput ? 'input' : 'read', variable, indices: [], value });
+  return (JSON.parse(text) as unknown[])[3];
 }
 
 describe('a logged value', () => {
@@ -22,7 +20,7 @@ describe('a logged value', () => {
   ])('reads back as %s', (text) => {
     const value = parseTlaValue(text);
     const variable = new VariableText('A.x');
-    for (let repetition = 0; repetition < 3; repetition += 1)
+    for (let repetition = 0; repetition < 8; repetition += 1)
       expect(logged(variable, value, false)).toBe(toTlaString(value));
   });
 
@@ -34,6 +32,16 @@ describe('a logged value', () => {
     );
     expect(digestOf(built)).toBe(digestOf(makeFunction(interval(0, 200), (key) => (key === 100 ? 1 : 0))));
     expect(digestOf(built)).not.toBe(digestOf(except(built, 100, 2)));
+  });
+
+  it('becomes a digest after 256 identical reads, unless it is short', () => {
+    const reads = (value: Value): unknown[] => {
+      const variable = new VariableText('A.x');
+      return Array.from({ length: 257 }, () => logged(variable, value, false)).slice(-2);
+    };
+    const text = 'x'.repeat(100);
+    expect(reads(text)).toEqual([toTlaString(text), digestOf(text)]);
+    expect(reads(7)).toEqual(['7', '7']);
   });
 
   it('is a digest if it is long, except at the first read of an input', () => {
