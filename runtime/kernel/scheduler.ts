@@ -11,6 +11,11 @@ export interface Runnable {
 export interface SchedulerOptions {
   /** The longest time that sections run before yielding to the event loop. */
   readonly sliceMilliseconds?: number;
+  /**
+   * The number of sections that a context may run in a row while it stays ready. Default: 1. With more, a server drains
+   * its mailbox before the contexts that watch its variables look again.
+   */
+  readonly sectionsPerTurn?: number;
 }
 
 const sectionsPerClockRead = 8;
@@ -25,6 +30,10 @@ export class Scheduler {
   /** A ring of runnables; `head` is the next to run. */
   private ready: Runnable[] = [];
   private head = 0;
+  private readonly sectionsPerTurn: number;
+  /** The runnable whose section is running, if it may run another. `continues` is set when it asks to. */
+  private current: Runnable | undefined = undefined;
+  private continues = false;
   private sliceIsDue = false;
   private readonly atSliceEnd: (() => void)[] = [];
   private sliceEndIsDue = false;
@@ -32,13 +41,17 @@ export class Scheduler {
   constructor(environment: Environment, options: SchedulerOptions = {}) {
     this.environment = environment;
     this.sliceMilliseconds = options.sliceMilliseconds ?? 4;
-    const fault = numberFault('sliceMilliseconds', this.sliceMilliseconds, 0, false);
+    this.sectionsPerTurn = options.sectionsPerTurn ?? 1;
+    const fault =
+      numberFault('sliceMilliseconds', this.sliceMilliseconds, 0, false) ??
+      numberFault('sectionsPerTurn', this.sectionsPerTurn, 1, true);
     if (fault !== undefined) throw new ContextConfigError(fault);
   }
 
   /** Appends a runnable to the queue. The caller must not queue it twice. */
   makeReady(runnable: Runnable): void {
-    this.ready.push(runnable);
+    if (runnable === this.current) this.continues = true;
+    else this.ready.push(runnable);
     this.requestSlice();
   }
 
@@ -85,13 +98,30 @@ export class Scheduler {
         this.ready = this.ready.slice(this.head);
         this.head = 0;
       }
-      runnable.runSection();
-      untilClockRead -= 1;
-      if (untilClockRead === 0) {
+      untilClockRead -= this.runTurn(runnable);
+      if (untilClockRead <= 0) {
         if (clock.nowMilliseconds() >= end) break;
         untilClockRead = sectionsPerClockRead;
       }
     }
+  }
+
+  /** Returns the number of sections run. */
+  private runTurn(runnable: Runnable): number {
+    let count = 0;
+    try {
+      do {
+        count += 1;
+        this.continues = false;
+        this.current = count < this.sectionsPerTurn ? runnable : undefined;
+        runnable.runSection();
+      } while (this.continues);
+    } finally {
+      this.current = undefined;
+      // The section threw after it had asked to continue.
+      if (this.continues) this.ready.push(runnable);
+    }
+    return count;
   }
 
   private runSliceEnd(): void {

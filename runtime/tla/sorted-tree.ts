@@ -74,6 +74,7 @@ function isPlainString(key: Value): boolean {
 }
 
 function orderOf(key: Value, isPlain: boolean, other: Value): number {
+  if (typeof key === 'number' && typeof other === 'number') return key - other;
   if (!isPlain || typeof other !== 'string') return compare(key, other);
   return (key as string) < other ? -1 : key === other ? 0 : 1;
 }

@@ -11,6 +11,7 @@ import { frameLimitBytes } from '../protocol/requests.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { guestStart } from '../protocol/sessions.ts';
 import { startFailure } from '../start-failure.ts';
+import { scheduling } from '../protocol/scheduling.ts';
 import { ClientLane } from './bind-client.ts';
 import type { ClientIdentity } from './bind-client.ts';
 
@@ -40,7 +41,7 @@ export class ClientLanes {
     this.config = config;
     this.options = options;
     this.hub = hub;
-    this.scheduler = new Scheduler(environment);
+    this.scheduler = new Scheduler(environment, scheduling);
     this.isMessage = clientMessageCheck(config);
     this.addresses = new AddressBook(config, (server) => {
       for (const net of this.nets) net.readdress(server);

@@ -26,6 +26,7 @@ import { frameLimitBytes } from '../protocol/requests.ts';
 import { lastIndexOf, newServerVariables, nil } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { startFailure } from '../start-failure.ts';
+import { scheduling } from '../protocol/scheduling.ts';
 import { CompactionPolicy } from './compaction-policy.ts';
 import { ServerLog } from './log.ts';
 import { newServerMetrics } from './metrics.ts';
@@ -78,7 +79,7 @@ export async function startServer(
     );
   }
   const { logger, environment = nodeEnvironment(), interpose, trustData } = options;
-  const scheduler = new Scheduler(environment);
+  const scheduler = new Scheduler(environment, scheduling);
   const opened: (() => Promise<void>)[] = [];
   try {
     const storage = await openServerStorage(config, id, scheduler);

@@ -4,8 +4,13 @@ import type { Runnable } from '../../../runtime/kernel/index.ts';
 import { makeWorld } from './world.ts';
 
 describe('the scheduler', () => {
-  it('runs ready contexts round robin', async () => {
-    const { environment, scheduler } = makeWorld();
+  it.each([
+    [{}, 'abcabcabc'],
+    [{ sectionsPerTurn: 2 }, 'aabbccabc'],
+    [{ sectionsPerTurn: 64 }, 'aaabbbccc'],
+  ])('with %j runs ready contexts in the order %s', async (options, expected) => {
+    const { environment } = makeWorld();
+    const scheduler = new Scheduler(environment, options);
     const order: string[] = [];
     const runnable = (name: string, rounds: number): Runnable => {
       let left = rounds;
@@ -20,7 +25,11 @@ describe('the scheduler', () => {
     };
     for (const name of ['a', 'b', 'c']) scheduler.makeReady(runnable(name, 3));
     await environment.runUntilIdle();
-    expect(order.join('')).toBe('abcabcabc');
+    expect(order.join('')).toBe(expected);
+  });
+
+  it.each([0, 1.5, NaN])('rejects %d sections per turn', (sectionsPerTurn) => {
+    expect(() => new Scheduler(makeWorld().environment, { sectionsPerTurn })).toThrow(/sectionsPerTurn/);
   });
 
   it('yields to the event loop after a slice, even if contexts are ready', async () => {
