@@ -4,7 +4,7 @@ import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions, SpecTexts } from './check.ts';
 import { SpecProblem, checkModel, overridesOf, prepareModel } from './check.ts';
-import { Crew, modulesNamed, specRecipe } from './parallel/index.ts';
+import { Crew, hasSpareProcessors, modulesNamed, specRecipe } from './parallel/index.ts';
 import type { CheckReport } from './report.ts';
 
 /**
@@ -43,7 +43,10 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
     findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
     config: options.config === undefined ? undefined : sourceIn(options.config),
   };
-  const crew = options.order === 'depth-first' ? undefined : startCrew(texts, options.workers ?? 1);
+  const crew =
+    options.order === 'depth-first' || !hasSpareProcessors()
+      ? undefined
+      : startCrew(texts, options.workers ?? 1);
   try {
     const { value, diagnostics } = prepareModel(texts);
     if (value === undefined) throw new SpecProblem(diagnostics);

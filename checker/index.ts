@@ -85,7 +85,13 @@ export type {
   TimedProgress,
 } from './search/index.ts';
 
-export { BlockStoreFailure, FileBlockStore, WorkerFailure, automaticWorkers } from './parallel/index.ts';
+export {
+  BlockStoreFailure,
+  FileBlockStore,
+  WorkerFailure,
+  automaticWorkers,
+  hasSpareProcessors,
+} from './parallel/index.ts';
 export type { SpillPlan } from './parallel/index.ts';
 
 // Counterexamples.

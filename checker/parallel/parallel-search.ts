@@ -40,7 +40,7 @@ export interface ParallelOptions {
   readonly spill?: SpillPlan;
   /** The heap limit of each worker thread. Default: Node's own. */
   readonly heapMegabytesPerWorker?: number;
-  /** The delay before the other threads start, so that small searches finish without them. Default: 50. */
+  /** The delay before the other threads start, so that small searches finish without them. */
   readonly aloneMilliseconds?: number;
   /** Threads that are already building their models. They are used if their model and number match. */
   readonly crew?: Crew;
@@ -53,7 +53,12 @@ export interface ParallelOptions {
 /** The value of `--workers auto`: one worker per available processor. */
 export const automaticWorkers = (): number => availableParallelism();
 
-const ALONE_MILLISECONDS = 50;
+/**
+ * With two processors, V8 needs the second to optimise this thread's code at first. Starting a worker then would slow
+ * short searches down.
+ */
+export const hasSpareProcessors = (): boolean => availableParallelism() > 2;
+
 /** As in `supervise`. */
 const SLICE_STATES = 64;
 const SLICE_GENERATED = 256;
@@ -178,7 +183,7 @@ async function searchHere(
     readonly control: Control;
     readonly visited: FingerprintSet;
   },
-  { aloneMilliseconds = ALONE_MILLISECONDS }: ParallelOptions,
+  { aloneMilliseconds = hasSpareProcessors() ? 50 : 400 }: ParallelOptions,
   supervision: Supervision,
 ): Promise<void> {
   const { searcher, begin, team, control, visited } = search;

@@ -43,7 +43,7 @@ describe('TLCGet during exploration', () => {
       workers: 2,
     });
     expect([report.workers, report.distinct]).toEqual([1, 5]);
-    expect(report.notes).toContainEqual(expect.stringMatching(/^One thread searched: TLCGet is asked/));
+    expect(report.notes).toContainEqual(expect.stringMatching(/^One thread searched: TLCGet would return/));
   });
 
   it('the level is available during simulation', async () => {

@@ -45,8 +45,8 @@ export async function runCheck(request: CheckRequest, terminal: Terminal): Promi
 async function checkAsAsked(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
   if (request.initCfg) return writeConfig(request, terminal);
   const texts = await textsOf(request, terminal);
-  const { startCrew } = await import('../../../checker/index.ts');
-  const crew = mayUseThreads(request) ? startCrew(texts, request.workers) : undefined;
+  const { hasSpareProcessors, startCrew } = await import('../../../checker/index.ts');
+  const crew = mayUseThreads(request) && hasSpareProcessors() ? startCrew(texts, request.workers) : undefined;
   try {
     return await checkTexts(texts, { ...request, crew }, terminal);
   } finally {

@@ -82,6 +82,7 @@ async function interrupted(
           control: controlMemory,
           visited: memory,
           maximumDepth: Infinity,
+          recordsGraph: false,
           firstNumber: numbering.before,
           spill: undefined,
           channels: own,
