@@ -12,7 +12,16 @@ import { instancesOf } from './machine/transition-instances.ts';
 import { TransitionRunner } from './machine/transition-runner.ts';
 import type { ModelParts } from './model-parts.ts';
 import { PackedCompiler } from './packed/index.ts';
-import { ObservedMachine, ObservedSections, ObservedTransitions, RememberedFormulas, RowFormula, RowLayout, RowRunner, splitKeys } from './rows/index.ts';
+import {
+  ObservedMachine,
+  ObservedSections,
+  ObservedTransitions,
+  RememberedFormulas,
+  RowFormula,
+  RowLayout,
+  RowRunner,
+  splitKeys,
+} from './rows/index.ts';
 import { Heap } from './words/heap.ts';
 
 /** The generated code, which works on values. */
@@ -45,12 +54,18 @@ export function engineOf(parts: ModelParts): Engine {
   const evaluator = new Evaluator(machine, program);
   const instances = layout.pc === undefined ? instancesOf(transitions, evaluator) : undefined;
   const stepping = newStepping(parts, machine, instances);
-  const ownSteps = actions.length > 0 ? new OwnSteps(actions, program.transitions, machine, stepping.steps.length) : undefined;
+  const ownSteps =
+    actions.length > 0
+      ? new OwnSteps(actions, program.transitions, machine, stepping.steps.length)
+      : undefined;
   const onValues = { machine, oracle, evaluator, stepping, instances, ownSteps };
   return { ...onValues, ...rowEngineOf(parts, onValues) };
 }
 
-function rowEngineOf(parts: ModelParts, { machine, oracle, evaluator, stepping, instances }: ValueEngine): RowEngine {
+function rowEngineOf(
+  parts: ModelParts,
+  { machine, oracle, evaluator, stepping, instances }: ValueEngine,
+): RowEngine {
   const { layout, sections, purity } = parts;
   const { places, procSet } = parts.population;
   const { packs = true, remembers = true, splits = true, heap } = parts.tuning;
@@ -104,7 +119,10 @@ function newMachine({ layout, constants, population }: ModelParts, oracle: () =>
   return machine;
 }
 
-function newSectionRunner({ program, layout, sections, population }: ModelParts, machine: Machine): SectionRunner {
+function newSectionRunner(
+  { program, layout, sections, population }: ModelParts,
+  machine: Machine,
+): SectionRunner {
   return new SectionRunner(machine, program, layout, sections, population.places);
 }
 
@@ -117,7 +135,14 @@ function newStepping(parts: ModelParts, machine: Machine, instances: ValueEngine
 
 /** An oracle runs sections on a machine of its own. Those may mention `Next` in turn, so that machine gets an oracle too. */
 function newOracle(parts: ModelParts): () => StepOracle {
-  return once(() => new StepOracle(newSectionRunner(parts, newMachine(parts, newOracle(parts))), parts.layout, parts.population.places));
+  return once(
+    () =>
+      new StepOracle(
+        newSectionRunner(parts, newMachine(parts, newOracle(parts))),
+        parts.layout,
+        parts.population.places,
+      ),
+  );
 }
 
 function once<T>(make: () => T): () => T {

@@ -95,7 +95,11 @@ export class ExecutableModel implements Model {
     this.constraints = plan.constraints.map((predicate) => predicates.ofStates(predicate));
     this.possible = plan.possible.map((predicate) => predicates.ofStates(predicate));
     this.actionConstraints = plan.actionConstraints.map((predicate) => predicates.ofSteps(predicate));
-    this.properties = plan.properties.map(({ name, span, formula }) => ({ name, span, formula: binder.formula(formula) }));
+    this.properties = plan.properties.map(({ name, span, formula }) => ({
+      name,
+      span,
+      formula: binder.formula(formula),
+    }));
     this.postconditions = plan.postconditions.map(({ name, span, place }) => ({
       name,
       span,
@@ -105,9 +109,15 @@ export class ExecutableModel implements Model {
     const assumed = specification.assumptions.map((assumption) => binder.assumption(assumption));
     this.fairness = assumed.flatMap((assumption) => assumption.fairness);
     this.assumedFormulas = assumed.flatMap((assumption) => assumption.formulas);
-    this.initialFilters = specification.initial === undefined ? specification.initialFilters.map((place) => predicates.test(place)) : [];
+    this.initialFilters =
+      specification.initial === undefined
+        ? specification.initialFilters.map((place) => predicates.test(place))
+        : [];
     this.stepFilters = specification.stepFilters.map((place) => predicates.test(place));
-    this.allowed = allowedSteps(this.steps.length, specification.steps.map((steps) => binder.stepSet(steps)));
+    this.allowed = allowedSteps(
+      this.steps.length,
+      specification.steps.map((steps) => binder.stepSet(steps)),
+    );
 
     this.view = plan.view && engine.formula(plan.view.place, []);
     this.hasView = this.view !== undefined;
@@ -122,11 +132,16 @@ export class ExecutableModel implements Model {
   private newSymmetry(): RowSymmetry {
     const { layout, population, plan } = this.parts;
     const sets = plan.symmetry.map(({ place, span }) => ({ span, value: this.constant(place) }));
-    return new RowSymmetry(this.engine.rows, symmetricImages(sets, layout, population.places, this.slots.length));
+    return new RowSymmetry(
+      this.engine.rows,
+      symmetricImages(sets, layout, population.places, this.slots.length),
+    );
   }
 
   isAboutState(): boolean {
-    return this.predicates.isAboutState || this.engine.machine.primes + (this.recorder?.machine.primes ?? 0) > 0;
+    return (
+      this.predicates.isAboutState || this.engine.machine.primes + (this.recorder?.machine.primes ?? 0) > 0
+    );
   }
 
   violatedAssumption(): ViolatedAssumption | undefined {
@@ -146,7 +161,7 @@ export class ExecutableModel implements Model {
       this.visitInitialStates(visit);
       return;
     }
-    // A counterexample begins with one of the states that were found before.
+    // A fixed seed lets a counterexample find its initial state again.
     const random = new Random(0);
     setRandomSource(draw ?? (() => random.fraction()));
     try {
@@ -190,7 +205,7 @@ export class ExecutableModel implements Model {
     };
   }
 
-  /** A sink for the steps that the specification does not leave out. */
+  /** Drops the steps that the specification excludes. */
   private filtered(before: State, sink: SuccessorSink): SuccessorSink {
     return (next, step) => {
       if (this.stepFilters.every((holds) => holds(before, next))) sink(next, step);

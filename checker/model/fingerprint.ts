@@ -1,7 +1,7 @@
 /** A change to how fingerprints are made needs a new VERSION in checker/search/checkpoint.ts. */
 import type { Fingerprint } from './model.ts';
 
-/** What a value with hash `hash` in a part adds to the low half of a fingerprint. */
+/** The contribution of a hash in a part to the low half of a fingerprint. */
 export function lowShare(part: number, hash: number): number {
   let share = Math.imul(hash ^ Math.imul(part + 1, 0x9e3779b1), 0x85ebca6b);
   share = Math.imul(share ^ (share >>> 15), 0xc2b2ae35);
@@ -15,7 +15,7 @@ export function highShare(part: number, hash: number): number {
   return share ^ (share >>> 14);
 }
 
-/** Makes `least` the candidate if that is less. */
+/** Copies the candidate into `least` if it is smaller. */
 export function takeLesser(candidate: Fingerprint, least: Fingerprint): void {
   if (candidate.high > least.high || (candidate.high === least.high && candidate.low >= least.low)) return;
   least.high = candidate.high;
@@ -23,8 +23,8 @@ export function takeLesser(candidate: Fingerprint, least: Fingerprint): void {
 }
 
 /**
- * Least fingerprints have small high halves, all near the beginning of a set that is ordered by them. Exchanging the halves spreads them; different
- * ones stay different.
+ * Minimal fingerprints have small high halves, so they would crowd at the start of the visited set. Exchanging the
+ * halves spreads them.
  */
 export function spread(fingerprint: Fingerprint): void {
   const { low, high } = fingerprint;

@@ -1,4 +1,13 @@
-import type { ModelAnalysis, ModelExpression, ModelImpurities, ModelLayout, ModelSection, NotedChoice, Span, Transition } from '../../compiler/internals.ts';
+import type {
+  ModelAnalysis,
+  ModelExpression,
+  ModelImpurities,
+  ModelLayout,
+  ModelSection,
+  NotedChoice,
+  Span,
+  Transition,
+} from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';

@@ -3,8 +3,8 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { Formula } from './formula.ts';
 
 /**
- * A state of the spec as its model keeps it: parts that only this model, in this thread, knows the meaning of. Equal states have equal parts, and
- * parts can be encoded as values can. `Model.valuesOf` gives what is the same everywhere.
+ * A state in its model's own representation. Only that model, in its thread, can interpret the parts. Equal states have
+ * equal parts. `Model.valuesOf` returns a portable form.
  */
 export type State = readonly Value[];
 
@@ -17,40 +17,39 @@ export type SlotValues = readonly Value[];
 export interface Slot {
   /** The TLA+ variable the slot belongs to, as pcal.trans names it: `queue`, `pc`, `stack`. */
   readonly variable: string;
-  /** The process the slot belongs to, as its place in `Model.processes`; undefined for a variable that all processes share. */
+  /** The index of the slot's process in `Model.processes`. Undefined for a shared variable. */
   readonly process: number | undefined;
 }
 
 export interface ModelProcess {
   /** The process's name in the spec; the algorithm's for one without processes. */
   readonly name: string;
-  /** What `self` is; undefined for an algorithm without processes. */
+  /** The value of `self`. Undefined for an algorithm without processes. */
   readonly self: Value | undefined;
 }
 
 /** The process of a step that is a TLA+ action. */
 export const NOBODY = -1;
 
-/** One label of one process: the unit of atomicity. Or an action of the specification's own. */
+/** An atomic step: one label of one process, or a TLA+ action. */
 export interface ModelStep {
-  /** Place in `Model.processes`, or NOBODY. */
+  /** An index into `Model.processes`, or NOBODY. */
   readonly process: number;
   /** The label, or the action's name. */
   readonly label: string;
   /** The archetype or procedure the label belongs to; the process's own name, or the action's, otherwise. */
   readonly owner: string;
-  /** Where the label stands. */
   readonly span: Span;
   /**
-   * What it leads to is told of the steps of the algorithm that it consists of. Left are failures, and what changes beside an algorithm that has
-   * terminated.
+   * Successors are attributed to the algorithm's steps that this action contains. The action itself gets only failures,
+   * and changes to other variables after the algorithm has terminated.
    */
   readonly isForFailures?: boolean;
 }
 
 /**
- * What fairness asks: one of `steps` taken infinitely often if enabled for ever (weak) or again and again (strong); a step that changes
- * nothing is not taken.
+ * One of `steps` must be taken infinitely often if they are enabled for ever (weak) or infinitely often (strong). A
+ * step that changes nothing does not count.
  */
 export interface StepFairness {
   readonly strong: boolean;
@@ -62,7 +61,7 @@ export interface StatePredicate {
   readonly name: string;
   readonly span: Span;
   holds(state: State): boolean;
-  /** Of the step whose successor a sink is being given: it changes nothing that the predicate reads. False where that is not known. */
+  /** During a call of a sink: true if the step is known to change nothing that the predicate reads. */
   readonly isUntouched?: (() => boolean) | undefined;
 }
 /** A named predicate of steps. May throw TlaEvaluationError. */
@@ -70,7 +69,7 @@ export interface ActionPredicate {
   readonly name: string;
   readonly span: Span;
   holds(before: State, after: State): boolean;
-  /** Of the step whose successor a sink is being given: the predicate holds of it since it changes nothing that matters. False where that is not known. */
+  /** During a call of a sink: true if the predicate is known to hold because its subscript is unchanged. */
   readonly isUntouched?: (() => boolean) | undefined;
 }
 export interface TemporalProperty {
@@ -79,7 +78,7 @@ export interface TemporalProperty {
   readonly formula: Formula;
 }
 
-/** What must hold when all has been explored; it may ask TLCGet for the figures. May throw TlaEvaluationError. */
+/** Must hold once the search has ended. It may read statistics with TLCGet, and throw TlaEvaluationError. */
 export interface Postcondition {
   readonly name: string;
   readonly span: Span;
@@ -89,7 +88,7 @@ export interface Postcondition {
 /** Receives a successor. `next` is the model's own scratch array: valid during the call only, to be copied if kept. */
 export type SuccessorSink = (next: State, step: number) => void;
 
-/** States on their way to a model of the same text in another thread. Crosses by structured cloning. */
+/** States in transit to an equal model in another thread. It survives structured cloning. */
 export interface StateMessage {
   readonly words: Int32Array<ArrayBuffer>;
   readonly numbers: Int32Array<ArrayBuffer>;
@@ -105,7 +104,7 @@ export interface StateSender {
 
 /** Reads the messages of any sender of an equal model. */
 export interface StateReceiver {
-  /** Gives the states of a message in their order; the array is scratch. */
+  /** Visits the states of a message in order. The array is scratch. */
   receive(message: StateMessage, visit: (state: State) => void): void;
 }
 
@@ -150,35 +149,35 @@ export interface Model {
   /** Fairness and other temporal conjuncts of the specification that are not about steps alone; assumed, like `fairness`. */
   readonly assumedFormulas: readonly Formula[];
   readonly postconditions?: readonly Postcondition[];
-  /** Some state that is reached must satisfy each. */
+  /** Each must hold in some reachable state. */
   readonly possible?: readonly StatePredicate[];
   readonly hasSymmetry: boolean;
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
 
-  /** What is not a function of states: draws at random, registers, figures of the search. Undefined where there is no such thing. */
+  /** The uses of randomness, registers, printing and search statistics. */
   readonly impurities?: ModelImpurities | undefined;
 
-  /** Whether what is being evaluated is a formula about one state, and not a step or a formula about a step. */
+  /** True while a state predicate is evaluated, rather than a step or an action. */
   isAboutState?(): boolean;
 
-  /** Evaluates the module's ASSUMEs; the first that is not TRUE. */
+  /** Returns the first ASSUME that is not TRUE. */
   violatedAssumption(): ViolatedAssumption | undefined;
   /**
-   * Gives every initial state, possibly more than once, to `visit`; the array is scratch. What initial values draw at random comes from `draw`, numbers
-   * in [0, 1); without it they are the same states each time.
+   * Visits every initial state, possibly more than once. The array is scratch. Random initial values use `draw`, which
+   * returns numbers in [0, 1). Without it, each call visits the same states.
    */
   initialStates(visit: (state: State) => void, draw?: () => number): void;
   /**
-   * Gives every successor by every step, possibly more than once, to `sink`. A blocked step gives none. The stuttering of a terminated
-   * algorithm is not given. Throws StepFailure when a step's evaluation or assertion fails.
+   * Passes every successor to `sink`, possibly more than once. The stuttering of a terminated algorithm is left out.
+   * Throws StepFailure if an evaluation or assertion fails.
    */
   successors(state: State, sink: SuccessorSink): void;
   /** The successors by one step only. */
   successorsOf(state: State, step: number, sink: SuccessorSink): void;
   /** Every process is at Done: stuttering here is termination, not deadlock. */
   isTerminated(state: State): boolean;
-  /** Of the state under VIEW and SYMMETRY, as TLC does. The same for equal states in every worker and every run. */
+  /** Respects VIEW and SYMMETRY. Equal states have equal fingerprints in every worker and every run. */
   fingerprint(state: State, into: Fingerprint): void;
   /** The choices that lead from `before` to `after` by `step`. */
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[];
@@ -186,7 +185,7 @@ export interface Model {
   falseGuard?(state: State, steps: readonly number[]): Span | undefined;
   /** The initial predicate, unless it is that of an algorithm. */
   readonly initialSpan?: Span | undefined;
-  /** What another model of the same text can make the state of again. */
+  /** The portable form of a state, which `stateOf` of an equal model accepts. */
   valuesOf(state: State): SlotValues;
   /** The state with these values. */
   stateOf(values: SlotValues): State;
@@ -206,7 +205,7 @@ export function collectorOf(model: Model, liveStates: LiveStates): StateCollecto
 
 export interface ViolatedAssumption {
   readonly span: Span;
-  /** Why it has no value. */
+  /** The error, if the assumption could not be evaluated. */
   readonly failure?: string;
 }
 

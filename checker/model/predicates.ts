@@ -37,7 +37,9 @@ export class Predicates {
       stepsNamed: (name, self) => oracle().stepsNamed(name, self),
       labelOf: (step) => stepping.steps[step]?.label ?? '',
       algorithmFairness: () => algorithmFairness(layout, sections, population.places, stepping.steps),
-      areAllOfAlgorithm: [variablesBeside(layout), actions, steps, stepFilters].every(({ length }) => length === 0),
+      areAllOfAlgorithm: [variablesBeside(layout), actions, steps, stepFilters].every(
+        ({ length }) => length === 0,
+      ),
       asFormula: (fair) => oracle().asFormula(fair, (state) => rows.valuesOf(asRow(state))),
     });
   }
@@ -53,13 +55,21 @@ export class Predicates {
   }
 
   /** `origin` is named in the error if the value is not a Boolean. */
-  test(place: number, origin?: { readonly name: string; readonly span: Span }, bound: readonly Value[] = []): Test {
+  test(
+    place: number,
+    origin?: { readonly name: string; readonly span: Span },
+    bound: readonly Value[] = [],
+  ): Test {
     const formula = this.engine.formula(place, bound);
     const test: Test = (before, after) => {
       const value = formula.value(asRow(before), asRow(after));
-      return typeof value === 'boolean' ? value : asBoolean(value, origin && { ...siteOf(origin.span), text: origin.name });
+      return typeof value === 'boolean'
+        ? value
+        : asBoolean(value, origin && { ...siteOf(origin.span), text: origin.name });
     };
-    return asksFigures(this.parts) ? (before, after) => this.about(before === after, () => test(before, after)) : test;
+    return asksFigures(this.parts)
+      ? (before, after) => this.about(before === after, () => test(before, after))
+      : test;
   }
 
   /** Evaluates with `isAboutState` set. */
@@ -75,6 +85,9 @@ export class Predicates {
 
   private untouched(kind: 'state' | 'action', place: number): (() => boolean) | undefined {
     const read = this.parts.tuning.skipsUntouched === false ? undefined : this.parts.reads(kind, place);
-    return read && this.engine.runner.watch(this.slots.flatMap(({ variable }, slot) => (read.has(variable) ? [slot] : [])));
+    return (
+      read &&
+      this.engine.runner.watch(this.slots.flatMap(({ variable }, slot) => (read.has(variable) ? [slot] : [])))
+    );
   }
 }

@@ -1,4 +1,4 @@
-import type {StateCollector, Model, State } from '../model/index.ts';
+import type { StateCollector, Model, State } from '../model/index.ts';
 import { collectorOf } from '../model/index.ts';
 import { isExitRequested } from '../../runtime/tla/index.ts';
 import { asksFigures, setsRegisters } from '../model/figures.ts';
@@ -80,10 +80,10 @@ export class Search {
       isDepthFirst || this.#graph !== undefined ? undefined : new Remaining(this.#maximumDepth);
     this.#visited = new FingerprintSet({ numbered: this.#graph !== undefined || revisits });
     this.#queue = new StateDeque(model, options.spill);
-this.#collecting = collectorOf(model, (visit) => {
-this.#queue.forEachInMemory(visit);
-this.#graph?.forEachState(visit);
-});
+    this.#collecting = collectorOf(model, (visit) => {
+      this.#queue.forEachInMemory(visit);
+      this.#graph?.forEachState(visit);
+    });
     this.#explorer = new Explorer(model, {
       visited: this.#visited,
       ancestry: this.#ancestry,

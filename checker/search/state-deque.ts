@@ -52,7 +52,7 @@ export class StateDeque {
   id = 0;
 
   constructor(model: Pick<Model, 'newSender' | 'newReceiver'>, spill?: Spill) {
-this.#codec = blockCodecOf(model);
+    this.#codec = blockCodecOf(model);
     this.#spill = spill;
     this.#blockLength = spill?.blockLength ?? BLOCK_LENGTH;
     this.#blocks = [this.#newBlock()];

@@ -6,8 +6,8 @@ import {
   setRandomSource,
   setStatisticsSource,
 } from '../../runtime/tla/index.ts';
-import type {StateCollector, Figures, Model, State } from '../model/index.ts';
-import {collectorOf, Random, figureOf, seedOfWalk } from '../model/index.ts';
+import type { StateCollector, Figures, Model, State } from '../model/index.ts';
+import { collectorOf, Random, figureOf, seedOfWalk } from '../model/index.ts';
 import { StepFailure } from '../model/model.ts';
 import type { SafetyChecks, StateCheck, StepCoverage, Verdict } from '../search/index.ts';
 import { allHold, safetyChecksOf } from '../search/index.ts';

@@ -44,14 +44,14 @@ export class FormulaBinder {
       case 'constant':
         return plan;
       case 'state': {
-const test = this.steps.test(plan, bound);
+        const test = this.steps.test(plan, bound);
         return {
           kind: 'state',
           text: plan.text,
           holds: (state) => test(state, state),
           isUntouched: this.steps.untouched('state', plan.place),
         };
-}
+      }
       case 'action':
         return {
           kind: 'action',

@@ -40,7 +40,9 @@ export function symmetricImages(
   places: readonly ProcessPlace[],
   size: number,
 ): readonly SymmetricImage[] {
-  const generators = sets.flatMap(({ value, span }) => elements(value).map((element) => mappingOf(element, span)));
+  const generators = sets.flatMap(({ value, span }) =>
+    elements(value).map((element) => mappingOf(element, span)),
+  );
   const span = sets[0]?.span;
   return groupOf(generators, span).map((mapping) => {
     const permutation = new Permutation(mapping);

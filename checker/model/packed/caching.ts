@@ -18,42 +18,64 @@ const FIRST_MISSES = 2000;
 export function cached(core: CoreArgument, scope: Scope, compile: () => Operand): Operand {
   const inputs = inputsOf(core, scope);
   // An expression that reads all that varies never sees the same inputs again.
-  if (inputs === undefined || scope.code.varying.every((text) => inputs.words.includes(text))) return compile();
+  if (inputs === undefined || scope.code.varying.every((text) => inputs.words.includes(text)))
+    return compile();
   if (inputs.words.length === 0) return constant(scope, compile);
   const lookup = LOOKUP_COST + COST_PER_INPUT * inputs.words.length;
   if (inputs.cost < 2 * lookup) return compile();
   const hit = Math.min(inputs.cost / lookup - 1, 30);
-  return memoised(inputs.words, new Worth({ hit: Math.round(hit), miss: LOOKUPS_PER_MISS, firstMisses: FIRST_MISSES }), scope, compile);
+  return memoised(
+    inputs.words,
+    new Worth({ hit: Math.round(hit), miss: LOOKUPS_PER_MISS, firstMisses: FIRST_MISSES }),
+    scope,
+    compile,
+  );
 }
 
 /** Evaluates an expression when it is first reached, and keeps its value. */
 export function constant(scope: Scope, compile: () => Operand): Scalar {
   const { code } = scope;
   const name = code.persistent(String(ABSENT));
-  const type = code.block(`if (${name} === ${ABSENT})`, () => {
-    const value = toScalar(compile(), scope);
-    code.add(`${name} = heap.pin(${wordText(value)});`);
-    return value.type;
-  }, []);
+  const type = code.block(
+    `if (${name} === ${ABSENT})`,
+    () => {
+      const value = toScalar(compile(), scope);
+      code.add(`${name} = heap.pin(${wordText(value)});`);
+      return value.type;
+    },
+    [],
+  );
   return fromWord(name, type);
 }
 
 /** Looks an expression up by `inputs` before evaluating it. Without a `worth`, the cache is never switched off. */
-export function memoised(inputs: readonly string[], worth: Worth | undefined, scope: Scope, compile: () => Operand): Scalar {
+export function memoised(
+  inputs: readonly string[],
+  worth: Worth | undefined,
+  scope: Scope,
+  compile: () => Operand,
+): Scalar {
   const { code, subject } = scope;
   const result = code.declare(String(ABSENT));
   const entry = code.declare('0');
   const judge = worth && code.external(worth);
   code.block(judge === undefined ? '' : `if (${judge}.isTried())`, () => {
-    code.add(`${entry} = heap.intern(${MEMO}, ${subject.rows.heap.newComputation()}, ${pushAll(inputs, scope)});`);
+    code.add(
+      `${entry} = heap.intern(${MEMO}, ${subject.rows.heap.newComputation()}, ${pushAll(inputs, scope)});`,
+    );
     code.add(`${result} = heap.cells[${entry} + ${LOW}];`);
-    if (judge !== undefined) code.add(`if (${result} === ${ABSENT}) ${judge}.missed(); else ${judge}.found();`);
+    if (judge !== undefined)
+      code.add(`if (${result} === ${ABSENT}) ${judge}.missed(); else ${judge}.found();`);
   });
-  const type = code.block(`if (${result} === ${ABSENT})`, () => {
-    const value = toScalar(compile(), scope);
-    code.add(`${result} = ${wordText(value)};`);
-    code.add(`if (${entry} !== 0) heap.cells[${entry} + ${LOW}] = ${result};`);
-    return value.type;
-  }, inputs);
+  const type = code.block(
+    `if (${result} === ${ABSENT})`,
+    () => {
+      const value = toScalar(compile(), scope);
+      code.add(`${result} = ${wordText(value)};`);
+      code.add(`if (${entry} !== 0) heap.cells[${entry} + ${LOW}] = ${result};`);
+      return value.type;
+    },
+    inputs,
+  );
   return fromWord(result, type);
 }

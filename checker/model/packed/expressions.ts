@@ -10,10 +10,22 @@ import { elementOf, except } from './functions.ts';
 import { armsOf, conditional, shortCircuit } from './logic.ts';
 import { choose, functionLiteral, quantifier, setFilter, setMap, unionOfMap } from './loops.ts';
 import { areEqual, isMember } from './membership.ts';
-import { bail, bool, boolOf, lazy, lazyOf, literal, pinned, pushAll, toWord, word, wordOf } from './operands.ts';
+import {
+  bail,
+  bool,
+  boolOf,
+  lazy,
+  lazyOf,
+  literal,
+  pinned,
+  pushAll,
+  toWord,
+  word,
+  wordOf,
+} from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import { AT_SIGN, SELF } from './scope.ts';
-import { callRuntime, standardApplication } from './standard.ts';
+import { callRuntime, equalPrefixes, standardApplication } from './standard.ts';
 import { variableOf } from './subject.ts';
 import { read } from './variables.ts';
 
@@ -40,8 +52,14 @@ export function compileExpression(core: Core, scope: Scope): Operand {
     case 'primitive':
       return primitive(core, scope);
     case 'functionApplication': {
-      const key: Core = core.args.length === 1 ? (core.args[0] as Core) : { kind: 'tuple', elements: core.args, span: core.span };
-      return recursiveElement(core.function, key, scope) ?? elementOf(compileExpression(core.function, scope), wordOf(key, scope), scope);
+      const key: Core =
+        core.args.length === 1
+          ? (core.args[0] as Core)
+          : { kind: 'tuple', elements: core.args, span: core.span };
+      return (
+        recursiveElement(core.function, key, scope) ??
+        elementOf(compileExpression(core.function, scope), wordOf(key, scope), scope)
+      );
     }
     case 'field':
       return elementOf(compileExpression(core.record, scope), literal(core.name, scope).text, scope);
@@ -55,7 +73,9 @@ export function compileExpression(core: Core, scope: Scope): Operand {
     case 'action': {
       const holds = (): string => boolOf(core.action, scope);
       const stays = (): string => isUnchanged(core.subscript, scope);
-      return core.box ? shortCircuit([holds, stays], true, scope) : shortCircuit([() => `!${stays()}`, holds], false, scope);
+      return core.box
+        ? shortCircuit([holds, stays], true, scope)
+        : shortCircuit([() => `!${stays()}`, holds], false, scope);
     }
     default:
       return cached(core, scope, () => costly(core, scope));
@@ -82,7 +102,11 @@ function costly(core: Core, scope: Scope): Operand {
       return callRuntime((domain, range) => tla.functionSet(domain, range), [core.domain, core.range], scope);
     case 'recordSet': {
       const names = core.fields.map((field) => field.name);
-      return callRuntime((...sets) => tla.makeRecordSet(names, sets), core.fields.map(({ value }) => value), scope);
+      return callRuntime(
+        (...sets) => tla.makeRecordSet(names, sets),
+        core.fields.map(({ value }) => value),
+        scope,
+      );
     }
     case 'quantifier':
       return quantifier(core, scope);
@@ -118,7 +142,12 @@ function name(core: CoreOf<'name'>, scope: Scope): Operand {
     case 'ProcSet':
       return literal(procSet, scope);
     case 'vars':
-      return tuple(layout.variables.flatMap((each) => (each.isBeside ? [] : [toWord(read(each, scope.state, scope), scope)])), scope);
+      return tuple(
+        layout.variables.flatMap((each) =>
+          each.isBeside ? [] : [toWord(read(each, scope.state, scope), scope)],
+        ),
+        scope,
+      );
     default:
       return bail(scope);
   }
@@ -130,7 +159,11 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
   switch (operator) {
     case '/\\':
     case '\\/':
-      return shortCircuit(args.map((operand) => () => boolOf(operand, scope)), operator === '\\/', scope);
+      return shortCircuit(
+        args.map((operand) => () => boolOf(operand, scope)),
+        operator === '\\/',
+        scope,
+      );
     case '=>':
       return shortCircuit([() => `!${boolOf(left, scope)}`, () => boolOf(right, scope)], true, scope);
     case '<=>':
@@ -141,7 +174,11 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
     case '=':
     case '#':
     case '/=':
-      return bool((operator === '=' ? '' : '!') + areEqual(compileExpression(left, scope), compileExpression(right, scope), scope));
+      return bool(
+        (operator === '=' ? '' : '!') +
+          (equalPrefixes(args, scope) ??
+            areEqual(compileExpression(left, scope), compileExpression(right, scope), scope)),
+      );
     case '\\in':
     case '\\notin':
       return bool((operator === '\\in' ? '' : '!') + isMember(compileExpression(left, scope), right, scope));
@@ -160,10 +197,15 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
 
 function setOperation({ operator, args }: CoreOf<'primitive'>, scope: Scope): Scalar {
   const [left, right] = args as readonly [Core, Core?];
-  const call = (target: string): string => scope.code.compute(`${target}(heap, ${args.map((operand) => lazyOf(operand, scope)).join(', ')})`);
+  const call = (target: string): string =>
+    scope.code.compute(`${target}(heap, ${args.map((operand) => lazyOf(operand, scope)).join(', ')})`);
   const single = right?.kind === 'set' && right.elements.length === 1 ? right.elements[0] : undefined;
   const change = (ofSet: string, ofElement: string): Scalar =>
-    lazy(single === undefined ? call(ofSet) : scope.code.compute(`${ofElement}(heap, ${lazyOf(left, scope)}, ${wordOf(single, scope)})`));
+    lazy(
+      single === undefined
+        ? call(ofSet)
+        : scope.code.compute(`${ofElement}(heap, ${lazyOf(left, scope)}, ${wordOf(single, scope)})`),
+    );
   switch (operator) {
     case '\\cup':
       return change('union', 'insert');

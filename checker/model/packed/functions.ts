@@ -15,8 +15,17 @@ export function except({ base, updates }: Extract<Core, { kind: 'except' }>, sco
   const update = (f: Operand, [key, ...deeper]: readonly string[], value: Core): Operand => {
     if (key === undefined) return scope.compile(value, withName(scope, AT_SIGN, f));
     const element = toWord(update(elementOf(f, key, scope), deeper, value), scope);
-    if (f.type === 'spread') return { ...f, updates: [...f.updates, { index: indexOfKey(f, key, scope), word: element }] };
+    if (f.type === 'spread')
+      return { ...f, updates: [...f.updates, { index: indexOfKey(f, key, scope), word: element }] };
     return word(scope.code.compute(`except(heap, ${toLazy(f, scope)}, ${key}, ${element})`));
   };
-  return updates.reduce((f, { path, value }) => update(f, path.map((key) => wordOf(key, scope)), value), scope.compile(base, scope));
+  return updates.reduce(
+    (f, { path, value }) =>
+      update(
+        f,
+        path.map((key) => wordOf(key, scope)),
+        value,
+      ),
+    scope.compile(base, scope),
+  );
 }

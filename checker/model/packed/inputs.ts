@@ -1,4 +1,9 @@
-import type { CoreArgument, CoreDefinition, DefinitionSymbol, ModelVariable } from '../../../compiler/internals.ts';
+import type {
+  CoreArgument,
+  CoreDefinition,
+  DefinitionSymbol,
+  ModelVariable,
+} from '../../../compiler/internals.ts';
 import { coreChildren, definitionChildren } from '../../../compiler/internals.ts';
 import { isLiteral, wordText } from './operands.ts';
 import type { Binding, Operand, Scope } from './scope.ts';
@@ -17,7 +22,14 @@ const BUILD_COST = 25;
 const RECURSION_COST = 300;
 const ITERATIONS = 4;
 
-const loops: ReadonlySet<string> = new Set(['quantifier', 'setFilter', 'setMap', 'choose', 'function', 'lambda']);
+const loops: ReadonlySet<string> = new Set([
+  'quantifier',
+  'setFilter',
+  'setMap',
+  'choose',
+  'function',
+  'lambda',
+]);
 const builders: ReadonlySet<string> = new Set(['tuple', 'set', 'record', 'except', 'setFilter', 'setMap', 'function', 'product', 'functionSet', 'recordSet']); // prettier-ignore
 const setOperators: ReadonlySet<string> = new Set(['\\cup', '\\cap', '\\', 'SUBSET', 'UNION', '\\subseteq']);
 const stepOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED', '\\cdot']);
@@ -26,7 +38,9 @@ const stepOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED',
 export function inputsOf(core: CoreArgument, scope: Scope): Inputs | undefined {
   const finder = new InputFinder();
   const cost = finder.visit(core, scope);
-  return finder.isKnown ? { words: [...finder.words].filter((text) => !isLiteral(text) && !scope.code.isPersistent(text)), cost } : undefined;
+  return finder.isKnown
+    ? { words: [...finder.words].filter((text) => !isLiteral(text) && !scope.code.isPersistent(text)), cost }
+    : undefined;
 }
 
 class InputFinder {
@@ -85,11 +99,14 @@ class InputFinder {
     switch (binding.type) {
       case 'thunk': {
         const forced = scope.code.lookUp(binding) as Operand | undefined;
-        return forced === undefined ? this.body(binding, [binding.core], binding.scope) : this.binding(forced, scope);
+        return forced === undefined
+          ? this.body(binding, [binding.core], binding.scope)
+          : this.binding(forced, scope);
       }
       case 'closure': {
         const { definition, names } = binding;
-        const parts = 'symbol' in definition ? definitionChildren(definition satisfies CoreDefinition) : [definition];
+        const parts =
+          'symbol' in definition ? definitionChildren(definition satisfies CoreDefinition) : [definition];
         return this.body(binding, parts, { ...scope, names });
       }
       case 'interval':
@@ -116,7 +133,10 @@ class InputFinder {
     this.costs.set(scope.state, costs);
     if (!costs.has(key)) {
       costs.set(key, RECURSION_COST);
-      costs.set(key, parts.reduce((sum, part) => sum + this.visit(part, scope), 0));
+      costs.set(
+        key,
+        parts.reduce((sum, part) => sum + this.visit(part, scope), 0),
+      );
     }
     return costs.get(key) as number;
   }

@@ -21,11 +21,17 @@ export function shortCircuit(tests: readonly (() => string)[], decisive: boolean
 }
 
 export function armsOf(core: Extract<Core, { kind: 'if' | 'case' }>): Arms {
-  return core.kind === 'case' ? core : { arms: [{ condition: core.condition, value: core.then }], other: core.else };
+  return core.kind === 'case'
+    ? core
+    : { arms: [{ condition: core.condition, value: core.then }], other: core.else };
 }
 
 /** Writes the first arm whose condition holds. `write` gets undefined for a missing OTHER. */
-export function firstArm({ arms: [arm, ...arms], other }: Arms, scope: Scope, write: (value: Core | undefined) => void): void {
+export function firstArm(
+  { arms: [arm, ...arms], other }: Arms,
+  scope: Scope,
+  write: (value: Core | undefined) => void,
+): void {
   if (arm === undefined) return write(other);
   scope.code.block(`if (${boolOf(arm.condition, scope)})`, () => write(arm.value));
   scope.code.block('else', () => firstArm({ arms, other }, scope, write));

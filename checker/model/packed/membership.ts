@@ -38,7 +38,9 @@ export function isMember(element: Operand, set: Core, scope: Scope): string {
     // As in TLC, the predicate is evaluated for this element only.
     const value = word(toWord(element, scope));
     const result = code.declare(isMember(value, set.set, scope));
-    code.block(`if (${result})`, () => code.add(`${result} = ${boolOf(set.predicate, bind(set.pattern, value, scope))};`));
+    code.block(`if (${result})`, () =>
+      code.add(`${result} = ${boolOf(set.predicate, bind(set.pattern, value, scope))};`),
+    );
     return result;
   }
   return contains(scope.compile(set, scope), element, scope);
@@ -49,5 +51,7 @@ export function contains(set: Operand, element: Operand, scope: Scope): string {
   if (set.type !== 'interval') return scope.code.compute(`has(heap, ${toLazy(set, scope)}, ${text})`);
   const isWithin = `${text} >= ${set.low} && ${text} <= ${set.high}`;
   const slowly = `has(heap, interval(heap, ${set.low}, ${set.high}), ${text})`;
-  return scope.code.compute(element.type === 'int' ? isWithin : `${text} < ${BASE} ? ${isWithin} : ${slowly}`);
+  return scope.code.compute(
+    element.type === 'int' ? isWithin : `${text} < ${BASE} ? ${isWithin} : ${slowly}`,
+  );
 }

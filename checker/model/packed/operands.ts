@@ -18,7 +18,9 @@ export function isLiteral(text: string): boolean {
 }
 
 export function literal(value: Value, scope: Scope): Scalar {
-  return typeof value === 'boolean' ? bool(String(value)) : pinned(pack(scope.subject.rows.heap, value), scope);
+  return typeof value === 'boolean'
+    ? bool(String(value))
+    : pinned(pack(scope.subject.rows.heap, value), scope);
 }
 
 export function pinned(value: Word, { subject: { rows } }: Scope): Scalar {
@@ -50,8 +52,12 @@ export function toScalar(operand: Operand, scope: Scope): Scalar {
   }
   if (operand.type !== 'spread') return operand;
   return code.once(operand, () => {
-    const start = pushAll(operand.storage.keys.map((_, index) => storedElement(operand, String(index), scope)), scope);
-    for (const update of operand.updates) code.add(`heap.stack[${start} + ${update.index}] = ${update.word};`);
+    const start = pushAll(
+      operand.storage.keys.map((_, index) => storedElement(operand, String(index), scope)),
+      scope,
+    );
+    for (const update of operand.updates)
+      code.add(`heap.stack[${start} + ${update.index}] = ${update.word};`);
     return word(code.declare(`popFunction(heap, ${operand.storage.domain}, ${start})`));
   });
 }
@@ -60,7 +66,9 @@ export function toScalar(operand: Operand, scope: Scope): Scalar {
 export function storedElement({ storage, row }: Spread, index: string, { code }: Scope): string {
   if (storage.whole !== undefined) code.bailIf(`${row}[${storage.whole}] !== ${ABSENT}`);
   const entry = (table: Int32Array): string => entryOf(table, index, () => code.external(table));
-  return storage.isNested ? `rows.wordIn(${row}, ${entry(storage.slots as Int32Array)})` : `${row}[${entry(storage.parts)}]`;
+  return storage.isNested
+    ? `rows.wordIn(${row}, ${entry(storage.slots as Int32Array)})`
+    : `${row}[${entry(storage.parts)}]`;
 }
 
 /** An expression for the word of a scalar. It writes no statement. */

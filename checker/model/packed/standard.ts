@@ -7,7 +7,21 @@ import { BASE, SEQUENCE, STRING } from '../words/word.ts';
 import { cached } from './caching.ts';
 import { closureOf, invoke, isOperator } from './calls.ts';
 import { forEach, forMatching } from './loops.ts';
-import { bail, bool, int, intOf, isLiteral, lazy, lazyOf, pinned, pushAll, toBool, toLazy, word, wordOf } from './operands.ts';
+import {
+  bail,
+  bool,
+  int,
+  intOf,
+  isLiteral,
+  lazy,
+  lazyOf,
+  pinned,
+  pushAll,
+  toBool,
+  toLazy,
+  word,
+  wordOf,
+} from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 
 type Application = Extract<Core, { kind: 'apply' }>;
@@ -53,10 +67,19 @@ const direct =
 
 /** By the name of the runtime's function. */
 const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
-  add: arithmetic((a, b) => `${a} + ${b}`, (a, b) => a + b),
-  subtract: arithmetic((a, b) => `${a} - ${b}`, (a, b) => a - b),
+  add: arithmetic(
+    (a, b) => `${a} + ${b}`,
+    (a, b) => a + b,
+  ),
+  subtract: arithmetic(
+    (a, b) => `${a} - ${b}`,
+    (a, b) => a - b,
+  ),
   // Multiplying by zero may give -0, which would turn rows into arrays of floats.
-  multiply: arithmetic((a, b) => `${a} === 0 || ${b} === 0 ? 0 : ${a} * ${b}`, (a, b) => a * b),
+  multiply: arithmetic(
+    (a, b) => `${a} === 0 || ${b} === 0 ? 0 : ${a} * ${b}`,
+    (a, b) => a * b,
+  ),
   divide: division((a, b) => `${a} >= 0 ? (${a} / ${b}) | 0 : ~(~${a} / ${b})`),
   modulo: division((a, b) => `${a} >= 0 ? ${a} % ${b} : ${b} - 1 - ~${a} % ${b}`),
   negate: ([operand], scope) => {
@@ -116,7 +139,10 @@ export function standardApplication(core: Application, scope: Scope): Operand {
 /** Calls a pure function of the runtime, and caches the result. */
 export function callRuntime(call: RuntimeOperator['call'], args: readonly Core[], scope: Scope): Scalar {
   const operator: RuntimeOperator = { computation: scope.subject.rows.heap.newComputation(), call };
-  const start = pushAll(args.map((argument) => lazyOf(argument, scope)), scope);
+  const start = pushAll(
+    args.map((argument) => lazyOf(argument, scope)),
+    scope,
+  );
   return lazy(scope.code.declare(`popCall(heap, ${scope.code.external(operator)}, ${start})`));
 }
 
@@ -127,10 +153,16 @@ function callWithOperators(call: unknown, args: readonly CoreArgument[], scope: 
     if (!isOperator(argument)) return `unpack(heap, ${lazyOf(argument, scope)})`;
     const name = code.name();
     const params = Array.from({ length: scope.subject.analysis.arityOf(argument) }, () => code.name());
-    code.block(`function ${name}(${params.join(', ')})`, () => {
-      for (const parameter of params) code.add(`${parameter} = packLazily(heap, ${parameter});`);
-      code.add(`return unpack(heap, ${toLazy(invoke(closureOf(argument, scope), params.map(lazy), scope), scope)});`);
-    }, [...code.varying, ...params]);
+    code.block(
+      `function ${name}(${params.join(', ')})`,
+      () => {
+        for (const parameter of params) code.add(`${parameter} = packLazily(heap, ${parameter});`);
+        code.add(
+          `return unpack(heap, ${toLazy(invoke(closureOf(argument, scope), params.map(lazy), scope), scope)});`,
+        );
+      },
+      [...code.varying, ...params],
+    );
     return name;
   });
   return word(code.declare(`pack(heap, ${code.external(call)}(${values.join(', ')}))`));
@@ -138,6 +170,17 @@ function callWithOperators(call: unknown, args: readonly CoreArgument[], scope: 
 
 function isCallOf(name: keyof typeof tla, core: Core, scope: Scope): core is Application {
   return core.kind === 'apply' && scope.subject.analysis.standardOperator(core.operator)?.function === name;
+}
+
+/** Compares two prefixes without building them. Returns undefined unless both sides are `SubSeq(s, 1, n)`. */
+export function equalPrefixes(sides: readonly Core[], scope: Scope): string | undefined {
+  const prefixes = sides.flatMap((side) =>
+    isCallOf('subSeq', side, scope) ? [side.args as readonly [Core, Core, Core]] : [],
+  );
+  if (prefixes.filter(([, from]) => from.kind === 'integer' && from.value === 1n).length < 2)
+    return undefined;
+  const words = prefixes.flatMap(([sequence, , to]) => [lazyOf(sequence, scope), wordOf(to, scope)]);
+  return scope.code.compute(`arePrefixesEqual(heap, ${words.join(', ')})`);
 }
 
 /** Counts the matches of a filter without collecting them. */
@@ -149,7 +192,11 @@ function count(filter: Core, scope: Scope, loop: (statement: () => string) => vo
   });
 }
 
-function forSelected([sequence, test]: readonly CoreArgument[], scope: Scope, statement: (item: string) => string): void {
+function forSelected(
+  [sequence, test]: readonly CoreArgument[],
+  scope: Scope,
+  statement: (item: string) => string,
+): void {
   const closure = closureOf(test as Exclude<CoreArgument, Core>, scope);
   forEach(word(scope.code.compute(`itemsOf(heap, ${lazyOf(sequence as Core, scope)})`)), scope, (item) =>
     scope.code.add(`if (${toBool(invoke(closure, [item], scope), scope)}) ${statement(item.text)}`),
@@ -159,14 +206,22 @@ function forSelected([sequence, test]: readonly CoreArgument[], scope: Scope, st
 /** `SubSeq(s, 1, i) \o t \o u` copies its items once, unless an operand is a string or a box. */
 function concatenation(args: readonly Core[], scope: Scope): Scalar {
   const { code } = scope;
-  const flatten = (core: Core): readonly Core[] => (isCallOf('concat', core, scope) ? (core.args as readonly Core[]).flatMap(flatten) : [core]);
+  const flatten = (core: Core): readonly Core[] =>
+    isCallOf('concat', core, scope) ? (core.args as readonly Core[]).flatMap(flatten) : [core];
   const slices = args.flatMap(flatten).map((part) => {
-    if (isCallOf('subSeq', part, scope)) return part.args.map((argument) => lazyOf(argument as Core, scope)).join(', ');
+    if (isCallOf('subSeq', part, scope))
+      return part.args.map((argument) => lazyOf(argument as Core, scope)).join(', ');
     const sequence = lazyOf(part, scope);
     return `${sequence}, 1, len(heap, ${sequence})`;
   });
   const start = code.declare('heap.top');
   const arePushed = slices.map((slice) => `pushSlice(heap, ${slice})`).join(' && ');
-  const slowly = slices.map((slice) => `subSeq(heap, ${slice})`).reduce((left, right) => `concat(heap, ${left}, ${right})`);
-  return word(code.declare(`${arePushed} ? popCollection(heap, ${SEQUENCE}, 0, ${start}) : (heap.top = ${start}, ${slowly})`));
+  const slowly = slices
+    .map((slice) => `subSeq(heap, ${slice})`)
+    .reduce((left, right) => `concat(heap, ${left}, ${right})`);
+  return word(
+    code.declare(
+      `${arePushed} ? popCollection(heap, ${SEQUENCE}, 0, ${start}) : (heap.top = ${start}, ${slowly})`,
+    ),
+  );
 }

@@ -21,7 +21,11 @@ export interface Storage {
 }
 
 /** Undefined for a variable that takes one part. */
-export function storageOf({ place }: ModelVariable, owners: OwnedVariable | undefined, rows: RowLayout): Storage | undefined {
+export function storageOf(
+  { place }: ModelVariable,
+  owners: OwnedVariable | undefined,
+  rows: RowLayout,
+): Storage | undefined {
   const domainOf = (keys: readonly Value[]): Word => rows.heap.pin(pack(rows.heap, makeSet(keys)));
   if (place.kind === 'shared') {
     const keys = rows.keysOf(place.slot);
@@ -45,5 +49,7 @@ export function entryOf(table: Int32Array, index: string, nameOf: (table: Int32A
   const [first = 0, second = 0] = table;
   const step = second - first;
   if (table[Number(index)] !== undefined) return String(table[Number(index)]);
-  return table.every((entry, at) => entry === first + at * step) ? `${first} + ${index} * ${step}` : `${nameOf(table)}[${index}]`;
+  return table.every((entry, at) => entry === first + at * step)
+    ? `${first} + ${index} * ${step}`
+    : `${nameOf(table)}[${index}]`;
 }

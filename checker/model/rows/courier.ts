@@ -38,7 +38,11 @@ export class RowSender implements StateSender {
     this.objects = [];
     this.values = [];
     this.references.clear();
-    return { words: new Int32Array(words), numbers: new Int32Array(objects), values: encodeValue(makeTupleFrom(values)) };
+    return {
+      words: new Int32Array(words),
+      numbers: new Int32Array(objects),
+      values: encodeValue(makeTupleFrom(values)),
+    };
   }
 
   private referTo(word: Word): number {
@@ -51,7 +55,8 @@ export class RowSender implements StateSender {
     const object = [kind];
     if (isCollection(kind)) {
       object.push(this.referTo(heap.linkOf(word)), heap.sizeOf(word));
-      for (let index = 0; index < heap.sizeOf(word); index += 1) object.push(this.referTo(heap.itemOf(word, index)));
+      for (let index = 0; index < heap.sizeOf(word); index += 1)
+        object.push(this.referTo(heap.itemOf(word, index)));
     } else this.values.push(unpack(heap, word));
     this.objects.push(...object);
     const reference = BASE + 1 + this.references.size;
@@ -71,8 +76,9 @@ export class RowReceiver implements StateReceiver {
     const { heap, size } = this.rows;
     const encoded = (decodeValue(values) as TlaTuple)[Symbol.iterator]();
     const objects: Word[] = [ABSENT];
-    const resolve = (reference = 0): Word => (reference < BASE ? reference : (objects[reference - BASE] as Word));
-    for (let at = 0; at < numbers.length; ) {
+    const resolve = (reference = 0): Word =>
+      reference < BASE ? reference : (objects[reference - BASE] as Word);
+    for (let at = 0; at < numbers.length;) {
       const kind = numbers[at++] as number;
       if (!isCollection(kind)) {
         objects.push(pack(heap, encoded.next().value as Value));

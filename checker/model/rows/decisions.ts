@@ -1,23 +1,23 @@
-/** Answered where nothing is known; answers are not negative. */
+/** Real answers are never negative. */
 export const UNKNOWN = -1;
 
 /** Edges are not added beyond this many, some 50 MB. */
 const MOST_EDGES = 1 << 21;
 
 /**
- * What computations came to, by the parts of rows that they looked at, in the order in which they looked: decision diagrams, whose nodes each look
- * at one part and whose edges are the numbers found there. A computation that is the same function of rows whenever it runs looks at the same
- * part next after it found the same numbers. Parts of a second row are numbered from `size` on.
+ * Caches the results of computations on rows, as decision diagrams. A node reads one part, and its edges are the words
+ * found there. This works because a pure computation that has found the same words always reads the same part next. The
+ * parts of a second row are numbered from `size` on.
  */
 export class Decisions {
-  /** The parts of one row. */
+  /** The number of parts in a row. */
   private readonly size: number;
   /** By root: a node, or an answer `a` as `-2 - a`; UNKNOWN before anything is known. */
   private readonly roots: number[] = [];
-  /** By node: the part it looks at. */
+  /** The part that each node reads. */
   private parts = new Int32Array(1 << 10);
   private nodeCount = 0;
-  /** Three numbers an edge: node + 1 (0 where there is none), number found, target as in `roots`. */
+  /** Three numbers for each edge: its node + 1 (0 if the entry is free), its word, and its target as in `roots`. */
   private edges = new Int32Array(3 << 11);
   private edgeCount = 0;
   private mask = (1 << 11) - 1;
@@ -26,17 +26,16 @@ export class Decisions {
     this.size = size;
   }
 
-  /** Answers the root of a new diagram. */
+  /** Returns the root of a new diagram. */
   add(): number {
     return this.roots.push(UNKNOWN) - 1;
   }
 
-  /** Forgets what is known at a root; the room is not used again. */
+  /** Drops a diagram. Its memory is not reused. */
   forget(root: number): void {
     this.roots[root] = UNKNOWN;
   }
 
-  /** Whether there is room for more. */
   get hasRoom(): boolean {
     return this.edgeCount < MOST_EDGES;
   }
@@ -53,7 +52,8 @@ export class Decisions {
   }
 
   /**
-   * Learns an answer and what was looked at for it. False if a computation that found the same did otherwise before: it is no function of rows.
+   * Adds the path of a computation. Returns false if it contradicts an earlier path, so that the computation is not
+   * pure.
    */
   learn(root: number, parts: readonly number[], found: readonly number[], answer: number): boolean {
     const end = -2 - answer;

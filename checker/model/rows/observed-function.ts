@@ -3,15 +3,15 @@ import { LazyFunction, TlaFunctionLike, TlaSet } from '../../../runtime/tla/inde
 import { withParts } from '../machine/parts-of-values.ts';
 import type { RowLayout } from './row-layout.ts';
 
-/** The value of a slot that is kept by its elements, as observed code sees it: only the elements that it asks for are looked at. */
+/** A split function as observed code sees it. It reads an element from the row only when asked for it. */
 export class ObservedFunction extends LazyFunction {
   readonly slot: number;
-  /** What differs from the row: by part, the element. */
+  /** The elements that differ from the row, by part. */
   readonly written: ReadonlyMap<number, Value>;
   private readonly rows: RowLayout;
   private readonly look: (part: number) => Value;
 
-  /** `look` gives the value of a part of the row. */
+  /** `look` reads a part of the row. */
   constructor(
     rows: RowLayout,
     slot: number,
@@ -28,7 +28,7 @@ export class ObservedFunction extends LazyFunction {
   override get(key: Value): Value | undefined {
     const part = this.rows.partAt(this.slot, key);
     if (part >= 0) return this.written.get(part) ?? this.look(part);
-    // For the error if it is not comparable.
+    // Throws if the key is not comparable.
     this.domainSet.has(key, undefined);
     return undefined;
   }
@@ -44,13 +44,13 @@ export class ObservedFunction extends LazyFunction {
   }
 }
 
-/** Makes values of what observed code computes. */
+/** Replaces observed functions by ordinary values. */
 export class Settler {
-  /** Objects with nothing in them that has to become something else. */
+  /** Objects that are known to contain no observed function. */
   private readonly settled = new WeakSet<object>();
   private hasUnknown = false;
 
-  /** An evaluated value with what observed functions in it stand for; undefined if some of it will be computed on demand. */
+  /** Returns undefined if part of the value is infinite, and so stays lazy. */
   settle(value: Value): Value | undefined {
     this.hasUnknown = false;
     const made = this.one(value);

@@ -39,7 +39,7 @@ export class ObservedMachine extends Machine {
   private seen: Footprint = { parts: [], words: [] };
   /** False if the result may depend on more than the footprint. */
   private isRepeatable = true;
-  /** The slots found to be kept by their elements since the last `begin`; those of the second row are numbered from the row's size on. */
+  /** The split slots that were used since the last `begin`. Those of the second row are numbered from the row's size on. */
   private readonly entered = new Set<number>();
   private readonly rows: RowLayout;
   private readonly settler = new Settler();
@@ -52,12 +52,7 @@ export class ObservedMachine extends Machine {
   private readonly afterView: Value[];
   private readonly stepView: Value[];
 
-  constructor(
-    layout: ModelLayout,
-    constants: readonly Value[],
-    oracle: () => StepOracle,
-    rows: RowLayout,
-  ) {
+  constructor(layout: ModelLayout, constants: readonly Value[], oracle: () => StepOracle, rows: RowLayout) {
     super(layout, constants, oracle);
     this.rows = rows;
     this.before = this.after = rows.newRow();
@@ -74,14 +69,14 @@ export class ObservedMachine extends Machine {
     );
   }
 
-  /** Observes from now on code about a state or a pair of them. */
+  /** Starts to observe a formula. */
   beginFormula(before: Row, after: Row): void {
     this.begin(before, after);
     this.state = this.beforeView;
     this.next = this.afterView;
   }
 
-  /** Observes from now on a section that starts in `before`. */
+  /** Starts to observe a step from `before`. */
   beginStep(before: Row): void {
     this.begin(before, before);
     this.state = this.beforeView;
@@ -103,13 +98,13 @@ export class ObservedMachine extends Machine {
     return this.seen;
   }
 
-  /** Before each run of the section. */
+  /** Call this before each run of a section. */
   beginRun(): void {
     this.writtenSlots.clear();
     this.writtenParts.clear();
   }
 
-  /** After a run that was not blocked: what it did. May throw TlaEvaluationError, for what was to be computed on demand. */
+  /** The changes of a run that was not blocked. Evaluating their lazy parts may throw TlaEvaluationError. */
   outcome(): Outcome {
     const outcome: Outcome = { parts: [], words: [] };
     const wordOf = (value: Value): Word => pack(this.rows.heap, this.settled(value));
@@ -128,11 +123,11 @@ export class ObservedMachine extends Machine {
     return outcome;
   }
 
-  /** A value that observed code has computed, evaluated and with nothing in it that observes. */
+  /** Evaluates a result of observed code, and replaces the observed functions in it. */
   settled(value: Value): Value {
     force(value);
     const settled = this.settler.settle(value);
-    // What is computed later may look at something then.
+    // A lazy value may read more parts later.
     if (settled === undefined) this.isRepeatable = false;
     return settled ?? value;
   }
@@ -159,7 +154,7 @@ export class ObservedMachine extends Machine {
     return written ?? this.lookAt(part, this.before, 0);
   }
 
-  /** A step that prints is taken anew each time, to print again. */
+  /** A step that prints must run every time. */
   override print(value: Value): void {
     this.isRepeatable = false;
     super.print(value);
@@ -185,7 +180,7 @@ export class ObservedMachine extends Machine {
     this.beginRun();
   }
 
-  /** The part for an element. What is done to it is right as long as the slot is kept by elements. */
+  /** The part of an element, or -1 if the slot is not split in this row. */
   private partAt(slot: number, key: Value): number {
     const part = this.rows.partAt(slot, key);
     if (part < 0) return part;

@@ -6,7 +6,7 @@ import type { ObservedMachine, Outcome } from './observed-machine.ts';
 
 /** Takes steps on a machine that observes them. */
 export interface ObservedStepping {
-  /** Runs the code of a step under all choices and gives what it did, after the machine's `beginStep`. Throws StepFailure. */
+  /** Visits the outcome of each combination of choices. Call the machine's `beginStep` first. Throws StepFailure. */
   observe(step: number, visit: (outcome: Outcome) => void): void;
 }
 

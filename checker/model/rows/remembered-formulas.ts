@@ -62,7 +62,12 @@ export class RememberedFormulas {
   /** Evaluates without observing. */
   private run({ place, bound }: RememberedFormula, before: Row, after: Row): Value {
     const values = this.before.valuesOf(before);
-    return this.evaluator.evaluate(place, values, after === before ? values : this.after.valuesOf(after), bound);
+    return this.evaluator.evaluate(
+      place,
+      values,
+      after === before ? values : this.after.valuesOf(after),
+      bound,
+    );
   }
 
   private observe(formula: RememberedFormula, before: Row, after: Row): Value {

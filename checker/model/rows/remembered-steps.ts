@@ -73,14 +73,16 @@ export class RememberedSteps {
     let toSkip = out.given;
     this.runner.successorsOf(values, step, (next) => {
       if (toSkip-- > 0) return;
-      for (const slot of slots) if (next[slot] !== values[slot]) out.putSlot(slot, pack(rows.heap, next[slot] as Value));
+      for (const slot of slots)
+        if (next[slot] !== values[slot]) out.putSlot(slot, pack(rows.heap, next[slot] as Value));
       out.give();
     });
   }
 
   private give({ parts, words }: Outcome): void {
     const { out } = this;
-    for (let index = 0; index < parts.length; index += 1) out.put(parts[index] as number, words[index] as Word);
+    for (let index = 0; index < parts.length; index += 1)
+      out.put(parts[index] as number, words[index] as Word);
     out.give();
   }
 

@@ -17,7 +17,12 @@ export class RowFormula {
   /** Undefined until the first use, and null if there is no packed code. */
   private speculation: Speculation<FormulaCode> | null | undefined = undefined;
 
-  constructor(heap: Heap, packed: PackedCode | undefined, remembered: RememberedFormulas, formula: RememberedFormula) {
+  constructor(
+    heap: Heap,
+    packed: PackedCode | undefined,
+    remembered: RememberedFormulas,
+    formula: RememberedFormula,
+  ) {
     this.heap = heap;
     this.packed = packed;
     this.remembered = remembered;
@@ -43,7 +48,8 @@ export class RowFormula {
 
   /** Returns ABSENT if packed code cannot give the value. */
   private speculate(before: Row, after: Row): Word {
-    if (this.speculation === undefined) this.speculation = this.packed?.formula(this.formula.place, this.formula.bound) ?? null;
+    if (this.speculation === undefined)
+      this.speculation = this.packed?.formula(this.formula.place, this.formula.bound) ?? null;
     const { speculation } = this;
     if (speculation === null) return ABSENT;
     speculation.runs += 1;

@@ -37,7 +37,8 @@ export class Speculation<Code> {
 
   /** Cleans up after the code has thrown, and rethrows bugs. Returns false if the code is no longer worth trying. */
   recover(error: unknown): boolean {
-    if (error !== BAILOUT && !(error instanceof TlaEvaluationError || error instanceof RangeError)) throw error;
+    if (error !== BAILOUT && !(error instanceof TlaEvaluationError || error instanceof RangeError))
+      throw error;
     this.heap.top = 0;
     this.bailouts += 1;
     return (this.bailouts - FREE_BAILOUTS) * RUNS_PER_BAILOUT < this.runs;

@@ -31,7 +31,9 @@ export function splitKeys(
   places: readonly ProcessPlace[],
   runner: Stepping,
 ): ReadonlyMap<number, readonly Value[]> {
-  const candidates = new Map(layout.pc === undefined ? updatedByIndex(layout, transitions) : usedByIndex(layout, sections));
+  const candidates = new Map(
+    layout.pc === undefined ? updatedByIndex(layout, transitions) : usedByIndex(layout, sections),
+  );
   for (const variable of referredByIndex(layout)) candidates.set(variable, []);
   const domains = new Map<number, readonly Value[]>();
   const values = candidates.size === 0 ? undefined : firstInitial(runner);
@@ -40,17 +42,24 @@ export function splitKeys(
       const value = values?.[slot];
       if (!(value instanceof TlaFunctionLike) || value.size < 2 || value.size > MOST_KEYS) continue;
       const keys = Array.from({ length: value.size }, (_, position) => value.keyAt(position));
-      const isTarget = (core?: Core): boolean => core?.kind === 'name' && layout.bySymbol.get(core.symbol) === variable;
+      const isTarget = (core?: Core): boolean =>
+        core?.kind === 'name' && layout.bySymbol.get(core.symbol) === variable;
       if (assigned.every((core) => keepsDomain(core, keys, isTarget))) domains.set(slot, keys);
     }
   return domains;
 }
 
 /** Packed sections expect one part for each variable of their process, so only archetypes get theirs split. */
-function slotsOf(variable: ModelVariable, layout: ModelLayout, places: readonly ProcessPlace[]): readonly number[] {
+function slotsOf(
+  variable: ModelVariable,
+  layout: ModelLayout,
+  places: readonly ProcessPlace[],
+): readonly number[] {
   const { place } = variable;
   if (place.kind === 'shared') return [place.slot];
-  const instances = places.filter(({ declaration }) => layout.declarations[declaration]?.instance !== undefined);
+  const instances = places.filter(
+    ({ declaration }) => layout.declarations[declaration]?.instance !== undefined,
+  );
   return ownersAmong(variable, instances).map(({ slot }) => slot);
 }
 
@@ -88,7 +97,8 @@ function updatedByIndex(layout: ModelLayout, transitions: readonly Transition[])
   const assignments: Assignment[] = [];
   for (const { core } of transitions.filter(({ isInitial }) => isInitial !== true))
     anyCore(core, (node) => {
-      const [left, value] = node.kind === 'primitive' && ['=', '\\in'].includes(node.operator) ? node.args : [];
+      const [left, value] =
+        node.kind === 'primitive' && ['=', '\\in'].includes(node.operator) ? node.args : [];
       const target = left?.kind === 'primitive' && left.operator === "'" ? left.args[0] : undefined;
       if (target?.kind === 'name' && value !== undefined) assignments.push({ target: target.symbol, value });
       return false;
@@ -102,14 +112,19 @@ interface Assignment {
   readonly value: Core;
 }
 
-function candidatesOf(symbols: ReadonlySet<object>, assignments: readonly Assignment[], layout: ModelLayout): Candidates {
+function candidatesOf(
+  symbols: ReadonlySet<object>,
+  assignments: readonly Assignment[],
+  layout: ModelLayout,
+): Candidates {
   const candidates = new Map<ModelVariable, Core[]>();
   for (const [symbol, variable] of layout.bySymbol) if (symbols.has(symbol)) candidates.set(variable, []);
-  for (const { target, value } of assignments) candidates.get(layout.bySymbol.get(target) as ModelVariable)?.push(value);
+  for (const { target, value } of assignments)
+    candidates.get(layout.bySymbol.get(target) as ModelVariable)?.push(value);
   return candidates;
 }
 
-/** Adds the symbols of names of which an expression takes elements or makes functions with other ones. */
+/** Adds the symbols that an expression indexes, or updates with EXCEPT. */
 function noteIndexed(expression: CoreArgument, used: Set<object>): void {
   const pending: CoreArgument[] = [expression];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
@@ -156,7 +171,7 @@ function keepsDomain(value: Core, keys: readonly Value[], isTarget: (core?: Core
 
 class Found extends Error {}
 
-/** Undefined if there is none, or if it cannot be evaluated: that is told when the search comes to it. */
+/** Undefined if there is none, or if it fails to evaluate. The search reports that. */
 function firstInitial(runner: Stepping): SlotValues | undefined {
   let first: SlotValues | undefined;
   try {

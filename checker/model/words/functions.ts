@@ -4,7 +4,7 @@ import { BAILOUT } from './bailout.ts';
 import type { Heap } from './heap.ts';
 import type { RuntimeOperator } from './lazy.ts';
 import { callRuntime, canonical, runtimeOperator } from './lazy.ts';
-import { indexIn, order } from './order.ts';
+import { equal, indexIn, order } from './order.ts';
 import { pack, popCollection, unpack } from './packing.ts';
 import type { Word } from './word.ts';
 import { BASE, FUNCTION, LIST, SEQUENCE, SET } from './word.ts';
@@ -30,7 +30,10 @@ function slowly(heap: Heap, operator: RuntimeOperator, a: Word, b?: Word, c?: Wo
 export function popFunction(heap: Heap, domain: Word, start: number): Word {
   const size = heap.top - start;
   const isSequence =
-    size === 0 || (size <= heap.largestCollection && heap.itemOf(domain, 0) === 1 && heap.itemOf(domain, size - 1) === size);
+    size === 0 ||
+    (size <= heap.largestCollection &&
+      heap.itemOf(domain, 0) === 1 &&
+      heap.itemOf(domain, size - 1) === size);
   return isSequence ? heap.intern(SEQUENCE, 0, start) : popCollection(heap, FUNCTION, domain, start);
 }
 
@@ -48,6 +51,11 @@ export function apply(heap: Heap, f: Word, key: Word): Word {
 
 /** The key must be in the domain. */
 export function except(heap: Heap, f: Word, key: Word, value: Word): Word {
+  heap.lastUser = undefined;
+  return heap.updates.get(f, key, value) || heap.updates.set(f, key, value, updated(heap, f, key, value));
+}
+
+function updated(heap: Heap, f: Word, key: Word, value: Word): Word {
   const index = indexOfKey(heap, f, key);
   if (index < 0) return slowly(heap, runtime.except, f, key, value);
   if (heap.itemOf(f, index) === value) return f;
@@ -146,7 +154,21 @@ export function concat(heap: Heap, left: Word, right: Word): Word {
 
 export function subSeq(heap: Heap, sequence: Word, from: Word, to: Word): Word {
   const start = heap.top;
-  return pushSlice(heap, sequence, from, to) ? heap.intern(SEQUENCE, 0, start) : slowly(heap, runtime.subSeq, sequence, from, to);
+  return pushSlice(heap, sequence, from, to)
+    ? heap.intern(SEQUENCE, 0, start)
+    : slowly(heap, runtime.subSeq, sequence, from, to);
+}
+
+/** `SubSeq(s, 1, m) = SubSeq(t, 1, n)`. Long sequences bail out, because the generated code caches their comparison. */
+export function arePrefixesEqual(heap: Heap, s: Word, m: Word, t: Word, n: Word): boolean {
+  const length = Math.min(lengthOf(heap, s), lengthOf(heap, t));
+  if (length < 0) throw BAILOUT;
+  if (m === n && m <= length) {
+    let index = s === t ? m : 0;
+    while (index < m && heap.itemOf(s, index) === heap.itemOf(t, index)) index += 1;
+    if (index === m) return true;
+  }
+  return equal(heap, subSeq(heap, s, 1, m), subSeq(heap, t, 1, n));
 }
 
 /** Pushes the items of `SubSeq(sequence, from, to)`. Returns false, and pushes nothing, if that is not a packed sequence. */

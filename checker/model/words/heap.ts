@@ -2,6 +2,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import { Arena } from './arena.ts';
 import { PairCache } from './pair-cache.ts';
+import { TripleCache } from './triple-cache.ts';
 import type { Word } from './word.ts';
 import {
   ABSENT,
@@ -64,6 +65,8 @@ export class Heap extends Arena {
   readonly orders = new PairCache();
   /** For sets that are not packed. */
   readonly memberships = new PairCache();
+  /** Results of EXCEPT, by function, key and value. */
+  readonly updates = new TripleCache();
   /** Called before each garbage collection, to mark the words that a cache holds. */
   readonly markers: (() => void)[] = [];
   /** The pinned sets `1..n`, by n. */
@@ -189,6 +192,7 @@ export class Heap extends Arena {
     this.rehash(this.table.length, true);
     this.dropValues();
     this.orders.clear();
+    this.updates.clear();
     this.memberships.clear();
     const work = this.sweep() + roots + this.owners.length * CELLS_PER_VALUE;
     // Sweeping takes time in proportion to the arena, which does not shrink.

@@ -63,16 +63,22 @@ export function search(heap: Heap, words: Int32Array, from: number, count: numbe
   return ~low;
 }
 
+/** The index at which each element was last found, by a hash of it and its set. A hint is verified, so it may be stale. */
+const hints = new Uint8Array(1 << 13);
+
 /** The index of an element of a SET, or -1. Never throws. */
 export function indexIn(heap: Heap, set: Word, element: Word): number {
+  const slot = (element ^ (set << 4)) & (hints.length - 1);
+  const hint = hints[slot] as number;
+  return hint < heap.sizeOf(set) && heap.itemOf(set, hint) === element
+    ? hint
+    : scan(heap, set, element, slot);
+}
+
+function scan(heap: Heap, set: Word, element: Word, slot: number): number {
   const { cells } = heap;
   const first = set + ITEMS;
-  const size = heap.sizeOf(set);
-  if (element < BASE && size > 0) {
-    // Integers are often consecutive.
-    const guess = (element - (cells[first] as Word)) | 0;
-    if (guess >= 0 && guess < size && cells[first + guess] === element) return guess;
-  }
-  for (let index = 0; index < size; index += 1) if (cells[first + index] === element) return index;
+  for (let at = first, end = first + heap.sizeOf(set); at < end; at += 1)
+    if (cells[at] === element) return (hints[slot] = at - first);
   return -1;
 }

@@ -1,10 +1,31 @@
 /** Conversion between words and the runtime's values. */
 import type { Value } from '../../../runtime/tla/index.ts';
-import { ModelValue, TlaFunctionLike, TlaSet, TlaTuple, canonicalFunction, hashOf, makeTupleFrom, sameValue } from '../../../runtime/tla/index.ts';
+import {
+  ModelValue,
+  TlaFunctionLike,
+  TlaSet,
+  TlaTuple,
+  canonicalFunction,
+  hashOf,
+  makeTupleFrom,
+  sameValue,
+} from '../../../runtime/tla/index.ts';
 import { EnumeratedSet } from '../../../runtime/tla/enumerated-set.ts';
 import type { Heap } from './heap.ts';
 import type { Word } from './word.ts';
-import { BASE, BOXED, FALSE, FUNCTION, ITEMS, MODEL_VALUE, SEQUENCE, SET, SLOT, STRING, TRUE } from './word.ts';
+import {
+  BASE,
+  BOXED,
+  FALSE,
+  FUNCTION,
+  ITEMS,
+  MODEL_VALUE,
+  SEQUENCE,
+  SET,
+  SLOT,
+  STRING,
+  TRUE,
+} from './word.ts';
 
 /** The word of a value. Evaluates its lazy parts, which may throw TlaEvaluationError. */
 export function pack(heap: Heap, value: Value): Word {
@@ -77,7 +98,9 @@ function collectionValue(heap: Heap, kind: number, domain: Word, items: readonly
 
 /** Pops the items from `start` on, and returns their SET, SEQUENCE or FUNCTION, or its box if it is too large. */
 export function popCollection(heap: Heap, kind: number, domain: Word, start: number): Word {
-  return heap.top - start <= heap.largestCollection ? heap.intern(kind, domain, start) : popBox(heap, kind, domain, start);
+  return heap.top - start <= heap.largestCollection
+    ? heap.intern(kind, domain, start)
+    : popBox(heap, kind, domain, start);
 }
 
 function popBox(heap: Heap, kind: number, domain: Word, start: number): Word {

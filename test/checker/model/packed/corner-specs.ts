@@ -49,6 +49,10 @@ const withAlgorithm = (algorithm: string, invariant = 'TRUE'): SpecTexts => ({
 });
 
 export const cornerSpecs: Readonly<Record<string, SpecTexts>> = {
+  'equal prefixes':
+    withValues(tla`SubSeq(<<1, x>>, 1, y) = SubSeq(<<1, 1, 2>>, 1, y); SubSeq(<<1, 1>>, 1, x) # SubSeq(<<1, 1>>, 1, y);
+    SubSeq(<<x>>, 1, y - 2) = SubSeq(<<1>>, 1, x - 2); SubSeq(<<1>>, 1, x) = SubSeq(<<1>>, 1, x);
+    SubSeq("ab", 1, x) = SubSeq("ac", 1, x); SubSeq(<<1, "a">>, 1, x) = SubSeq(<<1, 2>>, 1, x)`),
   'primed arguments and LET definitions': withValues(
     tla`LET a == x + 1 IN <<a, a'>>; P(x); P(x + y); LET a == x IN UNCHANGED a; LET g[i \in 1..2] == x + i IN <<g[1], g[1]', g'[2]>>;
       LET G(i) == {x + j : j \in 1..i} IN <<G(2), G(2)'>>; Q(LAMBDA i : x + i); [<<x>> EXCEPT ![1] = @']`,
