@@ -54,16 +54,23 @@ export const compileCommand: Command<CompileArguments> = {
   run,
 };
 
+/** A smaller spec compiles too quickly to gain from a second thread. */
+const largeSpecCharacters = 30_000;
+
 async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): Promise<ExitCode> {
   // The compiler is slow to load, so import it on demand, and only the parts that compiling needs.
-  const [{ compile }, { Source }] = await Promise.all([
+  const [{ compile }, { Source }, { prepareSyntaxCheck }] = await Promise.all([
     import('../../compiler/compile.ts'),
     import('../../compiler/source/index.ts'),
+    import('../../compiler/emit/morph.ts'),
   ]);
   const specPath = pathOf(args.spec, terminal);
   const output = outputOf(args.output, specPath, terminal);
   const makeSource = (name: string, text: string): SourceText => new Source(name, text);
-  const { value, diagnostics } = compile(makeSource(shownPath(specPath, terminal), readText(specPath)), {
+  const source = makeSource(shownPath(specPath, terminal), readText(specPath));
+  const assertSyntax = source.text.length >= largeSpecCharacters ? prepareSyntaxCheck() : undefined;
+  const { value, diagnostics } = compile(source, {
+    checksSyntax: assertSyntax === undefined,
     fileName: basename(output),
     pathFromMap: (name) => urlPath(relative(dirname(output), pathOf(name, terminal))),
     multipleWrites: args.multipleWrites,
@@ -71,6 +78,7 @@ async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Termina
   });
   const wanted = wantedOf(diagnostics, args.warnings);
   if (value !== undefined) {
+    await assertSyntax?.(basename(output), value.typescript);
     await refuseToOverwrite(output, specPath, args.force);
     const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
     const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;

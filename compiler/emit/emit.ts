@@ -9,11 +9,13 @@ import { withoutProceduresOfProcesses } from './called-procedures.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
 import { render } from './layout.ts';
 import { moduleDocument } from './module.ts';
-import { MarkingWriter, syntaxErrorIn } from './morph.ts';
+import { MarkingWriter, assertSyntax } from './morph.ts';
 import { fileNameOf } from './site-table.ts';
 import { SourceMapBuilder } from './source-map.ts';
 
 export interface EmitOptions {
+  /** Pass false if you parse the module yourself. By default the compiler does, to catch its own bugs. */
+  readonly checksSyntax?: boolean;
   /** The base name of the output file, such as `raftkvs.ts`. The source map goes beside it. */
   readonly fileName: string;
   /** Returns a source's path relative to the source map. By default the map uses bare file names. */
@@ -46,8 +48,7 @@ export function emitTypeScript(
   const map = new SourceMapBuilder(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
   for (const { line, column, span } of writer.marks) map.add(line, column, span);
   const typescript = `${writer.toString()}//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
-  const error = syntaxErrorIn(fileName, typescript);
-  if (error !== undefined) throw new Error(`emitting: ${fileName} is not valid TypeScript: ${error}`);
+  if (options.checksSyntax !== false) assertSyntax(fileName, typescript);
   return { value: { typescript, sourceMap: map.toJson() }, diagnostics: [] };
 }
 

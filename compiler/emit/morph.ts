@@ -1,11 +1,14 @@
 import { createRequire } from 'node:module';
+import type * as Threads from 'node:worker_threads';
 import type * as TsMorph from 'ts-morph';
 import type { Span } from '../source/index.ts';
 import type { LayoutSink } from './layout.ts';
 
-/** Loads ts-morph on demand, because it is slow to load and only emitting needs it. */
-function tsMorph(): typeof TsMorph {
-  return createRequire(import.meta.url)('ts-morph') as typeof TsMorph;
+const tsMorphPath = (): string => createRequire(import.meta.url).resolve('ts-morph');
+
+/** Loads ts-morph or one of its parts on demand. All of it takes longer to load than most specs take to compile. */
+function load(name: string): unknown {
+  return createRequire(tsMorphPath())(name);
 }
 
 export interface WrittenMark {
@@ -24,7 +27,9 @@ export class MarkingWriter implements LayoutSink {
   private level = 0;
 
   constructor() {
-    const { CodeBlockWriter: Writer } = tsMorph();
+    const { default: Writer } = load('code-block-writer') as {
+      readonly default: typeof TsMorph.CodeBlockWriter;
+    };
     this.writer = new Writer({
       newLine: '\n',
       indentNumberOfSpaces: 2,
@@ -69,14 +74,36 @@ export class MarkingWriter implements LayoutSink {
   }
 }
 
-/** Returns the first syntax error in generated TypeScript, if any. An error means a bug in the emitter. */
-export function syntaxErrorIn(fileName: string, text: string): string | undefined {
-  const { ts } = tsMorph();
+/** Throws if generated TypeScript has a syntax error, which means a bug in the emitter. */
+export function assertSyntax(fileName: string, text: string): void {
+  const { ts } = load(tsMorphPath()) as typeof TsMorph;
   const file = ts.createSourceFile(fileName, text, ts.ScriptTarget.ES2023) as TsMorph.ts.SourceFile & {
     readonly parseDiagnostics: readonly TsMorph.ts.Diagnostic[];
   };
   const [first] = file.parseDiagnostics;
-  if (first === undefined) return undefined;
+  if (first === undefined) return;
   const { line } = file.getLineAndCharacterOfPosition(first.start ?? 0);
-  return `line ${line + 1}: ${ts.flattenDiagnosticMessageText(first.messageText, ' ')}`;
+  const message = ts.flattenDiagnosticMessageText(first.messageText, ' ');
+  throw new Error(`emitting: ${fileName} is not valid TypeScript: line ${line + 1}: ${message}`);
+}
+
+const countErrors = `
+const { parentPort, workerData } = require('node:worker_threads');
+const { ts } = require(workerData);
+parentPort.once('message', ([fileName, text]) =>
+  parentPort.postMessage(ts.createSourceFile(fileName, text, ts.ScriptTarget.ES2023).parseDiagnostics.length));
+`;
+
+/** Loads ts-morph in another thread while the caller compiles. Returns an `assertSyntax` for at most one call. */
+export function prepareSyntaxCheck(): (fileName: string, text: string) => Promise<void> {
+  const { Worker } = load('node:worker_threads') as typeof Threads;
+  const thread = new Worker(countErrors, { eval: true, execArgv: [], workerData: tsMorphPath() });
+  const errors = new Promise((resolve) => thread.once('message', resolve).once('error', resolve));
+  thread.unref();
+  return async (fileName, text) => {
+    thread.ref();
+    thread.postMessage([fileName, text]);
+    // Repeating the check here gives the message, even if the thread failed.
+    if ((await errors) !== 0) assertSyntax(fileName, text);
+  };
 }
