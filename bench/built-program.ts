@@ -14,8 +14,8 @@ function newestChange(directory: string): number {
 }
 
 /**
- * The arguments that make Node run a program of raftkvs as it was built; undefined if there is no build, or the sources have changed since.
- * Built programs start in a tenth of the time.
+ * Node's arguments for a built raftkvs program, which starts ten times faster than the sources. Undefined if the build
+ * is missing or stale.
  */
 export function builtProgram(name: 'server' | 'client' | 'demo'): readonly string[] | undefined {
   const stamp = join(root, 'dist', '.built');

@@ -1,7 +1,7 @@
 /**
- * How the time of each phase of the compiler grows with the length of a spec: `make bench-compiler`. Every shape of spec is compiled at a
- * size and at ten times that size; a phase should take at most twelve times as long. Then what compiling raftkvs takes, as a command and as
- * a function that has run before. `--only TEXT` selects shapes (or raftkvs), `--size N` sets the smaller size.
+ * `make bench-compiler` measures how each phase scales. It compiles every shape of spec at one size and at ten times
+ * that size, which should take at most twelve times as long. Then it times raftkvs, as a command and as a warm
+ * function. `--only TEXT` selects shapes (or raftkvs), and `--size N` sets the smaller size.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -27,7 +27,7 @@ import { shapes } from './compiler/shapes.ts';
 import type { Shape } from './compiler/shapes.ts';
 
 const wantedRatio = 12;
-/** What takes less at the larger size is too short to be judged. */
+/** Shorter times are too noisy to judge. */
 const smallestMilliseconds = 40;
 const rounds = 2;
 
@@ -38,7 +38,7 @@ const size = Number(values.size);
 
 type Times = ReadonlyMap<string, number>;
 
-/** Milliseconds of the processor for each phase, once. Phases that the spec does not get to are left out. */
+/** The CPU milliseconds of each phase that the spec reaches. */
 function timesOf(shape: Shape, length: number): Times {
   const times = new Map<string, number>();
   const timed = <T>(phase: string, work: () => T): T => {

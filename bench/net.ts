@@ -1,9 +1,9 @@
 /**
- * What the network costs: two processes on loopback, 100-byte messages. By hand: `npx tsx bench/net.ts`.
+ * `npx tsx bench/net.ts` measures the network layer with two processes on loopback and 100-byte messages.
  *
- * The parent sends; the child takes (bursts) or answers (ping-pong). `raw` is the ping-pong over plain sockets. The kinds of ping-pong take turns,
- * so that other load on the machine hits all of them; medians are reported. With the argument `trips` only they run. CPU is the parent's. The idle
- * cluster is five monitors and five failure detectors in one process, each polling the others every 200 ms.
+ * The parent sends, and the child consumes (bursts) or replies (ping-pong). `raw` is the ping-pong over plain sockets.
+ * The kinds of ping-pong take turns, so that other load affects them alike, and medians are reported. The argument
+ * `trips` runs only these. CPU times are the parent's. The idle cluster has five monitors.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -60,7 +60,7 @@ function inbox(onMessage: () => void): Inbox {
   };
 }
 
-/** Sections run by hand: `body` again and again while it answers true, then parked on what it touched last. */
+/** Runs sections without a kernel. It repeats `body` while that returns true, then parks on the last resource touched. */
 class Loop implements Attempt, Waiter {
   readonly self = 0;
   private readonly body: (attempt: Attempt) => boolean;
@@ -92,7 +92,7 @@ class Loop implements Attempt, Waiter {
   }
 }
 
-/** Takes all messages of mailbox `id`, counting. */
+/** Consumes all messages of mailbox `id`. */
 function takeAll(mailboxes: Mailboxes, id: string, onMessage: () => void): void {
   new Loop((attempt) => {
     if (mailboxes.readAt(attempt, id) === undefined) return false;
@@ -128,7 +128,7 @@ async function child(parentAddress: string): Promise<void> {
   });
 }
 
-/** Says so on `done` when all messages have come. */
+/** Reports on `done` when all messages have arrived. */
 function counter(done: OutgoingChannel): () => void {
   let count = 0;
   return () => {

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
-import { fill, runLoad } from './raftkvs/load.ts';
+import { Load, fill } from './raftkvs/load.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
@@ -48,31 +48,30 @@ function positive(name: string, text: string): number {
   throw new RangeError(`--${name} expects a positive number, but got ${text}`);
 }
 
-async function measure(cluster: Cluster, options: Options): Promise<Row[]> {
+/** The stores take turns, so that a change in the machine's speed affects both. */
+const turns = 5;
+
+async function measure(clusters: readonly Cluster[], options: Options): Promise<Row[]> {
   const { durationMilliseconds, warmUpMilliseconds, keyCount, valueBytes } = options;
-  await fill(cluster.client, Math.max(...options.clients), keyCount, valueBytes);
+  for (const { client } of clusters) await fill(client, Math.max(...options.clients), keyCount, valueBytes);
   const rows: Row[] = [];
-  const pids = [...cluster.pids, process.pid];
   for (const workload of options.workloads) {
     for (const clients of options.clients) {
-      let [before, after] = [0, 0];
-      const load = { workload, clients, warmUpMilliseconds, durationMilliseconds, keyCount, valueBytes };
-      const onMeasuring = (phase: 'begin' | 'end'): void => {
-        if (phase === 'begin') before = cpuSeconds(pids);
-        else after = cpuSeconds(pids);
-      };
-      const result = await runLoad(cluster.client, { ...load, onMeasuring });
-      const cpuMicrosecondsPerOperation = ((after - before) * 1e6) / result.operations;
-      rows.push({
-        store: cluster.name,
-        workload: workload.name,
-        clients,
-        ...result,
-        cpuMicrosecondsPerOperation,
-      });
-      process.stderr.write(
-        `${cluster.name}: ${workload.name}, ${clients} clients: ${result.perSecond.toFixed(0)}/s\n`,
+      const loads = new Map(
+        clusters.map(({ name, client, pids }) => [
+          name,
+          new Load(client, pids, { workload, clients, keyCount, valueBytes }),
+        ]),
       );
+      for (const load of loads.values()) await load.warmUp(warmUpMilliseconds);
+      for (let turn = 0; turn < turns; turn += 1)
+        for (const load of loads.values()) await load.run(durationMilliseconds / turns);
+      for (const [store, { result }] of loads) {
+        rows.push({ store, workload: workload.name, clients, ...result });
+        process.stderr.write(
+          `${store}: ${workload.name}, ${clients} clients: ${result.perSecond.toFixed(0)}/s\n`,
+        );
+      }
     }
   }
   return rows;
@@ -81,21 +80,17 @@ async function measure(cluster: Cluster, options: Options): Promise<Row[]> {
 async function compare(options: Options, withEtcd: boolean): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'bench-'));
   try {
-    const rows: Row[] = [];
     const profiles = join(directory, 'profiles');
     mkdirSync(profiles);
     const nodeArguments = options.profile ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
-    const starts = [() => startRaftkvs(Math.max(...options.clients), nodeArguments)];
     const etcd = withEtcd ? etcdVersion() : undefined;
-    const clusters: (() => Promise<Cluster>)[] =
-      etcd === undefined ? starts : [...starts, () => startEtcd(directory)];
-    for (const start of clusters) {
-      const cluster = await start();
-      try {
-        rows.push(...(await measure(cluster, options)));
-      } finally {
-        await cluster.stop();
-      }
+    const clusters: Cluster[] = [await startRaftkvs(Math.max(...options.clients), nodeArguments)];
+    let rows: readonly Row[];
+    try {
+      if (etcd !== undefined) clusters.push(await startEtcd(directory));
+      rows = await measure(clusters, options);
+    } finally {
+      await Promise.all(clusters.map((cluster) => cluster.stop()));
     }
     const ratios = ratiosOf(rows, 'raftkvs', 'etcd');
     process.stdout.write(`\n${rowTable(rows)}\n`);

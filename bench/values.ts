@@ -1,6 +1,6 @@
 /**
- * What the value library's operations cost, by hand: `npx tsx bench/values.ts`. Prints the best of several rounds, in
- * nanoseconds per operation.
+ * `npx tsx bench/values.ts` measures the operations on values. It prints the best of several rounds, in nanoseconds per
+ * operation.
  */
 import * as tla from '../runtime/tla/index.ts';
 import type { Value } from '../runtime/tla/index.ts';

@@ -1,10 +1,10 @@
-/** Specs of any size, each long in one way. */
+/** A family of specs that grow in one dimension. */
 export interface Shape {
   readonly name: string;
   readonly text: (size: number) => string;
-  /** Modules beside it, by name. */
+  /** Further modules, by name. */
   readonly modules?: (size: number) => ReadonlyMap<string, string>;
-  /** Why the square of the work is borne with: what it is done for has a limit, or is small. */
+  /** The reason that quadratic time is acceptable here. */
   readonly square?: string;
 }
 

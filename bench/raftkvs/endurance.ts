@@ -11,7 +11,7 @@ const stages = 10;
 interface Stage {
   readonly puts: number;
   readonly perSecond: number;
-  /** Of the server that has most. */
+  /** The maximum over all servers. */
   readonly memoryMegabytes: number;
   readonly diskMegabytes: number;
 }

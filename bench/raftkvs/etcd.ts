@@ -101,14 +101,12 @@ async function connectToLeader(urls: readonly string[], members: readonly Starte
   };
 }
 
-/** In the place of the end of a range: all keys from its beginning on. */
+/** As the end of a range, this selects all keys from its start on. */
 const endOfKeys = Buffer.from([0]);
 
 const grpcHeaderBytes = 5;
 
-/**
- * The least of gRPC that a fair client needs: unary calls, any number at once, over one HTTP/2 connection, as etcd's Go client has it.
- */
+/** A minimal gRPC client. Like etcd's Go client, it makes concurrent unary calls over one HTTP/2 connection. */
 class GrpcConnection {
   private readonly session: ClientHttp2Session;
 

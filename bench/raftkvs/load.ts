@@ -1,5 +1,5 @@
 import { build } from 'hdr-histogram-js';
-import type { Histogram } from 'hdr-histogram-js';
+import { cpuSeconds } from './processes.ts';
 import type { Step, Workload } from './workloads.ts';
 
 /** A store under load: one connection to it per process, used by many closed-loop clients. */
@@ -16,12 +16,8 @@ export interface StoreClient {
 export interface LoadOptions {
   readonly workload: Workload;
   readonly clients: number;
-  readonly warmUpMilliseconds: number;
-  readonly durationMilliseconds: number;
   readonly keyCount: number;
   readonly valueBytes: number;
-  /** Called when warm-up ends and when measuring ends: the moments to read CPU meters at. */
-  readonly onMeasuring: (phase: 'begin' | 'end') => void;
 }
 
 export interface LoadResult {
@@ -31,28 +27,64 @@ export interface LoadResult {
   readonly p50Milliseconds: number;
   readonly p99Milliseconds: number;
   readonly maxMilliseconds: number;
+  /** Summed over the servers and the client. */
+  readonly cpuMicrosecondsPerOperation: number;
 }
 
-/** Runs a closed loop: every client sends its next request as soon as it has the answer to the last. Throws on any wrong answer. */
-export async function runLoad(store: StoreClient, options: LoadOptions): Promise<LoadResult> {
-  const histogram = build({ bitBucketSize: 64, numberOfSignificantValueDigits: 3 });
-  const begin = performance.now() + options.warmUpMilliseconds;
-  const end = begin + options.durationMilliseconds;
-  const steps = options.workload.start(options.keyCount);
-  const clients = Array.from({ length: options.clients }, (_, client) =>
-    runClient(store, client, steps(client), options.valueBytes, histogram, begin, end),
-  );
-  const phases = [at(begin, () => options.onMeasuring('begin')), at(end, () => options.onMeasuring('end'))];
-  await Promise.all([...clients, ...phases]);
-  const seconds = options.durationMilliseconds / 1000;
-  return {
-    operations: histogram.totalCount,
-    seconds,
-    perSecond: histogram.totalCount / seconds,
-    p50Milliseconds: histogram.getValueAtPercentile(50) / 1000,
-    p99Milliseconds: histogram.getValueAtPercentile(99) / 1000,
-    maxMilliseconds: histogram.maxValue / 1000,
-  };
+/** Clients in a closed loop: each sends its next request as soon as it has the last answer. Runs add up to one result. */
+export class Load {
+  private readonly store: StoreClient;
+  private readonly pids: readonly number[];
+  private readonly valueBytes: number;
+  private readonly clients: readonly (() => Step)[];
+  private readonly microseconds = build({ bitBucketSize: 64, numberOfSignificantValueDigits: 3 });
+  private seconds = 0;
+  private cpuSeconds = 0;
+
+  constructor(store: StoreClient, serverPids: readonly number[], options: LoadOptions) {
+    const steps = options.workload.start(options.keyCount);
+    this.store = store;
+    this.pids = [...serverPids, process.pid];
+    this.valueBytes = options.valueBytes;
+    this.clients = Array.from({ length: options.clients }, (_, client) => steps(client));
+  }
+
+  /** Throws on any wrong answer. */
+  async run(milliseconds: number): Promise<void> {
+    this.cpuSeconds -= cpuSeconds(this.pids);
+    const begin = performance.now();
+    const loop = async (nextStep: () => Step, client: number): Promise<void> => {
+      for (let sent = performance.now(); sent < begin + milliseconds;) {
+        await runStep(this.store, client, nextStep(), this.valueBytes);
+        const answered = performance.now();
+        this.microseconds.recordValue(Math.max(1, Math.round((answered - sent) * 1000)));
+        sent = answered;
+      }
+    };
+    await Promise.all(this.clients.map(loop));
+    this.seconds += (performance.now() - begin) / 1000;
+    this.cpuSeconds += cpuSeconds(this.pids);
+  }
+
+  async warmUp(milliseconds: number): Promise<void> {
+    await this.run(milliseconds);
+    this.microseconds.reset();
+    this.seconds = this.cpuSeconds = 0;
+  }
+
+  get result(): LoadResult {
+    const { microseconds, seconds } = this;
+    const operations = microseconds.totalCount;
+    return {
+      operations,
+      seconds,
+      perSecond: operations / seconds,
+      p50Milliseconds: microseconds.getValueAtPercentile(50) / 1000,
+      p99Milliseconds: microseconds.getValueAtPercentile(99) / 1000,
+      maxMilliseconds: microseconds.maxValue / 1000,
+      cpuMicrosecondsPerOperation: (this.cpuSeconds * 1e6) / operations,
+    };
+  }
 }
 
 /** Stores every key once, so that gets find something. */
@@ -73,25 +105,7 @@ export async function fill(
   await Promise.all(Array.from({ length: clients }, (_, client) => worker(client)));
 }
 
-async function runClient(
-  store: StoreClient,
-  client: number,
-  nextStep: () => Step,
-  valueBytes: number,
-  histogram: Histogram,
-  begin: number,
-  end: number,
-): Promise<void> {
-  for (let now = performance.now(); now < end;) {
-    await runStep(store, client, nextStep(), valueBytes);
-    const answered = performance.now();
-    if (now >= begin && answered <= end)
-      histogram.recordValue(Math.max(1, Math.round((answered - now) * 1000)));
-    now = answered;
-  }
-}
-
-/** Does what a step says; throws if a read gives anything but the values of its keys. */
+/** Performs a step, and throws if a read returns a wrong value. */
 export async function runStep(
   store: StoreClient,
   client: number,
@@ -121,16 +135,4 @@ function keyName(key: number): string {
 /** The value of a key is a function of the key, so that every get can be checked. */
 function valueOf(key: number, bytes: number): string {
   return `${key}-`.padEnd(bytes, 'abcdefghijklmnopqrstuvwxyz');
-}
-
-function at(moment: number, action: () => void): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(
-      () => {
-        action();
-        resolve();
-      },
-      Math.max(0, moment - performance.now()),
-    );
-  });
 }

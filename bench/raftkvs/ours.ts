@@ -17,7 +17,7 @@ export async function startRaftkvs(
   const serverProgram = builtProgram('server');
   if (serverProgram === undefined)
     throw new Error('dist/ is missing or older than the sources: run make build first');
-  // The client as users get it: built, not as the runner of this script rewrites sources.
+  // Load the built client, as users do. tsx would rewrite the sources.
   const library = pathToFileURL(join(dirname(serverProgram[0] ?? ''), 'index.js')).href;
   const { connect } = (await import(library)) as typeof Raftkvs;
   const servers = await LocalCluster.start({ numServers: 3, numClients, nodeArguments, serverProgram });

@@ -22,7 +22,7 @@ interface Profile {
   readonly timeDeltas: readonly number[];
 }
 
-/** Where the CPU time of the profiled processes went: the functions with the largest self time, over all `.cpuprofile` files of a directory. */
+/** The functions with the largest self time, over all `.cpuprofile` files of a directory. */
 export function topOfProfiles(directory: string, count: number): string {
   const microseconds = new Map<string, number>();
   const maps = new SourceMaps();
@@ -59,11 +59,11 @@ function nameOf(
   return shortened === '' ? name : `${name}  ${shortened}:${line + 1}`;
 }
 
-/** Where bundled code stands in the sources. */
+/** Maps positions in bundled code to the sources. */
 class SourceMaps {
   private readonly maps = new Map<string, SourceMap | undefined>();
 
-  /** The place itself if no map is beside its file. */
+  /** Returns the position unchanged if its file has no map. */
   placeOf(url: string, line: number, column: number): { readonly file: string; readonly line: number } {
     const entry = this.mapOf(url)?.findEntry(line, column);
     return entry !== undefined && 'originalSource' in entry && entry.originalSource !== undefined

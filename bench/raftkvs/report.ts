@@ -5,8 +5,6 @@ export interface Row extends LoadResult {
   readonly store: string;
   readonly workload: string;
   readonly clients: number;
-  /** CPU of all servers and the client, in microseconds. */
-  readonly cpuMicrosecondsPerOperation: number;
 }
 
 /** Our rate over etcd's in the same row, and the ratio of the median latencies. */
@@ -65,7 +63,7 @@ export function ratioTable(ratios: readonly Ratio[]): string {
   );
 }
 
-/** Columns of text, the numbers to the right. */
+/** Lays out columns of text, with numbers aligned right. */
 export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = heads.map((head, column) =>
     Math.max(head.length, ...rows.map((row) => row[column]?.length ?? 0)),

@@ -2,11 +2,11 @@
 export interface Step {
   readonly kind: 'put' | 'get' | 'readModifyWrite' | 'list';
   readonly key: number;
-  /** Of a list, how many keys it reads, from `key` on; 1 for others. */
+  /** The number of keys that a list reads, from `key` on. Otherwise 1. */
   readonly count: number;
 }
 
-/** What the clients of a run share, and each one's stream of steps. */
+/** Generates the steps of all clients in a run. */
 export interface Workload {
   readonly name: string;
   readonly description: string;
@@ -105,7 +105,7 @@ class GrowingKeys {
   }
 }
 
-/** 95 % reads, 5 % puts of new keys. `read` makes a read of the keys there are, given a popular rank and a source of chance. */
+/** 95 % reads and 5 % puts of new keys. `read` picks among the existing keys, given a Zipfian rank and a random source. */
 function growing(
   name: string,
   description: string,
@@ -121,7 +121,7 @@ function growing(
         const rank = zipfianRanks(keyCount, random);
         let own: number | undefined;
         return () => {
-          // Whoever asks for the next step has done the last.
+          // A client that asks for its next step has finished the last one.
           if (own !== undefined) keys.finish(own);
           own = undefined;
           if (random() >= 0.05) return read(keys.count, rank(), random);
@@ -133,7 +133,7 @@ function growing(
   };
 }
 
-/** YCSB's. */
+/** The limit that YCSB uses. */
 const longestList = 100;
 
 /** Plain puts and gets, and the workloads of YCSB (Cooper et al., Benchmarking Cloud Serving Systems with YCSB, SoCC 2010, section 4). */

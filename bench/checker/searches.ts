@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+
+/** Paths are relative to the root. */
+export interface Search {
+  readonly spec: string;
+  readonly config: string;
+  readonly depth?: number;
+  /** TLC's recorded result. */
+  readonly tlc?: { readonly distinct: number; readonly seconds: number };
+}
+
+interface OracleEntry {
+  readonly spec: string;
+  readonly cfg: string;
+  readonly distinct: number;
+  readonly seconds: number;
+  readonly large?: boolean;
+}
+
+/** The oracle marks its large plain specs. An algorithm is large if its model is called big or has 100,000 states. */
+function largeIn(folder: string): readonly Search[] {
+  const entries = JSON.parse(readFileSync(`${folder}/expected.json`, 'utf8')) as readonly OracleEntry[];
+  return entries
+    .filter(({ large, cfg, distinct }) => large === true || /^pluscal.*_big/u.test(cfg) || distinct > 100_000)
+    .map((entry) => ({ spec: `${folder}/${entry.spec}`, config: `${folder}/${entry.cfg}`, tlc: entry }));
+}
+
+const raftkvs = 'specs/raftkvs/raftkvs.tla';
+
+export const searches: readonly Search[] = [
+  ...largeIn('test/oracle/tla'),
+  ...largeIn('test/oracle'),
+  { spec: raftkvs, config: 'specs/raftkvs/models/MC.cfg', depth: 24 },
+  { spec: raftkvs, config: 'specs/raftkvs/models/MC_small.cfg' },
+];
+
+/** Two million and a hundred million states. */
+export const hugeSearches: readonly Search[] = [
+  { spec: 'test/oracle/pluscal/BoundedQueueP.tla', config: 'bench/checker/BoundedQueueP_large.cfg' },
+  { spec: 'bench/checker/Counters.tla', config: 'bench/checker/Counters.cfg' },
+];
