@@ -16,6 +16,7 @@ function pagesIn(folder: string): readonly string[] {
 /** The pages of the manual, relative to the root. */
 export const pages = [
   'README.md',
+  'ARCHITECTURE.md',
   'CONTRIBUTING.md',
   'test/golden/README.md',
   ...['docs', 'specs', 'cli', 'systems'].flatMap(pagesIn),
