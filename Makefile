@@ -15,7 +15,8 @@ SYSTEMS := $(notdir $(wildcard specs/*))
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
 
-# A link belongs to another checkout, and `npm ci` would empty what it leads to. `prepare` would build, which is done below; the scripts of packages run.
+# A linked node_modules belongs to another checkout, and `npm ci` would empty it.
+# Skip our `prepare`, since the build is a target below, but run the scripts of dependencies.
 $(MODULES): package.json package-lock.json
 	test -L node_modules || { npm ci --ignore-scripts && npm rebuild; }
 	@touch $(MODULES)
@@ -50,13 +51,13 @@ mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mai
 racetest: $(DIST) ## Run raftkvs under seeded random delays around every read, write and commit (SEED=n to replay)
 	npx vitest run --config vitest.race.config.ts
 
-generate: $(DIST) ## Write generated/ anew from specs/
+generate: $(DIST) ## Regenerate generated/ from specs/
 	@for system in $(SYSTEMS); do \
 	  mkdir -p generated/$$system; \
 	  node dist/cli/main.js compile specs/$$system/$$system.tla -o generated/$$system/$$system.ts --no-warnings; \
 	done
 
-check-generated: generate ## Fail if generated/ is not what specs/ and the compiler give
+check-generated: generate ## Fail if generated/ is out of date
 	git diff --exit-code -- generated
 
 bench: $(DIST) ## Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 100 clients
@@ -66,19 +67,19 @@ bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the through
 	npx tsx bench/round-trip.ts
 	npx tsx bench/net.ts
 
-bench-ycsb: $(DIST) ## The same under workloads A to F of YCSB
+bench-ycsb: $(DIST) ## Measure raftkvs under the workloads A to F of YCSB
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
 
-bench-checker: $(DIST) ## Measure the checker on raftkvs and the largest specs of the oracle (ARGS='--profile --only Bakery')
+bench-checker: $(DIST) ## Measure the checker beside TLC, and update docs/performance.md (ARGS='--profile --only Bakery')
 	npx tsx bench/checker.ts $(ARGS)
 
-bench-tla: $(DIST) ## Measure the checker on the large plain TLA+ specs beside TLC's times, and on logs of Raft
+bench-tla: $(DIST) ## Measure a trace specification on Raft logs
 	npx tsx bench/tla.ts
 
 playground: $(MODULES) ## Build site/, a static page that checks specs in the browser
 	npx tsx playground/build.ts site
 
-bench-compiler: $(DIST) ## Measure how the compiler's time grows, and what it takes on raftkvs (ARGS='--only labels --size 300')
+bench-compiler: $(DIST) ## Measure how the compiler scales, and time it on raftkvs (ARGS='--only labels --size 300')
 	npx tsx bench/compiler.ts $(ARGS)
 
 mc: $(MODULES) ## Check the models of all systems, exhaustively
@@ -90,15 +91,16 @@ sim: $(MODULES) ## Walk at random through the models that are too large to check
 mutants: $(MODULES) ## Write specs/*/mutants/: the specs, each with a defect from test/specs/mutants
 	npx tsx test/specs/mutants/write.ts
 
-check-mutants: mutants ## See that every mutant of the specs is caught (SYSTEM=raftkvs for those of one)
+check-mutants: mutants ## Check that every mutant of the specs is caught (SYSTEM=raftkvs for those of one)
 	npx tsx test/specs/check-models.ts mutants $(SYSTEM)
 
 conformance: $(DIST) ## Record and validate runs of all systems and their planted defects; writes docs/conformance-results.md (SYSTEM=name for one)
 	npx tsx test/conformance/run.ts $(SYSTEM)
 
-lint: $(MODULES) ## Check the architecture, the code and its format
+lint: $(MODULES) ## Check the architecture, the code, its format and the spelling
 	npx eslint . --max-warnings 0
 	npx prettier --check .
+	npx cspell --no-progress
 
 typecheck: $(MODULES) ## Check the types of everything, tests included
 	npx tsc -p tsconfig.json --noEmit
@@ -110,5 +112,5 @@ format: $(MODULES) ## Format the code
 pack: $(DIST) ## Make the npm package
 	npm pack --ignore-scripts
 
-clean: ## Remove what was built
+clean: ## Remove the build output
 	rm -rf site dist coverage

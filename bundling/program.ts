@@ -105,7 +105,7 @@ function licencesOf(inputs: readonly string[]): string {
   );
   const texts = [...folders].flatMap((folder) =>
     readdirSync(folder)
-      .filter((file) => /^licen[cs]e/iu.test(file))
+      .filter((file) => /^(?:licence|license)/iu.test(file))
       .map(
         (file) =>
           `===== ${folder.replace(/^.*node_modules\//u, '')} =====\n\n${readFileSync(`${folder}/${file}`, 'utf8')}`,

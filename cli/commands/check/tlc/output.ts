@@ -153,7 +153,7 @@ function verdictOf(error: TlcMessage): Partial<Verdict> {
       return { result: 'invariant', message, violated: named(/^Invariant (\S+) is violated/) };
     case code.actionProperty:
     case code.propertyInitial:
-      return { result: 'property', message, violated: named(/roperty (\S+) is violated/) };
+      return { result: 'property', message, violated: named(/property (\S+) is violated/i) };
     case code.temporal:
       return {
         result: 'property',
