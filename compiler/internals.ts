@@ -12,6 +12,7 @@ export {
   modelLayout,
   modelSections,
   programCounter,
+  slotOf,
   reachableOperators,
   stepExpressions,
   stepsWithin,

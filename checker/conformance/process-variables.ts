@@ -1,5 +1,5 @@
-import type { ModelLayout, ModelVariable } from '../../compiler/internals.ts';
-import { stepsWithin } from '../../compiler/internals.ts';
+import type { ModelLayout } from '../../compiler/internals.ts';
+import { stepsWithin, slotOf } from '../../compiler/internals.ts';
 import type { ProcessPlace } from '../model/machine/machine.ts';
 
 /** The variable behind a reference parameter. */
@@ -30,8 +30,6 @@ export type ProcessVariable = SharedVariable | PrivateVariable | HandedVariable;
 /** The variables that a process can name, by the names that logs use: `AClient.net`, `report.box`. */
 export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyMap<string, ProcessVariable> {
   const found = new Map<string, ProcessVariable>();
-  const slotOf = (variable: ModelVariable): number =>
-    variable.place.kind === 'shared' ? variable.place.slot : place.base + variable.place.offset;
   const declaration = layout.declarations[place.declaration];
   if (declaration === undefined) return found;
   const { body, instance } = declaration;
@@ -41,7 +39,7 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
       if (variable === undefined) continue;
       const isHanded = owner !== body && symbol.kind === 'archetypeParameter' && symbol.ref;
       const kind = isHanded ? 'handed' : 'private';
-      found.set(`${owner.name}.${symbol.name}`, { kind, slot: slotOf(variable) });
+      found.set(`${owner.name}.${symbol.name}`, { kind, slot: slotOf(variable, place.base) });
     }
   }
   body.params.forEach((parameter, position) => {
@@ -52,7 +50,13 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
     const macro = layout.mappingMacros.find(({ name }) => name === instance?.mappings[position]);
     const isChangedByReads = stepsWithin(macro?.read ?? []).some(({ kind }) => kind === 'setMapped');
     const names = [`${body.name}.${parameter.name}`, variable.name] as const;
-    found.set(names[0], { kind: 'shared', names, macro, slot: slotOf(variable), isChangedByReads });
+    found.set(names[0], {
+      kind: 'shared',
+      names,
+      macro,
+      slot: slotOf(variable, place.base),
+      isChangedByReads,
+    });
   });
   return found;
 }

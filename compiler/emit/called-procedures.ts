@@ -1,14 +1,14 @@
 import type { LoweredAlgorithm, LoweredArchetype } from '../lower/index.ts';
 import { stepsWithin } from './definitions.ts';
 
-/** Some bodies with all procedures that they come to by calls. */
+/** The given bodies and all procedures that they call, directly or indirectly. */
 export function withCalled(
   bodies: readonly LoweredArchetype[],
   procedures: readonly LoweredArchetype[],
 ): ReadonlySet<LoweredArchetype> {
   const reached = new Set(bodies);
   const named = new Map(procedures.map((procedure) => [procedure.name, procedure]));
-  // A set that grows is visited to its end.
+  // Iterating over a Set also visits the elements added on the way.
   for (const { sections } of reached)
     for (const step of sections.flatMap(({ body }) => stepsWithin(body)))
       if (step.kind === 'call') {
@@ -19,8 +19,8 @@ export function withCalled(
 }
 
 /**
- * An algorithm without the procedures that only its processes can run: no archetype calls them, and they or others that they call have something that
- * cannot be compiled, such as variables of the processes.
+ * Drops the procedures that only plain processes can run. No archetype calls them, and they or their callees use
+ * something that cannot be compiled, such as process variables.
  */
 export function withoutProceduresOfProcesses(
   algorithm: LoweredAlgorithm,

@@ -71,7 +71,7 @@ export class CallEmitter {
       binding.uses += 1;
       return atom(binding.lazy ? `${binding.text}()` : binding.text);
     }
-    if (operator.kind !== 'function') throw new Error(`emitting: ${operator.name} is no function`);
+    if (operator.kind !== 'function') throw new Error(`emitting: ${operator.name} is not a function`);
     return atom(callOf(this.emitter.module.operator(operator).name, [block.use('iface')]));
   }
 
@@ -125,7 +125,7 @@ export class CallEmitter {
 
   // --- arguments ---
 
-  /** `parameter` is what the argument is given for, if that is known: it says which of its own arguments an operator takes as functions. */
+  /** `parameter` receives the argument, if known. It determines which arguments an operator argument takes as thunks. */
   argument(argument: CoreArgument, block: Block, parameter?: OperatorParameterSymbol): Doc {
     const strict = parameter === undefined ? [] : this.emitter.module.strictness.ofParameter(parameter);
     switch (argument.kind) {
@@ -156,7 +156,7 @@ export class CallEmitter {
     return this.emitter.closure(params.map(asParameter(strict)), body, block);
   }
 
-  /** Whether an operator in scope takes its arguments in the form that is wanted: as functions where `strict` says false. */
+  /** True if an operator in scope has the required calling convention: thunks wherever `strict` is false. */
   private takesValues(operator: OperatorSymbol, strict: readonly boolean[]): boolean {
     const own = operator.kind === 'parameter' ? this.emitter.module.strictness.ofParameter(operator) : [];
     return (

@@ -7,10 +7,10 @@ import type { Doc } from './layout.ts';
 import { blockOf, callOf, list } from './layout.ts';
 import type { ModuleContext } from './module-context.ts';
 
-/** Emits a body into a function's block; answers the expression to return if there is nothing else to it. */
+/** Emits a body into a function's block. Returns the result expression if the body needs no statements. */
 export type EmitBody = (inner: Block) => Doc | undefined;
 
-/** A parameter's name once its body is known: one that is not used is left out or marked. */
+/** A parameter whose name is settled after the body is emitted. An unused one is omitted or marked. */
 interface Parameter {
   readonly binding: ValueBinding;
   readonly type: Doc;
@@ -24,7 +24,7 @@ export class ClosureEmitter {
     this.module = module;
   }
 
-  /** A function of parameters with names of their own. */
+  /** A function with named parameters. */
   of(params: readonly ClosureParameter[], block: Block, emitBody: EmitBody, result?: Doc): Doc {
     const inner = new Block(block);
     const parameters = params.map(({ symbol, hint, type, lazy }): Parameter => ({
@@ -97,7 +97,7 @@ export class ClosureEmitter {
     return [head, blockOf(inner.statements)];
   }
 
-  /** Declares what a pattern binds; a tuple's components are taken apart by statements to be asked for when the body is known. */
+  /** Declares the names in a pattern. The statements that destructure a tuple are requested after the body is emitted. */
   private component(pattern: CorePattern, inner: Block, takeApart: (() => Doc)[]): ValueBinding {
     if (!isPatternTuple(pattern)) return inner.bind(pattern, inner.declare(pattern.name));
     const whole = inner.bind(pattern, inner.declare(pattern.map((symbol) => symbol.name).join('_')));

@@ -4,7 +4,7 @@ import type { Doc } from './layout.ts';
 import type { ModuleContext } from './module-context.ts';
 import type { StaticType } from './types.ts';
 
-/** How tightly JavaScript binds: an expression of a lower level needs brackets where a higher one is asked for. */
+/** JavaScript precedence levels. An expression needs brackets where a higher level is required. */
 export const level = { arrow: 1, conditional: 2, or: 3, and: 4, unary: 8, atom: 9 } as const;
 export type Level = (typeof level)[keyof typeof level];
 
@@ -24,18 +24,18 @@ export function atLeast(emitted: Emitted, least: Level): Doc {
   return emitted.level >= least ? emitted.doc : ['(', emitted.doc, ')'];
 }
 
-/** What the parts of the expression emitter need of each other. */
+/** The interface through which the parts of the expression emitter call each other. */
 export interface ExpressionEmitting {
   readonly module: ModuleContext;
-  /** The value of an expression that is evaluated here with certainty; statements it needs go to `block`. */
+  /** Emits an expression that is always evaluated here. Any statements it needs go to `block`. */
   emit(core: Core, block: Block): Emitted;
-  /** The same for an expression that may not be evaluated: it brings its own statements. */
+  /** Emits an expression that may not be evaluated. The result contains its own statements. */
   emitApart(core: Core, block: Block): Emitted;
-  /** As an argument of a call. */
+  /** Emits an expression as the argument of a call. */
   value(core: Core, block: Block): Doc;
-  /** As a JavaScript boolean; evaluated here with certainty. */
+  /** Emits an expression that is always evaluated here, as a JavaScript boolean. */
   condition(core: Core, block: Block): Emitted;
-  /** A function of `params` with the value of `body`, its result type written where `result` says so. */
+  /** A function of `params` that returns `body`. `result` controls the annotation of its result type. */
   closure(params: readonly ClosureParameter[], body: Core, block: Block, result?: Doc): Doc;
   /** A function of one key that matches the patterns, with the value of `body`. */
   keyClosure(patterns: readonly CorePattern[], body: Core, block: Block): Doc;
@@ -44,22 +44,22 @@ export interface ExpressionEmitting {
    * for each expression the value may come from.
    */
   emitTo(core: Core, block: Block, leaf: (core: Core, block: Block) => void, options?: EmitToOptions): void;
-  /** Whether evaluating the expression is cheap and cannot fail. */
+  /** True if evaluating the expression is cheap and cannot fail. */
   isSafe(core: Core, block: Block): boolean;
 }
 
 export interface EmitToOptions {
-  /** Whether an IF or CASE is to become statements; by default if something is defined in one of its branches. */
+  /** Selects the IFs and CASEs that become statements. The default selects those with a definition in a branch. */
   readonly structured?: (core: Core) => boolean;
-  /** Every leaf leaves the block (by return): what follows an IF needs no else. */
+  /** True if every leaf returns, so that the code after an IF needs no else. */
   readonly leaves?: boolean;
 }
 
-/** A parameter of a closure: what it stands for, what to call it, and its type where it must be said. */
+/** A parameter of a closure: its symbol, its name and, if needed, its type. */
 export interface ClosureParameter {
   readonly symbol: object;
   readonly hint: string;
   readonly type?: Doc;
-  /** It is a function that gives the value on demand. */
+  /** True if the argument is a thunk. */
   readonly lazy?: boolean;
 }

@@ -21,7 +21,8 @@ export function functionValue(
   const [only] = sets;
   const domain: Core =
     sets.length === 1 && only !== undefined ? only : { kind: 'product', factors: sets, span };
-  // With several arguments the keys are tuples: one pattern that takes them apart. A pattern inside it takes apart a component.
+  // With several arguments the keys are tuples, which one pattern destructures. A nested pattern destructures a
+  // component.
   const domainDoc = emitter.value(domain, block);
   const inner = new Block(block);
   const name = inner.declare(symbol.name);

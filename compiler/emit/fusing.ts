@@ -11,7 +11,7 @@ type Primitive = Extract<Core, { kind: 'primitive' }>;
 type Filter = Extract<Core, { kind: 'setFilter' }>;
 type SetMap = Extract<Core, { kind: 'setMap' }>;
 
-/** What takes part in emitting a pair of operators as one. */
+/** The emitter methods needed to fuse two operators. */
 export interface FusingEmitter extends ExpressionEmitting {
   /** The predicate of a set filter, as a function of an element. */
   predicate(filter: Filter, block: Block): Doc;
@@ -20,8 +20,8 @@ export interface FusingEmitter extends ExpressionEmitting {
 }
 
 /**
- * Pairs of operators that the runtime has a function for, so that the set that the inner one makes need not be made: `S \cup {x}`, `S \ {x}`,
- * `UNION {e : x \in S}`, `x \in {y \in S : P}`, `x \in DOMAIN f` and `x \in a..b`. Undefined for everything else.
+ * Fuses two operators into one runtime call that avoids building the inner set: `S \cup {x}`, `S \ {x}`, `UNION {e : x
+ * \in S}`, `x \in {y \in S : P}`, `x \in DOMAIN f` and `x \in a..b`. Undefined for everything else.
  */
 export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: Block): Emitted | undefined {
   const [left, right] = core.args;
@@ -142,7 +142,7 @@ function fusedCall(
   ]);
 }
 
-/** Whether a standard operator is applied that the runtime calls by this name. */
+/** True if this applies the standard operator with the given runtime name. */
 function isStandard({ operator }: CoreApply, name: string): boolean {
   return operator.kind === 'standard' && standardOperator(operator)?.function === name;
 }

@@ -7,7 +7,14 @@ export { generatedMarker } from './module.ts';
 export { emitModelProgram } from './model/program.ts';
 export type { ImpureUse } from './impurity.ts';
 export type { ModelExpression, ModelImpurities, ModelProgram, ModelProgramRequest } from './model/program.ts';
-export { isSlotBeside, modelLayout, modelSections, programCounter, variablesBeside } from './model/layout.ts';
+export {
+  isSlotBeside,
+  modelLayout,
+  modelSections,
+  programCounter,
+  slotOf,
+  variablesBeside,
+} from './model/layout.ts';
 export type {
   ModelDeclaration,
   ModelLayout,

@@ -1,8 +1,8 @@
 import type { Span } from '../source/index.ts';
 
 /**
- * Text that decides where to break its lines when it is rendered. A group stands on one line if it fits; otherwise all its own lines
- * break, those of the groups inside only where needed.
+ * Text whose line breaks are chosen when it is rendered. A group stays on one line if it fits. Otherwise all its own
+ * lines break, and nested groups break only where needed.
  */
 export type Doc = string | readonly Doc[] | Line | Indent | Group | Mark;
 
@@ -61,7 +61,7 @@ export function blockOf(statements: readonly Doc[]): Doc {
   return ['{', indent([hardLine, join(statements, hardLine)]), hardLine, '}'];
 }
 
-/** Where rendered text goes. */
+/** Receives rendered text. */
 export interface LayoutSink {
   write(text: string): void;
   newLine(): void;
@@ -74,14 +74,14 @@ export interface LayoutSink {
 const lineWidth = 110;
 const indentWidth = 2;
 
-/** What is left to render: a document, on one line if `flat`, or the end of an indentation. */
+/** Pending work: a document, on one line if `flat`, or the end of an indentation. */
 type Task = { readonly doc: Doc; readonly flat: boolean } | 'outdent';
 
 /** Renders `doc` at the start of a line. */
 export function render(doc: Doc, sink: LayoutSink): void {
   let level = 0;
   let column = 0;
-  // A stack of our own: generated code is nested as deep as the spec.
+  // An explicit stack, because generated code is nested as deeply as the spec.
   const tasks: Task[] = [{ doc, flat: false }];
   for (let task = tasks.pop(); task !== undefined; task = tasks.pop()) {
     if (task === 'outdent') {
@@ -118,7 +118,7 @@ export function render(doc: Doc, sink: LayoutSink): void {
   }
 }
 
-/** What is left of `width` after `doc` on one line; negative if it does not fit or must break. */
+/** The width that remains after `doc` on one line. Negative if it does not fit or must break. */
 function remainingWidth(doc: Doc, width: number): number {
   if (width < 0) return width;
   if (typeof doc === 'string') return width - doc.length;
@@ -142,7 +142,7 @@ function isSequence(doc: Exclude<Doc, string>): doc is readonly Doc[] {
   return Array.isArray(doc);
 }
 
-/** All words and names in the texts of documents, those of comments among them. */
+/** All words and names in the documents, including comments. */
 export function wordsIn(docs: readonly Doc[]): Set<string> {
   const words = new Set<string>();
   const pending: Doc[] = [...docs];

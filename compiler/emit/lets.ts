@@ -36,7 +36,7 @@ export class LetEmitter {
       emitted: '',
     }));
     const body = block.capture(emitBody);
-    // Later definitions use earlier ones, recursive ones each other: go on until every variant that is used has been emitted.
+    // Definitions use each other, so repeat until every variant in use has been emitted.
     for (let changed = true; changed;) {
       changed = false;
       for (const entry of entries.toReversed()) {
@@ -67,7 +67,7 @@ export class LetEmitter {
 
   private define(definition: CoreDefinition, binding: Binding, block: Block): void {
     if (binding.kind === 'function') {
-      if (definition.kind !== 'operator') throw new Error('emitting: a function is no operator');
+      if (definition.kind !== 'operator') throw new Error('emitting: a function is not an operator');
       if (binding.uses > 0) block.add(this.operator(definition, binding.text, false, block));
       if (binding.lazyUses > 0) block.add(this.operator(definition, binding.lazyText, true, block));
       return;

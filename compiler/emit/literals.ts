@@ -7,8 +7,8 @@ import type { ModuleContext } from './module-context.ts';
 import { quote } from './names.ts';
 
 /**
- * A literal: an atom as it stands, or a tuple, record or set of literals as a constant of the module. Undefined for everything else,
- * and for sets whose elements might not be comparable.
+ * Emits an atom inline, or a tuple, record or set of literals as a module constant. Undefined for everything else, and
+ * for sets whose elements might not be comparable.
  */
 export function literalOf(core: Core, module: ModuleContext): Emitted | undefined {
   switch (core.kind) {
@@ -37,7 +37,7 @@ function negatedInteger(core: Core): bigint | undefined {
   return operand?.kind === 'integer' ? operand.value : undefined;
 }
 
-/** Whether an expression is a literal in this sense. */
+/** True if `literalOf` treats the expression as a literal. */
 export function isLiteral(core: Core): boolean {
   switch (core.kind) {
     case 'integer':
@@ -61,7 +61,7 @@ function isAtom(core: Core): boolean {
   return core.kind === 'integer' || core.kind === 'string' || core.kind === 'boolean';
 }
 
-/** Literals in each other up to this depth are one constant; parsers of generated code need a lot of stack for each level. */
+/** The maximum nesting within one constant. Parsers of generated code need a lot of stack for each level. */
 const nestingLimit = 32;
 
 function initializer(core: Core, module: ModuleContext, depth = 0): Doc {
@@ -98,7 +98,7 @@ function initializer(core: Core, module: ModuleContext, depth = 0): Doc {
   }
 }
 
-/** A text that literals share exactly if they are the same. */
+/** A key that is equal exactly for identical literals. */
 function structure(core: Core): string {
   switch (core.kind) {
     case 'tuple':

@@ -29,15 +29,15 @@ const runtimeTypes = [
 export type RuntimeValue = (typeof runtimeValues)[number];
 export type RuntimeType = (typeof runtimeTypes)[number];
 
-/** How a definition of the module is called. */
+/** The generated names of a definition. */
 export interface OperatorNames {
   readonly name: string;
   readonly lazyName: string;
 }
 
-/** What the parts of one generated module share: its names, imports, sites and hoisted constants. */
+/** The shared state of one generated module: its names, imports, sites and hoisted constants. */
 export class ModuleContext {
-  /** Whether type annotations are written; plain JavaScript without. */
+  /** True for TypeScript, false for plain JavaScript. */
   readonly typed: boolean;
   readonly sites: SiteTable;
   readonly strictness: Strictness;
@@ -45,12 +45,12 @@ export class ModuleContext {
   readonly definitions: Definitions;
   readonly constants: readonly ConstantSymbol[];
   readonly constantOperators: readonly ConstantSymbol[];
-  /** Values of the runtime that are used: its name to the local one. */
+  /** Maps each runtime export in use to its local name. */
   readonly imports = new Map<string, string>();
   readonly typeImports = new Map<string, string>();
-  /** What stands for variables, primes and the names of the translation; without it they have no counterpart. */
+  /** Emits variables, primes and the names of the translation. Without it they are unsupported. */
   state: StateEmitting | undefined;
-  /** Hoisted values and record makers: what they are to their name, in the order of first use. */
+  /** Hoisted values and record makers by key, in order of first use. */
   readonly hoisted = new Map<
     string,
     { readonly name: string; readonly initializer: Doc; readonly comment: string | undefined }
@@ -61,7 +61,7 @@ export class ModuleContext {
   readonly lazyOperators = new Set<OperatorDefinitionSymbol>();
   /** Functions of the module have these as parameters. */
   private readonly names = new Set(['iface', 'frame']);
-  /** Names of the runtime that the module may come to use. */
+  /** Runtime names that the module may need. */
   private readonly reserved: ReadonlySet<string>;
   private readonly operatorNames = new Map<DefinitionSymbol, OperatorNames>();
   private readonly constantNames = new Map<ConstantSymbol, string>();
@@ -71,7 +71,7 @@ export class ModuleContext {
   private effectful: ReadonlySet<CoreDefinition> | undefined;
   private impure: ReadonlySet<CoreDefinition> | undefined;
 
-  /** `cores` is everything the module will be made of, definitions aside. */
+  /** `cores` has every expression of the module outside its definitions. */
   constructor(
     main: Source,
     definitions: Definitions,
@@ -104,7 +104,7 @@ export class ModuleContext {
 
   // --- names of the module ---
 
-  /** A new name in the module; `exact` names are asked for first, so that they stay as they are. */
+  /** Declares a fresh module-level name. Names that must stay unchanged are declared first. */
   declare(hint: string): string {
     const name = uniqueName(hint, (candidate) => this.names.has(candidate), this.nextNumbers);
     this.names.add(name);
@@ -135,12 +135,12 @@ export class ModuleContext {
     return name;
   }
 
-  /** Whether a name inside a function must not be used for something else. */
+  /** True if a local name would shadow a module-level one. */
   readonly isTaken = (name: string): boolean => this.names.has(name) || this.reserved.has(name);
 
   // --- the runtime ---
 
-  /** The local name of something the runtime exports. TLA+ names have no `$`, so that an import can always get out of the way. */
+  /** The local name of a runtime export. TLA+ names have no `$`, so an import can always be renamed to avoid a clash. */
   use(name: RuntimeValue): string {
     return this.useStandard(name);
   }
@@ -203,7 +203,7 @@ export class ModuleContext {
     return name;
   }
 
-  /** The constant that holds a section's place in the jump table. */
+  /** The constant that holds a section's index in the jump table. */
   label(owner: string, label: string): string {
     const section = this.sectionNames.get(`${owner}.${label}`);
     if (section === undefined) throw new Error(`emitting: no section ${owner}.${label}`);

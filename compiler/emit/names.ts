@@ -10,7 +10,7 @@ const reservedWords: ReadonlySet<string> = new Set(
   ).split(' '),
 );
 
-/** What operator symbols are called in names. */
+/** The spelling of operator symbols in identifiers. */
 const symbolWords: Readonly<Record<string, string>> = {
   '+': 'Plus',
   '-': 'Minus',
@@ -62,7 +62,7 @@ export function identifierFor(name: string): string {
 export function functionNameFor(name: string): string {
   const lowered = name.replace(/^[A-Z]+/, (capitals) => {
     if (capitals.length === name.length || capitals.length === 1) return capitals.toLowerCase();
-    // The last capital of a run begins the next word if a small letter follows.
+    // The last capital of a run begins the next word if a lower-case letter follows.
     return /[a-z]/.test(name[capitals.length] ?? '')
       ? capitals.slice(0, -1).toLowerCase() + capitals.slice(-1)
       : capitals.toLowerCase();
@@ -76,7 +76,7 @@ export function quote(text: string): string {
   return `'${inside.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}'`;
 }
 
-/** Frame fields: spec names that something else is called already. */
+/** Names that are already in use on a frame. */
 const takenFields: ReadonlySet<string> = new Set([
   ...Object.getOwnPropertyNames(Object.prototype),
   'caller',
@@ -89,8 +89,8 @@ export function fieldNameFor(name: string): string {
 }
 
 /**
- * `name`, with the lowest number that makes it new. `nextNumbers` remembers, by name, the numbers tried before; what has been used has to stay used
- * as long as it is handed in.
+ * Returns `name` with the lowest number that makes it unique. `nextNumbers` caches the numbers already tried for each
+ * name, so names must not be released while it is in use.
  */
 export function uniqueName(
   name: string,

@@ -5,8 +5,8 @@ import type { ModuleContext } from './module-context.ts';
 import { quote } from './names.ts';
 
 /**
- * The module's function that makes records with these fields: of the values in this order. Which value stands where in the runtime's order is
- * decided here, once.
+ * The generated function that builds a record from values in the order of `names`. The fields are sorted into the
+ * runtime's order at compile time.
  */
 export function recordMakerFor(names: readonly string[], module: ModuleContext): string {
   // Names of fields are ASCII, so that this is the runtime's order, by code point.

@@ -33,7 +33,7 @@ export class SiteTable {
     const { line, column } = span.source.positionAt(span.start);
     const file =
       span.source === this.main ? '' : `${identifierFor(fileNameOf(span.source).replace(/\.\w+$/, ''))}_`;
-    // Expressions that begin at the same place (`a`, `a[i]`, `a[i].f`) are told apart by a letter.
+    // A letter disambiguates expressions that start at the same position (`a`, `a[i]`, `a[i].f`).
     let name = `$${file}${line}_${column}`;
     for (let letter = 0; this.names.has(name); letter += 1)
       name = `$${file}${line}_${column}${letterFor(letter)}`;
@@ -42,7 +42,7 @@ export class SiteTable {
     return name;
   }
 
-  /** The declarations of those that `isUsed`, in the order of the spec. `maker` is the name of the runtime's `site`. */
+  /** Declares the sites in use, in source order. `maker` is the local name of the runtime's `site`. */
   declarations(maker: string, isUsed: (name: string) => boolean = () => true): readonly string[] {
     return [...this.sites.values()]
       .filter(({ name }) => isUsed(name))

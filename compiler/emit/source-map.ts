@@ -1,7 +1,7 @@
 import { GenMapping, maybeAddMapping, setSourceContent, toEncodedMap } from '@jridgewell/gen-mapping';
 import type { Source, Span } from '../source/index.ts';
 
-/** Collects where generated text comes from. Lines count from 1, columns of the generated text from 0. */
+/** Maps generated text to its source. Lines count from 1, and generated columns from 0. */
 export class SourceMapBuilder {
   private readonly map: GenMapping;
   private readonly pathOf: (source: Source) => string;
@@ -23,7 +23,7 @@ export class SourceMapBuilder {
     });
   }
 
-  /** The map as JSON text; the specs' texts are in it. */
+  /** The map as JSON, with the text of the specs embedded. */
   toJson(): string {
     for (const source of this.sources) setSourceContent(this.map, this.pathOf(source), source.text);
     return JSON.stringify(toEncodedMap(this.map));

@@ -19,11 +19,11 @@ import { blockOf, hardLine, join, list, render } from './layout.ts';
 import { ModuleContext } from './module-context.ts';
 import { OperatorEmitter } from './operators.ts';
 
-/** What stands around an expression: the definitions and constants of a spec that it may use. */
+/** The definitions and constants of a spec that an expression may use. */
 export interface ExpressionSurroundings {
   readonly operators: readonly LoweredOperator[];
   readonly constants: readonly ConstantSymbol[];
-  /** Definitions that stand for constants: `N <- MyN` of a configuration. */
+  /** Definitions that replace constants, as with `N <- MyN` in a configuration. */
   readonly replacements?: ReadonlyMap<ConstantSymbol, DefinitionSymbol>;
 }
 
@@ -33,7 +33,7 @@ export interface StandaloneExpression {
    * that evaluates the expression. Of `iface` it uses `constants`, `constantOperators` and `memo` only.
    */
   readonly source: string;
-  /** The constants whose values the evaluation may ask for, by their places in `iface.constants`; replaced ones are not among them. */
+  /** The constants that the evaluation may read, by index in `iface.constants`. Replaced ones are excluded. */
   readonly constants: readonly UsedConstant[];
   /** The same for constants with parameters, in `iface.constantOperators`. */
   readonly constantOperators: readonly UsedConstant[];
@@ -45,7 +45,7 @@ export interface UsedConstant {
   readonly symbol: ConstantSymbol;
 }
 
-/** Compiles a constant expression for evaluation on the spot, with those definitions around it that it needs. */
+/** Compiles a constant expression and the definitions it needs, for immediate evaluation. */
 export function emitExpression(
   core: Core,
   surroundings: ExpressionSurroundings = { operators: [], constants: [] },

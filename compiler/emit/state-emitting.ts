@@ -5,9 +5,9 @@ import type { Block } from './block.ts';
 import type { Emitted } from './emitted.ts';
 import type { Doc } from './layout.ts';
 
-/** Emits what an expression says of states and steps. Only a model of a spec has counterparts for it. */
+/** Emits the parts of an expression that depend on states and steps. Only models support them. */
 export interface StateEmitting {
-  /** A variable that the function around has not read into a local. */
+  /** A variable that the enclosing function has not read into a local. */
   variable(symbol: VariableSymbol | ArchetypeParameterSymbol, block: Block, span: Span): Emitted;
   /** A name that pcal.trans defines, with its arguments. */
   translation(symbol: TranslationSymbol, args: readonly Doc[], block: Block): Emitted;

@@ -9,21 +9,21 @@ const nothing: Symbols = new Set();
 const shortCircuit: ReadonlySet<string> = new Set(['/\\', '\\/', '=>']);
 
 /**
- * What an expression certainly evaluates. Arguments and LET definitions are lazy in TLA+; one that is certainly evaluated may be
- * evaluated at once.
+ * Finds the names that an expression always evaluates. Arguments and LET definitions are lazy in TLA+, but one that is
+ * always needed can be evaluated eagerly.
  */
 export class Strictness {
   private readonly definitions: Definitions;
-  /** Per operator: which parameters its body certainly evaluates. Begins with all and shrinks, so that recursion finds the greatest answer. */
+  /** The strict parameters of each operator. It starts with all and shrinks to the greatest fixed point. */
   private readonly strict = new Map<OperatorDefinitionSymbol, readonly boolean[]>();
-  /** The same for operators that are parameters: what all operators evaluate that are ever given for them. */
+  /** For each operator parameter, the positions at which every operator passed for it is strict. */
   private readonly strictParameters = new Map<OperatorParameterSymbol, readonly boolean[]>();
   /** The operators given for each parameter. */
   private readonly given = new Map<OperatorParameterSymbol, CoreArgument[]>();
   private known = new Map<CoreArgument, Symbols>();
   private readonly underWay = new Set<object>();
 
-  /** `cores` is all there is: every application of an operator to another one must be in it. */
+  /** `cores` must include every application that passes an operator as an argument. */
   constructor(definitions: Definitions, cores: readonly CoreArgument[]) {
     this.definitions = definitions;
     cores.forEach((core) => {
@@ -67,7 +67,7 @@ export class Strictness {
     return true;
   }
 
-  /** Whether an operator that is given as an argument certainly evaluates its parameter at `position`. */
+  /** True if an operator argument is strict at `position`. */
   private evaluatesArgument(operator: CoreArgument, position: number): boolean {
     if (operator.kind === 'lambda') {
       const parameter = operator.params[position];
@@ -80,14 +80,14 @@ export class Strictness {
     return referred.kind === 'parameter' ? (this.ofParameter(referred)[position] ?? true) : true;
   }
 
-  /** Which arguments an operator that is a parameter certainly evaluates. Those it may not evaluate are given to it as functions. */
+  /** The strict positions of an operator parameter. Its other arguments are passed as thunks. */
   ofParameter(parameter: OperatorParameterSymbol): readonly boolean[] {
     return this.strictParameters.get(parameter) ?? Array.from({ length: parameter.arity }, () => true);
   }
 
   private shrink(operator: CoreOperatorDefinition): boolean {
     const before = this.strict.get(operator.symbol) ?? [];
-    // Also where nothing is asked of it: `evaluatedBy` takes definitions in their order, so that a chain of them is never followed far.
+    // Call `evaluatedBy` even if the result is unused. Visiting definitions in order keeps its recursion shallow.
     const certain = this.evaluatedBy(operator.body);
     if (!before.includes(true)) return false;
     // Operators given as arguments are not evaluated but called.
@@ -100,7 +100,7 @@ export class Strictness {
     return true;
   }
 
-  /** Whether the operator certainly evaluates its parameter at `position`. */
+  /** True if the operator always evaluates its parameter at `position`. */
   isStrict(operator: OperatorDefinitionSymbol, position: number): boolean {
     return this.strict.get(operator)?.[position] ?? true;
   }
@@ -159,7 +159,7 @@ export class Strictness {
       case 'quantifier':
         return this.all(core.bounds.map((bound) => bound.set));
       case 'except':
-        // Outside the domain the new value is not evaluated, and a later path not reached with certainty.
+        // Outside the domain the new value is not evaluated, and a later path may not be reached.
         return this.all([core.base, ...(core.updates[0]?.path ?? [])]);
       default:
         return this.all(coreChildren(core));
@@ -178,7 +178,7 @@ export class Strictness {
     return union(new Set([operator]), this.all(strictArgs), this.fromBody(operator));
   }
 
-  /** What a definition's body evaluates besides its parameters: of interest for definitions in a LET. */
+  /** The names besides its parameters that a definition always evaluates. This matters for LET definitions. */
   private fromBody(operator: Extract<Core, { kind: 'apply' }>['operator']): Symbols {
     if (operator.kind !== 'operator' && operator.kind !== 'function') return nothing;
     const definition = this.definitions.get(operator);

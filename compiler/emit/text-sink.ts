@@ -1,6 +1,6 @@
 import type { LayoutSink } from './layout.ts';
 
-/** Takes laid-out text as a string. */
+/** Collects rendered text in a string. */
 export class TextSink implements LayoutSink {
   private readonly parts: string[] = [];
   private level = 0;

@@ -394,14 +394,14 @@ export class ExpressionLowering {
 
   private declared(name: Name): BoundNameSymbol {
     const symbol = this.bindings.declarations.get(name);
-    if (symbol?.kind !== 'bound') throw brokenTree(`${name.text} is no bound name`);
+    if (symbol?.kind !== 'bound') throw brokenTree(`${name.text} is not a bound name`);
     return symbol;
   }
 
   private parametersOf(names: readonly Name[]): readonly OperatorParameterSymbol[] {
     return names.map((name) => {
       const symbol = this.bindings.declarations.get(name);
-      if (symbol?.kind !== 'parameter') throw brokenTree(`${name.text} is no parameter`);
+      if (symbol?.kind !== 'parameter') throw brokenTree(`${name.text} is not a parameter`);
       return symbol;
     });
   }
@@ -444,7 +444,7 @@ export class ExpressionLowering {
       if (definition.kind !== 'operatorDefinition' && definition.kind !== 'functionDefinition') return [];
       const symbol = this.bindings.declarations.get(definition.name);
       if (symbol?.kind !== 'operator' && symbol?.kind !== 'function')
-        throw brokenTree(`${definition.name.text} is no definition`);
+        throw brokenTree(`${definition.name.text} is not a definition`);
       return [symbol, ...(this.bindings.derived.get(definition) ?? [])];
     });
   }

@@ -124,14 +124,14 @@ class AlgorithmLowering {
 
   private parameter(parameter: Parameter): ArchetypeParameterSymbol {
     const symbol = this.bindings.declarations.get(parameter.name);
-    if (symbol?.kind !== 'archetypeParameter') throw brokenTree(`${parameter.name.text} is no parameter`);
+    if (symbol?.kind !== 'archetypeParameter') throw brokenTree(`${parameter.name.text} is not a parameter`);
     return symbol;
   }
 
   private variables(declarations: readonly StateVariable[]): readonly LoweredVariable[] {
     return declarations.map((declaration) => {
       const symbol = this.bindings.declarations.get(declaration.name);
-      if (symbol?.kind !== 'variable') throw brokenTree(`${declaration.name.text} is no variable`);
+      if (symbol?.kind !== 'variable') throw brokenTree(`${declaration.name.text} is not a variable`);
       return { symbol, initial: this.initial(declaration.initial) };
     });
   }
@@ -188,7 +188,7 @@ class AlgorithmLowering {
       if (argument.kind === 'valueArgument')
         return { kind: 'value', value: lowerExpression(argument.value, this.bindings), span };
       const symbol = this.bindings.references.get(argument);
-      if (symbol?.kind !== 'variable') throw brokenTree(`${argument.name.text} is no variable`);
+      if (symbol?.kind !== 'variable') throw brokenTree(`${argument.name.text} is not a variable`);
       return { kind: 'variable', variable: symbol satisfies VariableSymbol, arity: argument.arity, span };
     });
     return {

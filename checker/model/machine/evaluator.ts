@@ -2,10 +2,10 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import type { Machine } from './machine.ts';
 import type { Program } from './program.ts';
 
-/** Of expressions without bound names: one for all, since they are evaluated for every state. */
+/** Shared by all expressions without bound names, to avoid an allocation per state. */
 const nothingBound: readonly Value[] = [];
 
-/** Evaluates the expressions of a loaded program, in values by slot. */
+/** Evaluates the expressions of a loaded program on slot values. */
 export class Evaluator {
   private readonly machine: Machine;
   private readonly program: Program;

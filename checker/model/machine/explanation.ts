@@ -1,7 +1,7 @@
 import type { Span } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 
-/** The part of a formula that decides what the whole is. */
+/** The part of a formula that decides its value. */
 export interface DecisivePart {
   readonly span: Span;
   /** The value of the part: `~P` is FALSE because P is TRUE. */
@@ -18,14 +18,14 @@ export interface NamedValue {
 /** The reason why a step is blocked: an `await` that is FALSE, or a `with` that has nothing to choose from. */
 export interface Wait extends DecisivePart {
   readonly kind: 'await' | 'with';
-  /** Choices of the step that end here; the values are those of the first. */
+  /** The number of choices that block here. The values are those of the first. */
   readonly attempts: number;
 }
 
 /** A process that has not ended and cannot take its step. */
 export interface WaitingProcess {
-  /** Place in `Model.steps`. */
+  /** An index into `Model.steps`. */
   readonly step: number;
-  /** Each place once; empty if the step could happen and the specification leaves it out. */
+  /** One entry per source position. Empty if the step is enabled but the specification excludes it. */
   readonly waits: readonly Wait[];
 }

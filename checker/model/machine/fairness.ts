@@ -3,9 +3,10 @@ import type { ProcessPlace } from './machine.ts';
 import type { ModelStep, StepFairness } from '../model.ts';
 
 /**
- * The fairness that an algorithm asks for, as pcal.trans writes it into Spec: weak fairness of everything for a fair algorithm; of the steps of
- * each fair process, those of the procedures it calls included, without labels marked `-`; strong fairness instead for `fair+`, and besides for
- * each label marked `+` of a fair process. In an algorithm without processes the marks mean nothing.
+ * The fairness conditions that pcal.trans writes into Spec. A fair algorithm has weak fairness of all steps. A fair
+ * process has weak fairness of its steps and those of the procedures it calls, except labels marked `-`. `fair+` makes
+ * that strong. Each label marked `+` in a fair process also gets strong fairness. Without processes, the marks are
+ * ignored.
  */
 export function algorithmFairness(
   layout: ModelLayout,
@@ -30,7 +31,7 @@ export function algorithmFairness(
   return fairness;
 }
 
-/** What a step's label is marked with. */
+/** The `+` and `-` marks on the labels of steps. */
 function modifiers(
   sections: readonly ModelSection[],
 ): (step: ModelStep) => ModelSection['section']['fairness'] {

@@ -5,30 +5,30 @@ import type { FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
 import type { State, StepFairness } from '../model.ts';
 
-/** What formulas need to know of the steps of a model. */
+/** The view of a model's steps that formulas need. */
 export interface StepNames {
   /** Compiles a leaf of a formula. For a state predicate, `after` is `before`. */
   test(leaf: Leaf, bound: readonly Value[]): (before: State, after: State) => boolean;
-  /** Of the predicate at a place, whether a step leaves it alone: see StatePredicate and ActionPredicate. */
+  /** Tests whether a step leaves a predicate unaffected. See StatePredicate and ActionPredicate. */
   untouched(kind: 'state' | 'action', place: number): (() => boolean) | undefined;
   isTerminated(state: State): boolean;
-  /** The steps that pcal.trans would call so; `self` is the identity, if one is given. */
+  /** The steps with this pcal.trans name, restricted to process `self` if it is given. */
   stepsNamed(name: string, self: Value | undefined): readonly number[];
   labelOf(step: number): string;
-  /** The formula that fairness of steps stands for. */
+  /** Expands a fairness condition on steps into a formula. */
   asFormula(fairness: StepFairness): Formula;
   /**
-   * Whether behaviours take all steps of the algorithm and no others, and there are no variables but its: then what can be taken in a state tells what
-   * is enabled there.
+   * True if the specification has exactly the steps and variables of the algorithm. A state's successors then determine
+   * which steps are enabled.
    */
   readonly areAllOfAlgorithm: boolean;
-  /** The fairness that the algorithm asks for. */
+  /** The fairness that the algorithm declares. */
   algorithmFairness(): readonly StepFairness[];
 }
 
 type Leaf = Extract<FormulaPlan, { readonly place: number }>;
 
-/** Expands the quantifiers of planned formulas and gives their leaves code. */
+/** Expands the quantifiers of planned formulas and compiles their leaves. */
 export class FormulaBinder {
   private readonly evaluator: Evaluator;
   private readonly steps: StepNames;
@@ -92,7 +92,7 @@ export class FormulaBinder {
     }
   }
 
-  /** The conjuncts of a formula that are fairness of steps, and what is left. */
+  /** Splits a formula into fairness conditions on steps and the remaining conjuncts. */
   assumption(plan: FormulaPlan): {
     readonly fairness: readonly StepFairness[];
     readonly formulas: readonly Formula[];
@@ -118,7 +118,7 @@ export class FormulaBinder {
     return { fairness, formulas };
   }
 
-  /** The steps, by number, that a plan of steps means. */
+  /** The numbers of the steps that a plan selects. */
   stepSet(plan: StepsPlan, bound: readonly Value[] = []): readonly number[] {
     switch (plan.kind) {
       case 'named': {
@@ -136,7 +136,7 @@ export class FormulaBinder {
     }
   }
 
-  /** The values of bound names, with each element of the range. */
+  /** Extends the bound values with each element of the range. */
   private instances(
     { set, symbols, isTuple }: Range,
     bound: readonly Value[],

@@ -1,5 +1,5 @@
 import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
-import { isSlotBeside } from '../../../compiler/internals.ts';
+import { isSlotBeside, slotOf } from '../../../compiler/internals.ts';
 import { DONE } from '../../../runtime/kernel/index.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import {
@@ -28,52 +28,52 @@ import type { Initialisation } from './program.ts';
 import type { Reference } from './reference.ts';
 import type { StepOracle } from './step-oracle.ts';
 
-/** A variable that processes have: who has it, in canonical order, and where. */
+/** A per-process variable: its owners in canonical order, and their slots. */
 export interface OwnedVariable {
   readonly keys: readonly Value[];
   readonly slots: readonly number[];
   readonly slotOfKey: ReadonlyMap<Value, number>;
 }
 
-/** Where a process's places begin, and who it is. */
+/** The identity and first slot of a process. */
 export interface ProcessPlace {
   readonly declaration: number;
   readonly base: number;
   readonly self: Value | undefined;
 }
 
-/** An initial value is to be chosen from an empty set: there is no initial state on this path. */
+/** Signals a choice of an initial value from an empty set. This path has no initial state. */
 export const noInitialState: unique symbol = Symbol('no initial state');
 
-/** What a section answers when the machine has set `pc` itself. */
+/** The result of a section when the machine has already set `pc`. */
 export const MOVED = -3;
 
 /**
- * What generated code sees: the two states it is about, constants, and the process that runs. `state` is where a step starts, or the state of
- * a predicate; `next` is where the step leads, or the second state.
+ * The `iface` of generated code: two states, the constants and the running process. `state` is the source of a step, or
+ * the state of a predicate. `next` is the successor.
  */
 export class Machine {
   state: readonly Value[] = [];
   next: Value[] = [];
-  /** The number of primes around what is being evaluated. */
+  /** The number of primes around the current expression. */
   primes = 0;
   base = 0;
   self: Value = false;
-  /** What the process's reference parameters stand for: by position, and by what procedures are given for them. */
+  /** The targets of the process's ref parameters, by position and by the name that is passed to procedures. */
   references: readonly (Reference | undefined)[] = [];
   referencesByName: ReadonlyMap<Value, Reference> = new Map();
   readonly prefixes = new Prefixes();
   readonly choices = new Odometer();
-  /** Finds the states that actions lead to. */
+  /** Enumerates the successors of actions. */
   readonly actions: Actions;
   readonly constants: readonly Value[];
   /** Values of names that a formula's quantifiers bind. */
   bound: readonly Value[] = [];
-  /** What the present run of a section has told of its choices. */
+  /** The choices that the current run of a section has recorded. */
   noted: { readonly number: number; readonly value: Value }[] = [];
-  /** Told where the present run of a section has to wait, and the values of what is read there. */
+  /** Called when a section blocks, with the values that the condition reads. */
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
-  /** Called after `onWait` if it was a mapping macro that waits, with the variable or the element it stands for. */
+  /** Called after `onWait` if a mapping macro blocked, with the mapped variable or element. */
   onBlocked: ((variable: NamedValue) => void) | undefined;
   /** Values of constant definitions. Machines that run the same program may share it. */
   memo: (Value | undefined)[] = [];
@@ -86,7 +86,7 @@ export class Machine {
   private initCalled: readonly Initialisation[] = [];
   private owned: readonly (OwnedVariable | undefined)[] = [];
 
-  /** `oracle` makes, when first asked, what answers for the names pcal.trans defines. */
+  /** `oracle` lazily creates the evaluator of the names that pcal.trans defines. */
   constructor(layout: ModelLayout, constants: readonly Value[], oracle: () => StepOracle) {
     this.layout = layout;
     this.oracle = oracle;
@@ -95,21 +95,21 @@ export class Machine {
     this.actions = new Actions(this, layout, oracle);
   }
 
-  /** Takes up what the sections of a program need of each other; `labels` are theirs, in their order. */
+  /** Links the sections of a program. `labels` are in section order. */
   load(labels: readonly string[], initCalled: readonly Initialisation[]): void {
     this.labels = labels;
     this.initCalled = initCalled;
   }
 
-  /** Who there is; to be said before variables of processes are read. */
+  /** Sets the processes. Call it before reading per-process variables. */
   populate(processes: readonly ProcessPlace[], procSet: Value): void {
     this.procSet = procSet;
     this.owned = this.layout.variables.map((variable) => ownedVariable(variable, processes));
   }
 
-  // --- what is asked of states ---
+  // --- state queries ---
 
-  /** Evaluates code about one state, or about a step. What the spec is to blame for is thrown as TlaEvaluationError. */
+  /** Evaluates code on a state or a step. Throws TlaEvaluationError for errors in the spec. */
   evaluate<T>(code: (machine: Machine) => T, state: readonly Value[], next: readonly Value[]): T {
     const { state: stateBefore, next: nextBefore } = this;
     this.state = state;
@@ -124,7 +124,7 @@ export class Machine {
     }
   }
 
-  /** A variable that processes have, as the function from their identities that it is to formulas. */
+  /** A per-process variable as formulas see it: a function of process identities. */
   whole(variable: number): Value {
     return this.functionIn(this.state, variable);
   }
@@ -133,7 +133,7 @@ export class Machine {
     return this.functionIn(this.next, variable);
   }
 
-  /** The same for one process. */
+  /** The value of a per-process variable for one process. */
   at(variable: number, key: Value, site?: Site): Value {
     return this.elementIn(this.state, variable, key, site);
   }
@@ -172,7 +172,7 @@ export class Machine {
     return applyFunction(this.functionIn(state, variable), key, site);
   }
 
-  /** Where the values of a variable that processes have are, and whose; undefined if all processes share it. */
+  /** The owners and slots of a per-process variable. Undefined for a shared one. */
   ownersOf(variable: ModelVariable): OwnedVariable | undefined {
     return variable.place.kind === 'shared' ? undefined : this.owners(variable.index);
   }
@@ -183,7 +183,7 @@ export class Machine {
     return owned;
   }
 
-  // --- what is asked of steps ---
+  // --- step queries ---
 
   /** The value of an expression in the second state. */
   primed(evaluate: () => Value): Value {
@@ -192,7 +192,7 @@ export class Machine {
     this.primes += 1;
     try {
       const value = evaluate();
-      // What is computed on demand would be computed in the first state.
+      // Lazy parts would otherwise be evaluated in the first state.
       force(value);
       return value;
     } finally {
@@ -207,7 +207,7 @@ export class Machine {
     return sameValue(before, this.primed(evaluate));
   }
 
-  /** The value with nothing left to be computed on demand. */
+  /** Forces the lazy parts of a value and returns it. */
   computed(value: Value): Value {
     force(value);
     return value;
@@ -224,7 +224,7 @@ export class Machine {
     return this.owners(variable).slots.every((slot) => this.isSlotUnchanged(slot, site));
   }
 
-  /** Of what the algorithm has. */
+  /** Compares only the variables of the algorithm. */
   nothingChanged(): boolean {
     const { state, layout } = this;
     for (let slot = 0; slot < state.length; slot += 1)
@@ -238,7 +238,7 @@ export class Machine {
     return before === after || (typeof before === 'object' && sameValue(before, after));
   }
 
-  /** Whether the formula that pcal.trans calls `name` holds of the step. */
+  /** True if the step satisfies the formula that pcal.trans calls `name`. */
   isStep(name: string, self?: Value): boolean {
     return this.oracle().holds(
       name,
@@ -250,12 +250,12 @@ export class Machine {
 
   // --- parts of variables ---
 
-  /** The element at `key` of the value of a slot, as the step has left it so far. */
+  /** The element at `key` in a slot, including the step's writes so far. */
   part(slot: number, key: Value): Value {
     return applyFunction(this.next[slot] as Value, key);
   }
 
-  /** Writes within the value of a slot, at one index or several, one within the other. */
+  /** Writes into the value of a slot at a path of nested indices. */
   setPath(slot: number, path: readonly Value[], value: Value, site: Site | undefined): void {
     const old = this.next[slot] as Value;
     const [only] = path;
@@ -292,8 +292,8 @@ export class Machine {
   }
 
   /**
-   * A read inside of an expression: by initial values, of which there are none where a mapping macro has to wait; otherwise only of
-   * variables without a mapping, where a bound name decides which part, and such a read does not block.
+   * A read inside an expression. In an initial value, a mapping macro that blocks means that there is no initial state.
+   * Elsewhere the variable is unmapped and indexed by a bound name, so the read cannot block.
    */
   readNested(reference: Reference, indices: readonly Value[]): Value {
     const value = reference.read(this, indices);
@@ -301,13 +301,12 @@ export class Machine {
     return value;
   }
 
-  /** What a procedure has been given for a reference parameter. */
+  /** The argument passed for a procedure's ref parameter. */
   protected referenceValue(variable: number): Value {
-    const { place } = this.layout.variables[variable] as ModelVariable;
-    return this.next[place.kind === 'shared' ? place.slot : this.base + place.offset] as Value;
+    return this.next[slotOf(this.layout.variables[variable] as ModelVariable, this.base)] as Value;
   }
 
-  /** What a procedure's reference parameter stands for. */
+  /** The target of a procedure's ref parameter. */
   reference(variable: number): Reference {
     const value = this.referenceValue(variable);
     const known = this.referencesByName.get(value);
@@ -344,13 +343,13 @@ export class Machine {
     return this.choices.choose(ceiling);
   }
 
-  /** Of code that tells of its choices: what choice `number` of the program came to. */
+  /** Recording code calls this with the outcome of choice `number`. */
   noteChoice<T extends Value>(number: number, value: T): T {
     this.noted.push({ number, value });
     return value;
   }
 
-  /** Of the same code: wait `number` of the program has come to pass. */
+  /** Recording code calls this when it blocks at wait `number`. */
   noteWait(number: number, values: readonly unknown[]): void {
     this.onWait?.(number, values);
   }
@@ -366,17 +365,17 @@ export class Machine {
   }
 }
 
-/** Evaluates what a value may have left to be computed on demand. */
+/** Evaluates the lazy parts of a value. */
 export function force(value: Value): void {
   if (typeof value === 'object') hashOf(value);
 }
 
-/** Something equal for equal identities. */
+/** A Map key that is identical for equal identities. */
 function keyFor(key: Value): Value {
   return typeof key === 'object' && key.kind !== 0 ? `\u0000${toTlaString(key)}` : key;
 }
 
-/** Which processes have a variable that not all share, and where each has it. */
+/** The processes that own a per-process variable, each with its slot. */
 export function ownersAmong(
   { owners, place }: ModelVariable,
   processes: readonly ProcessPlace[],

@@ -1,22 +1,23 @@
 /**
- * Runs through all combinations of choices: each run of a piece of code asks `choose` for its choices in turn, and `advance` moves on
- * to the next combination, the last choice changing fastest. What a choice is among may depend on the choices before it.
+ * Enumerates all combinations of choices. Each run of the code calls `choose` for its choices in turn. `advance` moves
+ * to the next combination, with the last choice changing fastest. The alternatives of a choice may depend on earlier
+ * choices.
  */
 export class Odometer {
   private readonly chosen: number[] = [];
   private readonly ceilings: number[] = [];
-  /** Choices of the present run so far. */
+  /** The number of choices made so far in this run. */
   private depth = 0;
-  /** Choices that are set for the present run; the rest begin at 0. */
+  /** The number of choices that are preset for this run. The rest start at 0. */
   private fixed = 0;
 
-  /** Before the first run. */
+  /** Call this before the first run. */
   reset(): void {
     this.depth = 0;
     this.fixed = 0;
   }
 
-  /** One of `ceiling` (at least 1) alternatives, from 0. */
+  /** Returns an index below `ceiling`, which is at least 1. */
   choose(ceiling: number): number {
     const depth = this.depth;
     this.depth = depth + 1;
@@ -27,7 +28,7 @@ export class Odometer {
     return 0;
   }
 
-  /** After a run: sets the next combination; false if this was the last. */
+  /** Moves to the next combination. Returns false after the last. */
   advance(): boolean {
     let depth = this.depth - 1;
     this.depth = 0;

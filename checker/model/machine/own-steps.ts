@@ -19,7 +19,7 @@ export class OwnSteps {
   private readonly machine: Machine;
   private readonly first: number;
 
-  /** `first` is the number of the first of these steps: there are as many of the algorithm. */
+  /** `first` is the number of the first of these steps. The algorithm's steps come before it. */
   constructor(actions: readonly PlannedAction[], code: readonly Action[], machine: Machine, first: number) {
     this.actions = actions;
     this.code = code;
@@ -52,7 +52,7 @@ export class OwnSteps {
     });
   }
 
-  /** Whether a terminated algorithm may go on without change: not unless the specification's own Next says so, by that of the algorithm. */
+  /** True if a terminated algorithm may stutter. The specification's Next must allow that through the algorithm's Next. */
   mayStutter(state: SlotValues): boolean {
     return this.actions.some((action, number) => {
       let stutters = false;
@@ -63,7 +63,7 @@ export class OwnSteps {
     });
   }
 
-  /** All successors, before anybody is given one: whoever is may ask the machine for something else. */
+  /** Collects all successors before any is delivered, because the receiver may reuse the machine. */
   private found(
     state: SlotValues,
     action: PlannedAction,
@@ -72,7 +72,7 @@ export class OwnSteps {
     const found: { readonly next: Value[]; readonly step: number }[] = [];
     this.find(state, action, own, (next, step) => {
       if (step !== TERMINATED) found.push({ next, step: step ?? own });
-      // What stands beside a terminated algorithm may change.
+      // Variables outside a terminated algorithm may still change.
       else if (!isSame(state, next)) found.push({ next, step: own });
     });
     return found;

@@ -12,8 +12,8 @@ import {
 } from '../../../runtime/tla/index.ts';
 
 /**
- * The value with what `image` makes of its parts: elements of tuples and sets, fields, arguments and values of functions. The value itself if no part
- * changes, and if it is infinite.
+ * Maps `image` over the parts of a value: elements, fields, and the keys and values of functions. Returns the same
+ * value if no part changes or if it is infinite.
  */
 export function withParts(value: Value, image: (part: Value) => Value): Value {
   if (value instanceof TlaTuple) {

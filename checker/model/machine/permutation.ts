@@ -2,9 +2,9 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { isModelValue } from '../../../runtime/tla/index.ts';
 import { withParts } from './parts-of-values.ts';
 
-/** Exchanges model values in values; what it has made of an object is kept as long as the object. */
+/** Permutes the model values inside values. The image of an object is cached for as long as the object lives. */
 export class Permutation {
-  /** Those that become others. */
+  /** Fixed points are omitted. */
   private readonly images: ReadonlyMap<Value, Value>;
   private readonly made = new WeakMap<object, Value>();
 

@@ -6,10 +6,10 @@ import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
 import type { Target } from './reference.ts';
 
-/** What the code of a model uses: not the resources and their libraries, which take long to load. */
+/** The part of the runtime that models use. It omits the resources and their libraries, which are slow to load. */
 const runtime = { ...tla, BLOCKED, DONE };
 
-/** Code of a model that gives a value. */
+/** Generated code that returns a value. */
 export type Evaluation = (machine: Machine) => Value;
 /** Code of a critical section; see `Section` results in `machine.ts`. */
 export type SectionBody = (machine: Machine) => number;
@@ -22,7 +22,7 @@ export type MappingBodies = readonly [
   write: (machine: Machine, target: Target, value: Value) => boolean,
 ];
 
-/** What the source of a `ModelProgram` returns. */
+/** The object that the source of a `ModelProgram` returns. */
 export interface Program {
   readonly memoSize: number;
   readonly expressions: readonly Evaluation[];

@@ -3,15 +3,15 @@ import { applyFunction, except, exceptPath, toTlaString } from '../../../runtime
 import type { Machine } from './machine.ts';
 import type { MappingBodies } from './program.ts';
 
-/** What a reference parameter stands for in a model. What is read is what the step has written so far. */
+/** The target of a ref parameter in a model. Reads see the step's earlier writes. */
 export interface Reference {
-  /** undefined if the read is blocked. */
+  /** Returns undefined if the read blocks. */
   read(machine: Machine, indices: readonly Value[]): Value | undefined;
-  /** True if the write got through. `site` is where a warning of an index that is not there points to. */
+  /** Returns false if the write blocks. A warning about an index outside the domain points to `site`. */
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean;
 }
 
-/** Where a value is, and how it is changed; also at indices, one within the other. */
+/** A location that can be read and written, as a whole or at nested indices. */
 export interface Target {
   get(machine: Machine): Value;
   set(machine: Machine, value: Value): void;
@@ -19,7 +19,7 @@ export interface Target {
   setAt(machine: Machine, indices: readonly Value[], value: Value, site?: Site): void;
 }
 
-/** The whole of a variable, at a fixed place of states. */
+/** A whole variable in a fixed slot. */
 export class SlotTarget implements Target {
   private readonly slot: number;
 
@@ -48,7 +48,7 @@ export class SlotTarget implements Target {
   }
 }
 
-/** What is got and set as a whole by other means. */
+/** A target whose subclass reads and writes only the whole value. */
 export abstract class WholeTarget implements Target {
   abstract get(machine: Machine): Value;
   abstract set(machine: Machine, value: Value): void;
@@ -62,7 +62,7 @@ export abstract class WholeTarget implements Target {
   }
 }
 
-/** A part of what another target holds. */
+/** A part of another target. */
 class PartTarget extends WholeTarget {
   private readonly whole: Target;
   private readonly indices: readonly Value[];
@@ -106,7 +106,7 @@ export class PlainReference implements Reference {
 export class MappedReference implements Reference {
   private readonly target: Target;
   private readonly bodies: MappingBodies;
-  /** The variable, as traces call it. */
+  /** The name of the variable in traces. */
   private readonly name: string;
 
   constructor(target: Target, bodies: MappingBodies, name: string) {
@@ -127,7 +127,7 @@ export class MappedReference implements Reference {
     return isWritten;
   }
 
-  /** Tells what `$variable` stands for where the macro waits, if anybody asks. */
+  /** Reports `$variable` to the listener, if any, when the macro blocks. */
   private noteBlocked(machine: Machine, indices: readonly Value[]): void {
     if (machine.onBlocked === undefined) return;
     const index = indices.map((value) => `[${toTlaString(value)}]`).join('');

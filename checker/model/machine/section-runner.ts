@@ -1,5 +1,5 @@
 import type { ModelLayout, ModelSection } from '../../../compiler/internals.ts';
-import { programCounter } from '../../../compiler/internals.ts';
+import { programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { BLOCKED, DONE } from '../../../runtime/kernel/index.ts';
 import { TlaEvaluationError, asEvaluationError, emptyTuple } from '../../../runtime/tla/index.ts';
@@ -18,9 +18,9 @@ export type SlotValuesSink = (next: SlotValues, step: number) => void;
 /** Takes the steps of a model on the values of states. */
 export interface Stepping {
   readonly steps: readonly ModelStep[];
-  /** The slot of each process's pc. Steps of nobody have none: they are to be tried in every state. */
+  /** The slot of each process's pc. Steps without a process have none, and are tried in every state. */
   readonly pcSlots: readonly number[];
-  /** The number of the step that a process takes at a label; undefined if the label is none of its. */
+  /** The number of the step that a process takes at a label. Undefined if the process has no such label. */
   stepAt(process: number, label: string): number | undefined;
   /** The slots that a step may change. */
   writesOf(step: number): readonly number[];
@@ -28,7 +28,6 @@ export interface Stepping {
   successorsOf(state: SlotValues, step: number, sink: SlotValuesSink): void;
 }
 
-/** A step as the runner takes it. */
 export interface RunnerStep {
   readonly number: number;
   readonly body: SectionBody;
@@ -43,7 +42,7 @@ export interface RunnerProcess extends ProcessPlace {
   readonly steps: ReadonlyMap<Value, RunnerStep>;
 }
 
-/** Takes the steps of a model: initial states, and successors by running the sections of the processes under all choices. */
+/** Computes initial states and successors by running the sections of the processes under all choices. */
 export class SectionRunner implements Stepping {
   readonly steps: readonly ModelStep[];
   private readonly machine: Machine;
@@ -86,7 +85,7 @@ export class SectionRunner implements Stepping {
         steps.push({ process, label: section.label, owner, span: section.span });
       });
       const pc = programCounter(layout);
-      const pcSlot = pc.place.kind === 'shared' ? pc.place.slot : place.base + pc.place.offset;
+      const pcSlot = slotOf(pc, place.base);
       return { ...place, pcSlot, ...referencesOf(place, layout, program), steps: own };
     });
     this.steps = steps;
@@ -105,7 +104,7 @@ export class SectionRunner implements Stepping {
     } while (choices.advance());
   }
 
-  /** Sets the scratch state to the initial state that the choices say; false if there is none. */
+  /** Sets the scratch state to the initial state for the current choices. Returns false if there is none. */
   private initialise(): boolean {
     const { machine, program, layout, scratch } = this;
     try {
@@ -118,9 +117,7 @@ export class SectionRunner implements Stepping {
         this.enter(process);
         program.initOwn[process.declaration]?.(machine);
         const { stack } = layout;
-        if (stack !== undefined)
-          scratch[stack.place.kind === 'shared' ? stack.place.slot : process.base + stack.place.offset] =
-            emptyTuple;
+        if (stack !== undefined) scratch[slotOf(stack, process.base)] = emptyTuple;
         const first = layout.declarations[process.declaration]?.body.sections[0]?.label;
         scratch[process.pcSlot] = first ?? 'Done';
       }
@@ -142,7 +139,7 @@ export class SectionRunner implements Stepping {
 
   // --- successors ---
 
-  /** `allowed` says by number which steps may be taken; all if it is undefined. */
+  /** `allowed` selects steps by number. By default all are taken. */
   successors(state: SlotValues, sink: SlotValuesSink, allowed?: readonly boolean[]): void {
     this.begin(state);
     for (const process of this.processes) {
@@ -211,7 +208,7 @@ export class SectionRunner implements Stepping {
     } while (choices.advance());
   }
 
-  /** Runs a section under the present choices; false if it is blocked. */
+  /** Runs a section under the current choices. Returns false if it blocks. */
   private run(process: RunnerProcess, step: RunnerStep): boolean {
     const { scratch } = this;
     const { writes } = step;
@@ -227,7 +224,7 @@ export class SectionRunner implements Stepping {
     }
   }
 
-  /** The same, of a machine that has its states, with what is written not yet evaluated. */
+  /** Like `run`, but the machine's states are already set, and written values stay lazy. */
   protected runBody(process: RunnerProcess, step: RunnerStep): boolean {
     const { machine } = this;
     const result = step.body(machine);
@@ -238,13 +235,13 @@ export class SectionRunner implements Stepping {
   }
 }
 
-/** An error of the spec as one of the step; every other error as it is. */
+/** Wraps an error in the spec as a failure of the step. Other errors pass unchanged. */
 export function failureOf(step: number, error: unknown): unknown {
   const failure = asEvaluationError(error);
   return failure instanceof TlaEvaluationError ? new StepFailure(step, failure) : failure;
 }
 
-/** How many slots a state has. */
+/** The number of slots in a state. */
 export function sizeOf(layout: ModelLayout, places: readonly ProcessPlace[]): number {
   const last = places.at(-1);
   if (last === undefined) return layout.sharedSize;

@@ -7,12 +7,12 @@ import type { Formula } from '../formula.ts';
 import type { SlotValues, State, StepFairness } from '../model.ts';
 import type { ProcessPlace } from './machine.ts';
 
-/** No step: what a terminated algorithm does. */
+/** The stuttering step of a terminated algorithm. */
 export const TERMINATED = -1;
 
 /**
- * Answers what the names that pcal.trans defines say of a step: `Next`, a process's name, a label. Has an runner of its own, because it is asked
- * while another one explores.
+ * Evaluates the actions that pcal.trans defines: `Next`, process names and labels. It has its own runner, because it is
+ * called while another runner is exploring.
  */
 export class StepOracle {
   private readonly runner: SectionRunner;
@@ -26,7 +26,7 @@ export class StepOracle {
     this.places = places;
   }
 
-  /** The steps that pcal.trans would call so; `self` is the identity, if one is given. */
+  /** The steps with this pcal.trans name, restricted to process `self` if it is given. */
   stepsNamed(name: string, self: Value | undefined): readonly number[] {
     const { steps } = this.runner;
     const { declarations, procedures } = this.layout;
@@ -44,7 +44,7 @@ export class StepOracle {
     });
   }
 
-  /** True if what pcal.trans calls `name` lets a terminated algorithm go on without change. */
+  /** True if the action `name` lets a terminated algorithm stutter. */
   private mayIdle(name: string, values: SlotValues): boolean {
     return (
       this.layout.stuttersWhenDone &&
@@ -53,7 +53,7 @@ export class StepOracle {
     );
   }
 
-  /** Whether the formula pcal.trans calls `name` holds of a pair of states. */
+  /** True if a pair of states satisfies the formula that pcal.trans calls `name`. */
   holds(name: string, self: Value | undefined, before: SlotValues, after: SlotValues): boolean {
     const values = before.slice();
     if (name === 'Init') return this.isInitial(values);
@@ -67,13 +67,16 @@ export class StepOracle {
     });
   }
 
-  /** Where the steps that pcal.trans calls `name` lead, variables beside the algorithm left as they are, and by which step; the stuttering of a terminated algorithm is TERMINATED. */
+  /**
+   * The successors under the action `name`, each with its step or TERMINATED. Variables outside the algorithm are
+   * unchanged.
+   */
   successorsBy(
     name: string,
     self: Value | undefined,
     before: SlotValues,
   ): readonly { readonly state: SlotValues; readonly step: number }[] {
-    // It may be a view of rows, which code of the runner is not to see.
+    // `before` may be a view of a row, which the runner must not see.
     const values = before.slice();
     const found: { readonly state: SlotValues; readonly step: number }[] = [];
     for (const step of this.stepsNamed(name, self))
@@ -82,14 +85,17 @@ export class StepOracle {
     return found;
   }
 
-  /** The initial states of the algorithm, possibly more than once, with anything for the variables beside it; others each time, if they are drawn at random. */
+  /**
+   * The initial states of the algorithm, possibly with duplicates. Variables outside it have arbitrary values. Random
+   * draws differ between calls.
+   */
   initialStates(): readonly SlotValues[] {
     const found: SlotValues[] = [];
     this.runner.initialStates((initial) => found.push(initial.slice()));
     return found;
   }
 
-  /** The formula that fairness of steps stands for, about states with such values. */
+  /** Expands a fairness condition on steps into a formula. */
   asFormula({ strong, steps }: StepFairness, valuesOf: (state: State) => SlotValues): Formula {
     const text = [...steps].map((step) => this.runner.steps[step]?.label ?? '').join(', ');
     const leads = (before: SlotValues, test: (after: SlotValues) => boolean): boolean =>
@@ -126,7 +132,7 @@ export class StepOracle {
   }
 }
 
-/** Whether two states are the same to the algorithm, to which variables beside it are nothing. */
+/** True if two states agree on the variables of the algorithm. */
 export function sameStates(a: SlotValues, b: SlotValues, layout: ModelLayout): boolean {
   return a.every(
     (value, slot) => value === b[slot] || isSlotBeside(layout, slot) || sameValue(value, b[slot] as Value),

@@ -1,10 +1,10 @@
 import type { ModelLayout, ModelSection, Step } from '../../../compiler/internals.ts';
-import { programCounter, stepsWithin } from '../../../compiler/internals.ts';
+import { programCounter, stepsWithin, slotOf } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from './machine.ts';
 
 /**
- * The places of a state that a section may change when `place` runs it, `pc` included, each once; undefined if that cannot be told: in procedures
- * with references, and where a procedure is called or left.
+ * The distinct slots, including `pc`, that a section may change when `place` runs it. Undefined if they are unknown: in
+ * procedures with references, and at calls and returns.
  */
 export function writtenSlots(
   { body, section }: ModelSection,
@@ -16,15 +16,14 @@ export function writtenSlots(
   const add = (symbol: object): void => {
     const variable = layout.bySymbol.get(symbol);
     if (variable === undefined) known = false;
-    else
-      slots.add(variable.place.kind === 'shared' ? variable.place.slot : place.base + variable.place.offset);
+    else slots.add(slotOf(variable, place.base));
   };
   const instance = layout.declarations[place.declaration]?.instance;
   const addReference = (step: Extract<Step, { kind: 'read' | 'write' }>): void => {
     const position = body.params.indexOf(step.parameter);
     const argument = layout.procedures.includes(body) ? undefined : instance?.args[position];
     if (argument === undefined) known = false;
-    // Reading changes something through a mapping macro only.
+    // A read can change the state only through a mapping macro.
     else if (step.kind === 'write' || instance?.mappings[position] !== undefined)
       add(argument.kind === 'variable' ? argument.variable : step.parameter);
   };
@@ -34,6 +33,6 @@ export function writtenSlots(
     else if (step.kind === 'call' || step.kind === 'return') known = false;
   }
   const pc = programCounter(layout);
-  slots.add(pc.place.kind === 'shared' ? pc.place.slot : place.base + pc.place.offset);
+  slots.add(slotOf(pc, place.base));
   return known ? [...slots].sort((a, b) => a - b) : undefined;
 }

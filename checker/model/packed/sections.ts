@@ -3,7 +3,7 @@
  * out. Archetypes are not compiled: they always run the code that programs run.
  */
 import type { LoweredArchetype, ModelDeclaration, ModelVariable, Step } from '../../../compiler/internals.ts';
-import { programCounter } from '../../../compiler/internals.ts';
+import { programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import { delay } from './calls.ts';
 import { MOST_CHOSEN, forEach, iterable } from './loops.ts';
@@ -103,8 +103,8 @@ export function compileInitialValues(processes: readonly ProcessPlace[], outer: 
   const { layout } = outer.subject;
   const bodyOf = ({ declaration }: ProcessPlace): LoweredArchetype =>
     (layout.declarations[declaration] as ModelDeclaration).body;
-  const put = ({ place }: ModelVariable, process: ProcessPlace | undefined, value: Operand): string =>
-    `out.putSlot(${place.kind === 'shared' ? place.slot : (process?.base ?? 0) + place.offset}, ${toWord(value, outer)});`;
+  const put = (variable: ModelVariable, process: ProcessPlace | undefined, value: Operand): string =>
+    `out.putSlot(${slotOf(variable, process?.base ?? 0)}, ${toWord(value, outer)});`;
   const initialise = (
     [first, ...others]: readonly Initialiser[],
     scope: Scope,

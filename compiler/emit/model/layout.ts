@@ -115,8 +115,13 @@ function plainLayout(symbols: readonly VariableSymbol[]): ModelLayout {
 
 /** The `pc` of a layout that has processes. */
 export function programCounter({ pc }: ModelLayout): ModelVariable {
-  if (pc === undefined) throw new Error('model: a step of an algorithm that there is not');
+  if (pc === undefined) throw new Error('model: the layout has no algorithm');
   return pc;
+}
+
+/** The slot of a variable in a state, for the process whose own slots start at `base`. */
+export function slotOf({ place }: ModelVariable, base: number): number {
+  return place.kind === 'shared' ? place.slot : base + place.offset;
 }
 
 /** True if the slot belongs to a variable declared outside the algorithm. */

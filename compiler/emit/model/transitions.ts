@@ -456,7 +456,7 @@ export class TransitionEmitter {
     place.block.add(this.nested(place, (inner) => lets.around(core, inner.block, () => emitBody(inner))));
   }
 
-  /** A branch that continues behind itself when it is abandoned. */
+  /** A labelled block. Abandoning the branch continues after it. */
   private labelled({ block }: Place, emitBody: Rest): void {
     const label = block.declare('branch');
     block.add([`${label}: `, this.nested({ block, exit: `break ${label};` }, emitBody)]);

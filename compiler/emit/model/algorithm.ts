@@ -1,0 +1,262 @@
+import type { CoreArgument, LoweredArchetype, LoweredVariable } from '../../lower/index.ts';
+import { anyCore } from '../../lower/index.ts';
+import { Block } from '../block.ts';
+import type { ExpressionEmitter } from '../expressions.ts';
+import type { Doc } from '../layout.ts';
+import { blockOf, callOf, list } from '../layout.ts';
+import type { ModelDeclaration, ModelLayout, ModelVariable } from './layout.ts';
+import { modelSections, ownVariable, parameterVariables } from './layout.ts';
+import type { StateEmitter } from './state.ts';
+import type { ModuleContext } from '../module-context.ts';
+import { quote } from '../names.ts';
+import { emitMappingBody, emitSection } from '../sections.ts';
+import type { BodyContext, SectionPlaces } from '../section-context.ts';
+import { expressionFunction, lines } from './fragments.ts';
+
+/** Callbacks that number the choices, waits and refusals that sections report. */
+export type SectionNotes = Pick<BodyContext, 'noteChoice' | 'noteWait' | 'noteRefusal'>;
+
+/** Emits the algorithm of a model: process identities, initial values, sections and mapping macros. */
+export class AlgorithmEmitter {
+  private readonly layout: ModelLayout;
+  private readonly module: ModuleContext;
+  private readonly emitter: ExpressionEmitter;
+  private readonly state: StateEmitter;
+  private readonly notes: SectionNotes;
+
+  constructor(layout: ModelLayout, emitter: ExpressionEmitter, state: StateEmitter, notes: SectionNotes) {
+    this.layout = layout;
+    this.module = emitter.module;
+    this.emitter = emitter;
+    this.state = state;
+    this.notes = notes;
+  }
+
+  /** The algorithm's properties of the object that `ModelProgram.source` returns. */
+  emit(): readonly (readonly [string, Doc])[] {
+    const { layout } = this;
+    for (const { body, section } of modelSections(layout))
+      this.module.declareSection(body.name, section.label);
+    return [
+      [
+        'ids',
+        lines(
+          layout.declarations.map(({ id }) =>
+            id === undefined ? 'undefined' : expressionFunction(this.emitter, id),
+          ),
+        ),
+      ],
+      [
+        'initShared',
+        this.initialisation((block) => {
+          this.initialise(layout.globals, block);
+        }),
+      ],
+      [
+        'initProcedures',
+        this.initialisation((block) => {
+          this.initProcedures(block);
+        }),
+      ],
+      ['initOwn', lines(layout.declarations.map((declaration) => this.initOwn(declaration)))],
+      [
+        'initCalled',
+        lines(
+          layout.procedures.map(({ params, variables }) =>
+            this.initialisation((block) => {
+              for (const parameter of params) {
+                const variable = layout.bySymbol.get(parameter);
+                if (variable === undefined) continue;
+                const own = parameter.ref
+                  ? referenceIn(variable, block)
+                  : slotAccess(variable, 'next', block);
+                block.bind(parameter, own);
+              }
+              this.initialise(variables, block);
+            }),
+          ),
+        ),
+      ],
+      ['sections', lines(this.sections())],
+      ['mappings', lines(this.mappings())],
+    ];
+  }
+
+  private sections(): readonly Doc[] {
+    this.state.inBody = true;
+    const sections = modelSections(this.layout).map(({ body, section }) =>
+      emitSection(
+        section,
+        '',
+        {
+          body,
+          frameClass: '',
+          procedure: withoutFrame,
+          places: this.places(body),
+          ...this.notes,
+        },
+        this.emitter,
+      ),
+    );
+    this.state.inBody = false;
+    return sections;
+  }
+
+  private mappings(): readonly Doc[] {
+    return this.layout.mappingMacros.map((macro): Doc => {
+      const body: LoweredArchetype = {
+        kind: 'archetype',
+        name: macro.name,
+        span: macro.span,
+        params: [],
+        paramInitials: [],
+        variables: [],
+        sections: [],
+      };
+      const context = {
+        body,
+        frameClass: '',
+        procedure: withoutFrame,
+        places: this.places(body),
+        ...this.notes,
+      };
+      return list(
+        '[',
+        [
+          emitMappingBody(macro.read, 'read', context, this.emitter),
+          emitMappingBody(macro.write, 'write', context, this.emitter),
+        ],
+        ']',
+      );
+    });
+  }
+
+  /** Declares a constant with the number of each label. Call it after `emit`. */
+  labels(): readonly Doc[] {
+    return modelSections(this.layout).flatMap(({ body, section }, number) => {
+      const constant = this.module.label(body.name, section.label);
+      return [`const ${constant} = ${number};`];
+    });
+  }
+
+  private places(body: LoweredArchetype): SectionPlaces {
+    const { layout } = this;
+    const isProcedure = layout.procedures.includes(body);
+    const placeOf = (symbol: object): ModelVariable | undefined => ownVariable(layout, body, symbol);
+    return {
+      load: (symbol, block) => {
+        if (symbol.kind === 'archetypeParameter' && symbol.ref)
+          return isProcedure
+            ? referenceIn(layout.bySymbol.get(symbol) as ModelVariable, block)
+            : `${block.use('iface')}.references[${body.params.indexOf(symbol)}]`;
+        const variable = placeOf(symbol);
+        return variable === undefined ? undefined : slotAccess(variable, 'state', block);
+      },
+      store: (symbol, block) => {
+        const variable = placeOf(symbol);
+        if (variable === undefined)
+          throw new Error(`emitting: ${symbol.name} is not a variable of ${body.name}`);
+        return slotAccess(variable, 'next', block);
+      },
+      handOn: (parameter, block) =>
+        isProcedure
+          ? slotAccess(layout.bySymbol.get(parameter) as ModelVariable, 'state', block)
+          : quote(parameter.name),
+      referenceTo: (symbol, block) =>
+        isProcedure
+          ? `${block.use('iface')}.frameReference(${String(layout.bySymbol.get(symbol)?.index)}, ${layout.procedures.indexOf(body)})`
+          : quote(symbol.name),
+      procedure: (name) => layout.procedures.findIndex((procedure) => procedure.name === name),
+    };
+  }
+
+  // --- initial values ---
+
+  /** `(iface) => { ... }`, which puts initial values into `iface.next`. */
+  private initialisation(emitBody: (block: Block) => void): Doc {
+    const block = new Block(undefined, this.module.isTaken);
+    emitBody(block);
+    return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
+  }
+
+  /** Follows pcal.trans. Before a call, a ref parameter has no target, so a variable that reads one has no value yet. */
+  private initProcedures(block: Block): void {
+    for (const procedure of this.layout.procedures) {
+      const inner = new Block(block);
+      const unknown = new Set<object>();
+      for (const { symbol, initial } of procedure.variables)
+        // The choice is made at the call. PlusCal procedures have no such initial values.
+        if (
+          initial?.relation === '\\in' ||
+          (initial !== undefined && anyCore(initial.value, (node) => isUnknown(node, unknown)))
+        )
+          unknown.add(symbol);
+      const variables = procedure.variables.filter(({ symbol }) => !unknown.has(symbol));
+      const later = [...unknown].map((symbol) => ({ symbol, initial: undefined }));
+      this.initialise([...parameterVariables(procedure), ...variables, ...later], inner);
+      block.add(blockOf(inner.statements));
+    }
+  }
+
+  private initOwn(declaration: ModelDeclaration): Doc {
+    const { body, instance } = declaration;
+    return this.initialisation((block) => {
+      const given = body.params.flatMap((symbol, position) => {
+        const argument = instance?.args[position];
+        const isOwn = this.layout.bySymbol.has(symbol);
+        return isOwn && argument?.kind === 'value'
+          ? [{ symbol, initial: { relation: '=' as const, value: argument.value } }]
+          : [];
+      });
+      this.initialise(given, block);
+      body.params.forEach((parameter, position) => {
+        if (parameter.ref) block.bind(parameter, `${block.use('iface')}.references[${position}]`);
+      });
+      this.initialise(body.variables, block);
+    });
+  }
+
+  private initialise(
+    variables: readonly { readonly symbol: object; readonly initial: LoweredVariable['initial'] }[],
+    block: Block,
+  ): void {
+    for (const { symbol, initial } of variables) {
+      const variable = this.layout.bySymbol.get(symbol);
+      if (variable === undefined) continue;
+      const place = slotAccess(variable, 'next', block);
+      block.add([`${place} = `, this.initialValue(variable, initial, block), ';']);
+      block.bind(symbol, place);
+    }
+  }
+
+  private initialValue(variable: ModelVariable, initial: LoweredVariable['initial'], block: Block): Doc {
+    const { module } = this;
+    if (initial === undefined) return module.use('defaultInitValue');
+    if (initial.relation === '=') return this.emitter.value(initial.value, block);
+    const set = block.declare(`${variable.name}_set`);
+    block.add([`const ${set} = `, this.emitter.value(initial.value, block), ';']);
+    const chosen = callOf(`${block.use('iface')}.chooseInitial`, [set, module.site(initial.value.span)]);
+    return chosen;
+  }
+}
+
+function isUnknown(node: CoreArgument, unknown: ReadonlySet<object>): boolean {
+  return node.kind === 'nestedRead' || (node.kind === 'name' && unknown.has(node.symbol));
+}
+
+/** The target of a ref parameter of the running procedure. */
+function referenceIn({ index }: ModelVariable, block: Block): string {
+  return `${block.use('iface')}.reference(${index})`;
+}
+
+function withoutFrame(name: string): never {
+  throw new Error(`emitting: procedure ${name} has no frame`);
+}
+
+function slotAccess(variable: ModelVariable, array: 'state' | 'next', block: Block): string {
+  const iface = block.use('iface');
+  const { place } = variable;
+  return place.kind === 'shared'
+    ? `${iface}.${array}[${place.slot}]`
+    : `${iface}.${array}[${iface}.base + ${place.offset}]`;
+}

@@ -1,0 +1,56 @@
+// The roots of a model are the expressions that it evaluates. Only definitions reachable from them are emitted.
+import type { Core, Step } from '../../lower/index.ts';
+import { bodyExpressions, forEachStep, stepExpressions } from '../definitions.ts';
+import type { ModelLayout } from './layout.ts';
+import type { Transition } from './transitions.ts';
+
+export function transitionRoots(transitions: readonly Transition[] = []): readonly Core[] {
+  return transitions.flatMap(({ core, ranges }) => [...ranges.map(({ set }) => set), core]);
+}
+
+export function bodyRoots(layout: ModelLayout): readonly Core[] {
+  return [...initialRoots(layout), ...stepRoots(layout)];
+}
+
+/** The expressions that build the initial states. */
+export function initialRoots(layout: ModelLayout): readonly Core[] {
+  return [
+    ...layout.globals.flatMap(({ initial }) => (initial === undefined ? [] : [initial.value])),
+    ...layout.declarations.flatMap(({ body }) => bodyExpressions(body.variables, [])),
+    ...layout.declarations.flatMap(({ id, instance }) => [
+      ...(id === undefined ? [] : [id]),
+      ...(instance?.args ?? []).flatMap((argument) => (argument.kind === 'value' ? [argument.value] : [])),
+    ]),
+  ];
+}
+
+/** The initial roots, plus the initial values of procedure parameters and variables. */
+export function beginningRoots(layout: ModelLayout): readonly Core[] {
+  return [
+    ...initialRoots(layout),
+    ...layout.procedures.flatMap(({ variables, paramInitials }) => [
+      ...bodyExpressions(variables, []),
+      ...paramInitials.flatMap((initial) => (initial === undefined ? [] : [initial.value])),
+    ]),
+  ];
+}
+
+/** The expressions that steps evaluate. A call also initialises the variables of its procedure. */
+export function stepRoots(layout: ModelLayout): readonly Core[] {
+  return [
+    ...layout.declarations.flatMap(({ body }) => bodyExpressions([], body.sections)),
+    ...layout.procedures.flatMap((body) => bodyExpressions(body.variables, body.sections)),
+    ...[...layout.declarations.map(({ body }) => body), ...layout.procedures].flatMap((body) =>
+      body.paramInitials.flatMap((initial) => (initial === undefined ? [] : [initial.value])),
+    ),
+    ...layout.mappingMacros.flatMap(({ read, write }) =>
+      [read, write].flatMap((steps) => expressionsIn(steps)),
+    ),
+  ];
+}
+
+function expressionsIn(steps: readonly Step[]): readonly Core[] {
+  const found: Core[] = [];
+  forEachStep(steps, (step) => found.push(...stepExpressions(step)));
+  return found;
+}
