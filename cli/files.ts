@@ -55,7 +55,7 @@ function readBytes(path: string): Buffer {
   }
   const megabytes = (bytes: number): number => Math.round(bytes / 1024 / 1024);
   throw new InputProblem(
-    `cannot read ${path}: it has ${megabytes(size)} MB, and the limit is ${megabytes(largestTextBytes)} MB`,
+    `cannot read ${path}: it is ${megabytes(size)} MB, and the limit is ${megabytes(largestTextBytes)} MB`,
   );
 }
 

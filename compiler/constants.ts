@@ -121,8 +121,8 @@ class ConstantBinder<V> {
       const { defaultInitValue = value } = this.options;
       if (value !== defaultInitValue)
         this.diagnostics.push(
-          errorAt('MP110', span, 'defaultInitValue can be the model value of that name only.', {
-            hint: 'Write defaultInitValue = defaultInitValue, or leave it out.',
+          errorAt('MP110', span, 'defaultInitValue can only be the model value of the same name.', {
+            hint: 'Write defaultInitValue = defaultInitValue, or remove the line.',
           }),
         );
       return;
@@ -134,7 +134,7 @@ class ConstantBinder<V> {
       if (arity > 0) {
         this.diagnostics.push(
           errorAt('MP110', span, `${name.text} takes ${countOf(arity)}, so it cannot have a value.`, {
-            hint: `Define an operator with as many parameters and write ${name.text} <- it.`,
+            hint: `Define an operator Op with the same number of parameters, and write ${name.text} <- Op.`,
           }),
         );
         return;
@@ -157,8 +157,8 @@ class ConstantBinder<V> {
     if (other === undefined) return;
     if (other.kind !== 'operator' && other.kind !== 'function' && other.kind !== 'constant') {
       this.diagnostics.push(
-        errorAt('MP110', by.span, `${by.text} is not a definition of the spec.`, {
-          hint: 'Give a constant or a definition.',
+        errorAt('MP110', by.span, `${by.text} is not a definition in the spec.`, {
+          hint: 'Name a constant or a definition.',
         }),
       );
       return;
@@ -172,7 +172,7 @@ class ConstantBinder<V> {
         const counts = `${name.text} takes ${countOf(arityOf(target))}, but ${by.text} takes ${countOf(arityOf(other))}.`;
         this.diagnostics.push(
           errorAt('MP202', span, counts, {
-            hint: 'Replace an operator by one that takes as many arguments.',
+            hint: 'Use an operator that takes the same number of arguments.',
           }),
         );
         return;
@@ -247,14 +247,9 @@ class ConstantBinder<V> {
     if (module === undefined && elsewhere?.span !== undefined) {
       const place = this.modules.at(elsewhere.span);
       this.diagnostics.push(
-        at(
-          'MP201',
-          name.span,
-          `${name.text} is defined in module ${place}, of which the spec has an instance.`,
-          {
-            hint: `Name the module: ${name.text} <- [${place}] Other, or ${name.text} = [${place}] 3.`,
-          },
-        ),
+        at('MP201', name.span, `${name.text} is defined in module ${place}, which the spec instantiates.`, {
+          hint: `Name the module: ${name.text} <- [${place}] Other, or ${name.text} = [${place}] 3.`,
+        }),
       );
       return;
     }
@@ -270,7 +265,7 @@ class ConstantBinder<V> {
         `${where} has no constant or definition ${name.text}.`,
         nameHint(
           closest(name.text, known),
-          `Define or declare ${name.text} in the spec, or leave the line out.`,
+          `Define or declare ${name.text} in the spec, or remove the line.`,
         ),
       ),
     );
@@ -289,7 +284,7 @@ class ConstantBinder<V> {
         `${missing.length === 1 ? 'A constant has' : 'Constants have'} no value: ${names}.`,
         {
           related: others.flatMap(({ name, span }) =>
-            span === undefined ? [] : [{ span, message: `${name} has none either` }],
+            span === undefined ? [] : [{ span, message: `${name} has no value either` }],
           ),
           hint: askFor(missing),
         },

@@ -55,9 +55,9 @@ export function depthProblem(
       return errorAt(
         'MP109',
         value.span,
-        `this stands in more than ${treeDepthLimit} other expressions or statements`,
+        `This is nested in more than ${treeDepthLimit} expressions or statements.`,
         {
-          hint: 'give parts of it names, by operators or LET',
+          hint: 'Split it up with operators or LET.',
         },
       );
     for (const child of Object.values(value))

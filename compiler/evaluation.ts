@@ -109,8 +109,8 @@ export function checkDefinitions(
   if (problems.length > 0)
     return failed(
       problems.map((span) =>
-        errorAt('MP103', span, 'only definitions, RECURSIVE and INSTANCE can stand here', {
-          hint: 'put everything else into a module, and give that with --spec',
+        errorAt('MP103', span, 'Only definitions, RECURSIVE and INSTANCE are allowed here.', {
+          hint: 'Put everything else in a module, and load it with --spec.',
         }),
       ),
     );

@@ -40,14 +40,14 @@ export function configText(source: Source): { readonly text: string; readonly pr
   const block = blocks.find((each) => each.name === own) ?? blocks[0];
   if (block !== undefined && (blocks.length === 1 || block.name === own))
     return { text: text.slice(0, block.start).replace(/[^\n\r]/g, ' ') + text.slice(block.start, block.end) };
-  const others = blocks.length === 0 ? '' : `, but for ${blocks.map((each) => each.name).join(' and ')}`;
+  const others = blocks.length === 0 ? '' : `, only for ${blocks.map((each) => each.name).join(' and ')}`;
   return {
     text: '',
     problem: errorAt(
       'MP110',
       { source, start: 0, end: Math.min(1, text.length) },
       `This file has no configuration for ${own}${others}.`,
-      { hint: `Write it behind the module, between ---- CONFIG ${own} ---- and ====, or name a .cfg file.` },
+      { hint: `Write it after the module, between ---- CONFIG ${own} ---- and ====, or name a .cfg file.` },
     ),
   };
 }

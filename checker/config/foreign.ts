@@ -29,8 +29,8 @@ export function foreignAt(text: string, at: number): ForeignText | undefined {
     return {
       length: note[0].length,
       code: 'MP102',
-      message: `\`${sign}\` begins no comment here.`,
-      hint: 'A comment begins with `\\*`, or stands between `(*` and `*)`.',
+      message: `\`${sign}\` does not start a comment in a configuration.`,
+      hint: 'Start a comment with `\\*`, or enclose it in `(*` and `*)`.',
     };
   }
   const words = match(quoted);
@@ -39,7 +39,7 @@ export function foreignAt(text: string, at: number): ForeignText | undefined {
     return {
       length: words[0].length,
       code: 'MP101',
-      message: 'These quotes are not read here.',
+      message: 'These quotation marks do not delimit a string.',
       hint: `Write a string in straight double quotes: "${inside}".`,
       meant: { kind: 'string', text: inside },
     };
@@ -50,22 +50,22 @@ export function foreignAt(text: string, at: number): ForeignText | undefined {
     length: part[0].length,
     code: 'MP101',
     message: 'Only integers are supported.',
-    hint: 'Count in a smaller unit.',
+    hint: 'Use a smaller unit, so that the value is an integer.',
     meant: { kind: 'number', text: part[1] ?? '0' },
   };
 }
 
 /** A hint for a character that is never valid in a configuration. */
 export function characterHint(character: string): string {
-  if (character === ';') return 'Leave it out: nothing ends a statement here.';
-  return 'Leave it out; strings stand in double quotes.';
+  if (character === ';') return 'Remove it. Statements in a configuration need no terminator.';
+  return 'Remove it, or write the string in double quotes.';
 }
 
 /** A hint for INVARIANT and similar statements followed by something other than a name. */
 export function nameHint(keyword: string, found: string, next: string): string {
   if (/^(?::|=|:=|==|<-)$/.test(found)) return `Write ${keyword} ${/^\w+$/.test(next) ? next : 'Name'}.`;
   if (/^\w*[A-Za-z_]\w*$/.test(found)) return `Write ${keyword} ${found}, without quotes.`;
-  return `Only names stand here. Define the formula in the spec, Name == ..., and write ${keyword} Name.`;
+  return `Define the formula in the spec as Name == ..., and write ${keyword} Name.`;
 }
 
 /** A hint for square brackets that do not enclose a record. */

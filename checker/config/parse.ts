@@ -48,8 +48,8 @@ const offered = keywords.filter((keyword) => !keyword.startsWith('TYPE'));
 
 /** TLC statements that do not affect the result of a check. */
 const withoutEffect: ReadonlyMap<Keyword, string> = new Map([
-  ['_PERIODIC', 'TLC evaluates it now and then while it searches'],
-  ['_RL_REWARD', 'TLC guides its simulation by it'],
+  ['_PERIODIC', 'TLC evaluates it periodically during its search'],
+  ['_RL_REWARD', 'TLC uses it to guide its simulation'],
 ]);
 
 const takesOneName: ReadonlySet<Keyword> = new Set(['SPECIFICATION', 'INIT', 'NEXT', 'VIEW', 'ALIAS']);
@@ -99,7 +99,8 @@ class ConfigParser {
   constant(): Pick<Config, 'values' | 'replacements'> {
     this.guarded(() => {
       this.assignment();
-      if (this.present.kind !== 'end') this.fail(`Expected the end, but found ${shown(this.present)}.`);
+      if (this.present.kind !== 'end')
+        this.fail(`Expected the end of the input, but found ${shown(this.present)}.`);
     });
     return { values: this.values, replacements: this.replacements };
   }
@@ -115,7 +116,7 @@ class ConfigParser {
         `Expected a statement such as CONSTANTS or INVARIANT, but found ${shown(token)}.`,
         /^(?:=|<-|:=|==)$/.test(this.present.text)
           ? `Write CONSTANT before it: CONSTANT ${token.text} = ...`
-          : (keywordHint(token.text) ?? 'Statements look like this: CONSTANT N = 3'),
+          : (keywordHint(token.text) ?? 'Write a statement such as CONSTANT N = 3.'),
       );
       throw new Abandoned();
     }
@@ -143,7 +144,7 @@ class ConfigParser {
     if (why !== undefined)
       this.diagnostics.push(
         warningAt('MP110', span, `${text} has no effect here: ${why}.`, {
-          hint: 'Leave it, or use --engine tlc.',
+          hint: 'Remove it, or use --engine tlc.',
         }),
       );
   }
@@ -187,7 +188,7 @@ class ConfigParser {
       if (this.present.kind !== 'name' && this.present.kind !== 'end')
         this.fail(
           `Expected the name of a definition, but found ${shown(this.present)}.`,
-          `Write ${name.text} = ... for a value; <- is followed by a name of the spec.`,
+          `Write ${name.text} = ... to assign a value. Use <- only with a name from the spec.`,
         );
       const by = this.name('the name of a definition');
       this.replacements.push({ name, by, module, span: between(start, by.span) });
@@ -197,7 +198,7 @@ class ConfigParser {
       if (params === undefined && this.values.length > 0 && /^[-+*/^%]$/.test(name.text))
         this.failAt(
           name.span,
-          `A configuration does not compute, but \`${name.text}\` was found.`,
+          `A configuration cannot evaluate operators such as \`${name.text}\`.`,
           'Write the result, or define it in the spec and write N <- Definition.',
         );
       const hint = keywordHint(name.text);
@@ -219,7 +220,7 @@ class ConfigParser {
       this.report(
         span,
         `${name.text} is given a value for some arguments only.`,
-        `Define an operator and write ${name.text} <- it.`,
+        `Define an operator Op and write ${name.text} <- Op.`,
       );
       throw new Abandoned();
     }
@@ -231,7 +232,7 @@ class ConfigParser {
     if (kind !== 'name' || !/^(?:true|false)$/i.test(text) || /^(?:TRUE|FALSE)$/.test(text)) return;
     if (text === name.text) return;
     this.diagnostics.push(
-      warningAt('MP110', span, `${text} is a model value here, and no truth value.`, {
+      warningAt('MP110', span, `${text} is a model value here, not a boolean.`, {
         hint: `Write ${text.toUpperCase()}, in capitals.`,
       }),
     );
@@ -430,7 +431,7 @@ class ConfigParser {
   private single(keyword: Keyword): ConfigName | undefined {
     const [first, second] = this.names.get(keyword) ?? [];
     if (second !== undefined)
-      this.report(second.span, `${keyword} takes one name only.`, keywordHint(second.text));
+      this.report(second.span, `${keyword} takes only one name.`, keywordHint(second.text));
     return first;
   }
 }

@@ -47,8 +47,8 @@ export function configTokens(source: Source): {
       const end = commentEnd(text, at);
       if (end === undefined)
         diagnostics.push(
-          errorAt('MP102', spanOf(at, at + 2), 'This comment is not closed.', {
-            hint: 'Every (* needs its own *).',
+          errorAt('MP102', spanOf(at, at + 2), 'This comment is never closed.', {
+            hint: 'Close every `(*` with its own `*)`. Comments nest.',
           }),
         );
       at = end ?? text.length;

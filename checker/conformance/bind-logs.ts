@@ -149,14 +149,14 @@ class Binder {
     if (!archetypes.has(archetype))
       throw new LogProblem(
         place,
-        `The log is of ${name}, but ${this.spec.name} runs only ${[...archetypes].join(', ')}. ${otherSpecHint}`,
+        `The log is from ${name}, but ${this.spec.name} runs only ${[...archetypes].join(', ')}. ${otherSpecHint}`,
       );
     const selves = this.processes
       .filter((process) => process.archetype === archetype)
       .map((process) => toTlaString(process.self));
     throw new LogProblem(
       place,
-      `The log is of ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. Set the constants of the run with -c or --const.`,
+      `The log is from ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. Set the constants of the run with -c or --const.`,
     );
   }
 

@@ -57,7 +57,7 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<CompiledSpec | und
     const missing = errorAt(
       'MP801',
       span,
-      `Module ${name} has no algorithm, but the logs are of archetypes.`,
+      `Module ${name} has no algorithm, but the logs are from archetypes.`,
       {
         hint: 'Name the module that has the algorithm.',
       },

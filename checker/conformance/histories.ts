@@ -55,7 +55,7 @@ function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b:
       event.place,
       twin === undefined
         ? `The clock goes backwards: event ${count} of ${event.context.name} follows event ${previous}. Restore the order of the lines.`
-        : `Event ${count} of ${event.context.name} is also at ${placeText(twin.place)}. Remove the copy, or give the logs of one run only.`,
+        : `Event ${count} of ${event.context.name} is also at ${placeText(twin.place)}. Remove the copy, or pass only the logs of one run.`,
     );
   }
 }

@@ -99,7 +99,7 @@ export function isStepRun(logs: readonly Log[]): boolean {
   if (step !== undefined && recorded !== undefined)
     throw new LogProblem(
       step.place,
-      `This is a step log, but ${recorded.file} is a recording. Give logs of one kind only.`,
+      `This is a step log, but ${recorded.file} is a recording. Pass only one kind of log.`,
     );
   return step !== undefined;
 }

@@ -72,7 +72,7 @@ function messageOf(event: BoundEvent, mismatch: Mismatch): string {
       if (mismatch.when === 'after')
         return `step ${label} leads to ${mismatch.found}; the log continues at ${event.next ?? ''}`;
       if (event.step === undefined)
-        return `the spec has no label ${event.logged.label}; the log may be of another version`;
+        return `the spec has no label ${event.logged.label}; the log may be from another version`;
       return `the process is at ${mismatch.found}; the log has a step of ${label}`;
     case 'private': {
       const { access, found, when } = mismatch;
@@ -84,8 +84,8 @@ function messageOf(event: BoundEvent, mismatch: Mismatch): string {
       const name = accessName(access);
       if (found === undefined)
         return access.kind === 'read'
-          ? `${name} cannot be read now; the log has read ${shortened(loggedText(access.value))}`
-          : `${name} cannot be written now; the log has written ${shortened(loggedText(access.value))}`;
+          ? `${name} cannot be read now; the log read ${shortened(loggedText(access.value))}`
+          : `${name} cannot be written now; the log wrote ${shortened(loggedText(access.value))}`;
       return contrast(name, access.kind === 'read' ? 'is' : 'is set to', found, access.value);
     }
     case 'unlogged': {
@@ -101,7 +101,7 @@ function messageOf(event: BoundEvent, mismatch: Mismatch): string {
       const name = accessName(mismatch.access);
       const text = shortened(loggedText(value));
       return kind === 'read'
-        ? `the log has read ${text} from ${name}; the step does not read it`
+        ? `the log read ${text} from ${name}; the step does not read it`
         : `the log has set ${name} to ${text}; the step does not`;
     }
     case 'enabled':

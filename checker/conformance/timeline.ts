@@ -128,6 +128,6 @@ function cycleAmong(
   );
   return new LogProblem(
     event.logged.place,
-    `The clocks put this event both before and after ${placeText(causeOf(event).logged.place)}. Check that all logs are of the same run.`,
+    `The clocks put this event both before and after ${placeText(causeOf(event).logged.place)}. Check that all logs are from the same run.`,
   );
 }

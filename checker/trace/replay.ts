@@ -56,7 +56,7 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
 function namesOffModel(model: Model, state: RecordedState): string | undefined {
   const missing = model.variables.filter((variable) => !state.values.has(variable));
   const extra = [...state.values.keys()].filter((variable) => !model.variables.includes(variable));
-  if (missing.length > 0) return `the trace does not say what ${missing.join(', ')} is`;
+  if (missing.length > 0) return `the trace has no value for ${missing.join(', ')}`;
   if (extra.length > 0) return `the spec has no variable ${extra.join(', ')}`;
   return undefined;
 }
@@ -105,17 +105,17 @@ function whyNot(model: Model, candidates: readonly Path[], recorded: RecordedSta
   const moves = candidates
     .flatMap((path) => possibleMoves(model, path.states.at(-1) as State))
     .filter((move) => isStep(model, move.step, step));
-  if (moves.length === 0) return `${name} is not possible there`;
+  if (moves.length === 0) return `${name} is not enabled`;
   for (const variable of model.variables) {
     const value = recorded.values.get(variable);
     if (value === undefined) continue;
     const possible = moves.map(({ state }) => model.variableValue(state, variable));
     if (!possible.some((other) => sameValue(other, value))) {
       const shown = [...new Set(possible.map(toTlaString))].slice(0, 3).join(' or ');
-      return `${name} makes ${variable} ${shown}, not ${toTlaString(value)}`;
+      return `${name} sets ${variable} to ${shown}, not ${toTlaString(value)}`;
     }
   }
-  return `${name} does not make the values of the trace together`;
+  return `${name} cannot produce this combination of values`;
 }
 
 function stepText({ process, self, label }: RecordedStep): string {
@@ -128,7 +128,7 @@ function conclusion(model: Model, path: Path, trace: RecordedTrace): ReplayOutco
   const reproduced = (end?: PathEnd): ReplayOutcome => ({ kind: 'reproduced', path: { ...path, end } });
   switch (trace.result) {
     case 'deadlock':
-      if (model.isTerminated(last)) return harmless('the last state is terminated, which is no deadlock');
+      if (model.isTerminated(last)) return harmless('the last state has terminated, so it is not a deadlock');
       return possibleMoves(model, last).length > 0
         ? harmless('the last state has a successor')
         : reproduced();
@@ -178,7 +178,7 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
   if (typeof ended === 'string') return { kind: 'notABehaviour', state: path.states.length, reason: ended };
   const backTo = ended?.kind === 'lasso' ? ended.backTo : path.states.length - 1;
   const lasso = { states: path.states, backTo };
-  if (holdsOn(property.formula, lasso)) return harmless(`${property.name} holds of the behaviour`);
+  if (holdsOn(property.formula, lasso)) return harmless(`the behaviour satisfies ${property.name}`);
   if (ended === undefined) {
     if (!isSafety(property.formula)) return harmless(`a finite behaviour cannot violate ${property.name}`);
   } else {
@@ -186,7 +186,7 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
     if (unfair !== undefined)
       return harmless(`the behaviour is unfair to ${fairnessText(model, unfair.steps)}`);
     if (!model.assumedFormulas.every((formula) => holdsOn(formula, lasso)))
-      return harmless('the behaviour is none that the specification allows');
+      return harmless('the specification does not allow this behaviour');
   }
   return { kind: 'reproduced', path: { ...path, end: ended } };
 }

@@ -86,7 +86,7 @@ function choiceLines(choices: readonly TraceChoice[], painter: Painter): readonl
   const shown = choices.map((choice) =>
     choice.kind === 'with'
       ? `${choice.name ?? 'with'} = ${folded(toTlaString(choice.value), (choice.name ?? 'with').length + 14)}`
-      : (choice.name ?? `branch ${Number(choice.value) + 1} of the either in line ${choice.place.line}`),
+      : (choice.name ?? `branch ${Number(choice.value) + 1} of the either on line ${choice.place.line}`),
   );
   const lines = shown.join(', ').length + 11 <= columns ? [shown.join(', ')] : shown;
   return lines.map((line) => `  ${painter.faint('choosing')} ${line}`);
@@ -136,7 +136,7 @@ function endBlock(end: TraceEnd, length: number, painter: Painter): string {
         `  ${painter.faint(`states ${end.backTo + 1} to ${length} repeat for ever`)}`,
       ].join('\n');
     case 'stuttering':
-      return `${painter.heading(`Stuttering:`)} nothing happens any more, and no fairness asks for it`;
+      return `${painter.heading(`Stuttering:`)} the behaviour stays in this state, and no fairness condition forces a step`;
     case 'failure':
       return [
         end.step === undefined

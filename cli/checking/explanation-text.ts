@@ -68,7 +68,7 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
         return partLines('    ', wait, ` to be FALSE${times}`, painter);
       return wait.kind === 'await'
         ? partLines('    await ', wait, times, painter)
-        : partLines('    with: nothing is in ', wait, times, painter);
+        : partLines('    with: no element in ', wait, times, painter);
     }),
   ];
 }

@@ -107,7 +107,7 @@ export class ExpressionSession {
     const missing = this.constantsWithoutValue(compiled.value);
     if (missing.length > 0) {
       const [what, has] = missing.length === 1 ? ['constant', 'has'] : ['constants', 'have'];
-      const message = `the ${what} ${missing.join(', ')} ${has} no value: give a configuration with -c`;
+      const message = `the ${what} ${missing.join(', ')} ${has} no value: pass a configuration with -c`;
       return { kind: 'failed', failure: { code: 'constant-without-value', message, span: undefined } };
     }
     return this.attempt(compiled.value);

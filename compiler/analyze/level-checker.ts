@@ -48,7 +48,7 @@ interface Given {
 }
 
 const logical: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
-const writeBox = 'Write [][A]_v or <><<A>>_v, where v is what the action is about.';
+const writeBox = 'Write [][A]_v or <><<A>>_v, where v lists the variables of the action.';
 
 /**
  * Reports expressions whose level is too high for their context. A pass may discover facts that earlier definitions
@@ -109,11 +109,11 @@ export class LevelChecker {
       if (declared === 'constant' && !withVariables.has(instance)) continue;
       const level =
         symbol.kind === 'operator' ? this.ofOperator(symbol, at, instanceParams) : this.ofSymbol(symbol);
-      const what = `What stands for the ${declared} ${name.text} of the instance`;
+      const what = `The substitution for ${declared} ${name.text}`;
       const hint =
         declared === 'constant'
-          ? 'Give a constant expression: the module has variables, so its constants must not change.'
-          : 'Give an expression without primes and temporal operators.';
+          ? 'Use a constant expression. The module has variables, so its constants must not change.'
+          : 'Use an expression without primes or temporal operators.';
       const related = [{ span: name.span, message: `the ${declared} is declared here` }];
       this.limit(level, declared === 'constant' ? levelOf.constant : levelOf.state, at, what, hint, related);
     }
@@ -245,9 +245,9 @@ export class LevelChecker {
       given.set(param, level);
       const limit = this.limits.get(param);
       if (limit === undefined || argument === undefined) continue;
-      const what = `What ${symbol.name} is given for ${param.name}`;
-      const hint = `Give something that is ${levelWords[limit.max]}, or change what ${symbol.name} does with it.`;
-      const related = [{ span: limit.span, message: 'it is used here' }];
+      const what = `Argument ${param.name} of ${symbol.name}`;
+      const hint = `Pass an argument that is ${levelWords[limit.max]}, or change how ${symbol.name} uses it.`;
+      const related = [{ span: limit.span, message: 'used here' }];
       this.limit(level, limit.max, argument.span, what, hint, related);
     }
     return applied(body, given);
@@ -329,9 +329,9 @@ export class LevelChecker {
           action,
           levelOf.action,
           `The action of ${form}`,
-          'Leave temporal operators out of the action.',
+          'Remove the temporal operators from the action.',
         );
-        this.require(subscript, levelOf.state, `The v of ${form}`, 'Name variables, without primes.');
+        this.require(subscript, levelOf.state, `The subscript of ${form}`, 'Use unprimed variables.');
         return fixedLevel(kind === 'fairness' ? levelOf.temporal : levelOf.action, span);
       }
     }
@@ -378,7 +378,7 @@ export class LevelChecker {
     if (logical.has(operator)) this.unmixed([left, right], levels);
     if (levelOfConstruct(operator) === levelOf.temporal) {
       [left, right].forEach((operand, index) => {
-        this.noStep(operand, levels[index], `${operator} is about behaviours, which have no single step`);
+        this.noStep(operand, levels[index], `${operator} needs a state predicate or a temporal formula`);
       });
       return fixedLevel(levelOf.temporal, span);
     }
@@ -390,7 +390,7 @@ export class LevelChecker {
           levelOf.action,
           operand.span,
           'An operand of \\cdot',
-          'Leave temporal operators out.',
+          'Remove the temporal operators.',
           [],
         );
       });
@@ -407,16 +407,16 @@ export class LevelChecker {
       case "'":
         return through(
           primed,
-          this.require(operand, levelOf.state, 'What is primed', primeHint(operand)),
+          this.require(operand, levelOf.state, 'A primed expression', primeHint(operand)),
           span,
         );
       case 'UNCHANGED': {
-        const hint = "UNCHANGED v says v' = v: leave the primes out.";
-        return through(primed, this.require(operand, levelOf.state, 'What stays UNCHANGED', hint), span);
+        const hint = "Remove the primes. UNCHANGED v already means v' = v.";
+        return through(primed, this.require(operand, levelOf.state, 'The operand of UNCHANGED', hint), span);
       }
       case 'ENABLED': {
-        const hint = 'ENABLED asks whether a step is possible: give it an action.';
-        return through(enabled, this.require(operand, levelOf.action, 'What is ENABLED', hint), span);
+        const hint = 'Apply ENABLED to an action.';
+        return through(enabled, this.require(operand, levelOf.action, 'The operand of ENABLED', hint), span);
       }
       case '[]':
       case '<>':
@@ -431,8 +431,8 @@ export class LevelChecker {
     const level = this.of(operand);
     if (!isStep(level) || this.hasForm(operand, operator === '[]')) return;
     const form = operator === '[]' ? '[A]_v' : '<<A>>_v';
-    const message = `${operator} stands before ${inWords(operand.span)}, which is ${levelWords[2]}, but not of the form ${form}.`;
-    const hint = `Write ${operator}${form}, where v is what the action is about.`;
+    const message = `${operator} is applied to ${inWords(operand.span)}, which is ${levelWords[2]} but not of the form ${form}.`;
+    const hint = `Write ${operator}${form}, where v lists the variables of the action.`;
     this.report(operand.span, message, hint, causeOf(level, operand.span));
   }
 
@@ -453,12 +453,12 @@ export class LevelChecker {
     const sets = this.ofBounds(bounds);
     const level = this.of(body);
     if (temporal) {
-      this.noStep(body, level, `${quantifier.quantifier} is about behaviours, which have no single step`);
+      this.noStep(body, level, `${quantifier.quantifier} needs a state predicate or a temporal formula`);
       return fixedLevel(levelOf.temporal, span);
     }
     if (level.base === levelOf.temporal) {
       bounds.forEach(({ set }, index) => {
-        this.noStep(set, sets[index], 'what is quantified is a temporal formula');
+        this.noStep(set, sets[index], 'the body of the quantifier is a temporal formula');
       });
     }
     return joined([...sets, level]);
@@ -474,8 +474,7 @@ export class LevelChecker {
     if (!levels.some(({ base }) => base === levelOf.temporal)) return;
     const index = levels.findIndex(isStep);
     const operand = operands[index];
-    if (operand !== undefined)
-      this.noStep(operand, levels[index], 'what it is joined with is a temporal formula');
+    if (operand !== undefined) this.noStep(operand, levels[index], 'it is combined with a temporal formula');
   }
 
   private noStep(operand: Expression, level: Level | undefined, because: string): void {
@@ -488,8 +487,8 @@ export class LevelChecker {
 function primeHint(operand: Expression): string {
   const inner = bare(operand);
   return inner.kind === 'postfix' && inner.operator === "'"
-    ? 'Leave one of the primes out.'
-    : 'Prime the variables where they stand, each once.';
+    ? 'Remove one of the primes.'
+    : 'Prime the individual variables, once each.';
 }
 
 /** Points to the subexpression that causes the level, unless that is the whole expression. */

@@ -12,7 +12,7 @@ export interface Level {
   readonly params: ReadonlyMap<OperatorParameterSymbol, Effect>;
 }
 
-export const levelWords = ['constant', 'about one state', 'about a step', 'a temporal formula'] as const;
+export const levelWords = ['constant', 'a state function', 'an action', 'a temporal formula'] as const;
 
 /** The effect of an ordinary operator, which keeps the level of its operands. */
 const same: Effect = [0, 1, 2, 3];

@@ -6,6 +6,7 @@ export type Severity = 'error' | 'warning';
 
 export interface RelatedSpan {
   readonly span: Span;
+  /** A lower-case caption without a full stop, such as "declared here". */
   readonly message: string;
 }
 
@@ -13,11 +14,11 @@ export interface RelatedSpan {
 export interface Diagnostic {
   readonly code: DiagnosticCode;
   readonly severity: Severity;
-  /** One sentence that states the problem in the user's terms. */
+  /** States the problem in the user's terms, as a sentence with a capital and a full stop. */
   readonly message: string;
   readonly span: Span;
   readonly related: readonly RelatedSpan[];
-  /** A suggested fix. */
+  /** The remedy, as an imperative sentence or "Did you mean ...?". */
   readonly hint: string | undefined;
 }
 

@@ -50,21 +50,25 @@ interface ForeignSymbol {
 
 const foreignSymbols: readonly ForeignSymbol[] = [
   { pattern: '!==?', message: 'is not TLA+', hint: 'Write `#` or `/=` for "not equal".', isReadApart: true },
-  { pattern: '<>', message: 'does not compare', hint: 'Write `#` or `/=`; `<>` is "eventually".' },
-  { pattern: '===?', message: 'does not compare', hint: '`==` defines, `=` compares' },
+  {
+    pattern: '<>',
+    message: 'is not a comparison operator',
+    hint: 'Write `#` or `/=`; `<>` is "eventually".',
+  },
+  { pattern: '===?', message: 'is not a comparison operator', hint: 'Write `=` to compare; `==` defines.' },
   { pattern: '&&?', message: 'is not defined', hint: 'Write `/\\` for "and".' },
-  { pattern: '\\|\\|?(?!->)', message: 'does not combine conditions', hint: 'Write `\\/` for "or".' },
+  { pattern: '\\|\\|?(?!->)', message: 'is not a logical operator', hint: 'Write `\\/` for "or".' },
   { pattern: 'and\\b', message: 'is not TLA+', hint: 'Write `/\\`.', isReadApart: true },
-  { pattern: 'or\\b', message: 'does not combine conditions', hint: 'Write `\\/`.', isReadApart: true },
+  { pattern: 'or\\b', message: 'is not a logical operator', hint: 'Write `\\/`.', isReadApart: true },
   { pattern: 'not\\b', message: 'is not TLA+', hint: 'Write `~`.', isReadApart: true },
   { pattern: 'in\\b', message: 'is not TLA+', hint: 'Write `\\in`.', isReadApart: true },
   { pattern: '\\*\\*', message: 'is not defined', hint: 'Write `^` for powers.' },
   { pattern: '\\?', message: 'is not TLA+', hint: 'Write IF condition THEN this ELSE that.' },
-  { pattern: '[“”„‘’]', message: 'is no quote to TLA+', hint: 'Write straight quotes: "text".' },
-  { pattern: '[–—−]', message: 'is no minus to TLA+', hint: 'Write a plain hyphen: `-`.' },
+  { pattern: '[“”„‘’]', message: 'is not a TLA+ quotation mark', hint: 'Write straight quotes: "text".' },
+  { pattern: '[–—−]', message: 'is not the TLA+ minus sign', hint: 'Write a plain hyphen: `-`.' },
 ];
 
-const nothing = 'Use a value of your own: CONSTANT NULL, and in the configuration NULL = NULL.';
+const nothing = 'Declare CONSTANT NULL, and add NULL = NULL to the configuration.';
 const foreignNames: ReadonlyMap<string, string> = new Map(
   Object.entries({
     true: 'Write TRUE, in capitals.',
@@ -148,8 +152,8 @@ function habitIn({ code, severity, message, span }: Diagnostic): Habit | undefin
 
 /** Recognises `//`, `/*` and `#` used as comments. */
 function commentIn({ line, from, after }: Surroundings): Habit | undefined {
-  const hint = 'A comment begins with `\\*`, or stands between `(*` and `*)`.';
-  const message = 'This is no comment in TLA+.';
+  const hint = 'Start a comment with `\\*`, or enclose it in `(*` and `*)`.';
+  const message = 'This is not a TLA+ comment.';
   const whole = line + from;
   const inLine = /^(?:[^"/]|"[^"]*"|\/(?![/*]))*?(\/\/|\/\*)/.exec(whole);
   if (inLine !== null) {
@@ -172,13 +176,13 @@ function nameIn({ code, after, message }: Surroundings, name: string): Habit | u
   if (code !== 'MP202') return undefined;
   const element = /^(\w+)\s*\(([^()]*)\)/.exec(name + after);
   if (element !== null && message.startsWith('Variable '))
-    return { start: 0, text: name, hint: `Write ${element[1]}[${element[2]}] for an element of it.` };
+    return { start: 0, text: name, hint: `Write ${element[1]}[${element[2]}] to select an element.` };
   const inBrackets = /^\s*\[([^\]]*)\]/.exec(after)?.[1];
   if (inBrackets !== undefined && !name.includes('('))
     return {
       start: 0,
       text: name,
-      hint: `Operators take their arguments in parentheses: ${name}(${inBrackets}).`,
+      hint: `Put the arguments of an operator in parentheses: ${name}(${inBrackets}).`,
     };
   return undefined;
 }
@@ -194,16 +198,16 @@ function assignmentIn({ code, line, from, message: said }: Surroundings): Habit 
     return {
       start: 0,
       text,
-      message: `\`${text}\` does not assign in PlusCal.`,
+      message: `\`${text}\` is not a PlusCal assignment.`,
       hint: `Write \`${target} := ${target} ${operator === '/' ? '\\div' : operator} ${by}\`.`,
     };
   }
-  if (!from.startsWith(':=') || (code !== 'MP201' && !said.endsWith('found `:=`'))) return undefined;
+  if (!from.startsWith(':=') || (code !== 'MP201' && !said.endsWith('found `:=`.'))) return undefined;
   const isDefinition = /^\s*\w+\s*(\([^()]*\))?\s*$/.test(line);
   return {
     start: 0,
     text: ':=',
-    message: isDefinition ? '`:=` does not define.' : '`:=` does not compare.',
+    message: isDefinition ? '`:=` cannot be used in a definition.' : '`:=` is not a comparison operator.',
     hint: isDefinition ? 'Write `==` in a definition.' : 'Write `=` to compare; `:=` assigns.',
   };
 }
@@ -225,7 +229,7 @@ const foreignConstructs: readonly ForeignConstruct[] = [
     before: /\bfor\s*\(?[^;]*$/,
     from: /^[^\n]*\)/,
     message: 'PlusCal has no `for`.',
-    hint: 'Write `while`, and count in a variable.',
+    hint: 'Use `while` with a counter variable.',
   },
   {
     before: /\}\s*$/,
@@ -244,38 +248,43 @@ const foreignConstructs: readonly ForeignConstruct[] = [
   {
     before: /(?:)/,
     from: /^:=\s*(if)\b/,
-    message: 'This `if` is a statement, and a value is wanted.',
+    message: '`if` starts a statement, but an expression is expected here.',
     hint: capitals,
   },
   {
     before: /(:=|==|=|\()\s*$/,
     from: /^if\b/,
-    message: 'This `if` is a statement, and a value is wanted.',
+    message: '`if` starts a statement, but an expression is expected here.',
     hint: capitals,
   },
-  { before: /\bif\b[^;]*$/, from: /^then\b/, message: '`then` belongs to a statement.', hint: capitals },
+  {
+    before: /\bif\b[^;]*$/,
+    from: /^then\b/,
+    message: '`then` cannot be used in an expression.',
+    hint: capitals,
+  },
   {
     before: /\breturn\s+$/,
     from: /^[^;\s]/,
     message: '`return` takes no value.',
-    hint: 'Assign the result to a variable before it.',
+    hint: 'Assign the result to a variable before returning.',
   },
   {
     before: /\[[^[\]|]*$/,
     from: /^,[^[\]|]*\]/,
-    message: 'This is no sequence.',
+    message: 'Square brackets do not make a sequence.',
     hint: 'Write a sequence as <<1, 2, 3>>.',
   },
   {
     before: /(?:^|[:;{])\s*(var|let|const|int|bool|string|local)\s+$/,
     from: /^\w/,
-    message: 'Variables are not declared here.',
-    hint: 'Declare them before the statements: variables x = 0;',
+    message: 'Variables cannot be declared here.',
+    hint: 'Declare them before the statements: `variables x = 0;`.',
   },
   {
     before: /\b(forall|exists)\s+\w+\s*$/,
     from: /^(?:\\?in\b|:)/,
-    message: 'This is no quantifier of TLA+.',
+    message: 'This is not a TLA+ quantifier.',
     hint: 'Write `\\A x \\in S : P` or `\\E x \\in S : P`.',
   },
   {
@@ -288,7 +297,7 @@ const foreignConstructs: readonly ForeignConstruct[] = [
     before: /\b(break|continue)\s*$/,
     from: /^[;}]/,
     message: 'PlusCal has no `break` or `continue`.',
-    hint: 'Write `goto` and the label to go on with.',
+    hint: 'Use `goto` with a label.',
   },
   {
     before: /:=[^;]*\|\|\s*[^;|]*$/,
@@ -325,19 +334,19 @@ function firstWord(text: string): string {
 
 /** A hint for mixing the brace syntax with the begin/end syntax. */
 function styleHint(message: string): string | undefined {
-  if (/^expected `(then|do)`, found `[{:]`/.test(message))
-    return 'This algorithm is written with begin and end: if ... then ... end if, while ... do ... end while.';
-  if (/^expected `\(`, found/.test(message))
-    return 'This algorithm is written with braces: the condition stands in parentheses.';
-  if (/^expected a statement, found `(then|do|begin)`/.test(message))
-    return 'This algorithm is written with braces: if (condition) { ... }.';
-  if (/^expected a definition or a declaration, found `;`/.test(message))
-    return 'Nothing ends a definition: leave the `;` out.';
-  return message === 'expected a statement, found `;`' ? 'One `;` is enough.' : undefined;
+  if (/^Expected `(then|do)`, but found `[{:]`/.test(message))
+    return 'Write `if ... then ... end if` or `while ... do ... end while`. This algorithm uses the begin/end syntax.';
+  if (/^Expected `\(`, but found/.test(message))
+    return 'Put the condition in parentheses. This algorithm uses the brace syntax.';
+  if (/^Expected a statement, but found `(then|do|begin)`/.test(message))
+    return 'Write `if (condition) { ... }`. This algorithm uses the brace syntax.';
+  if (/^Expected a definition or a declaration, but found `;`/.test(message))
+    return 'Remove the `;`. Definitions need no terminator.';
+  return message === 'Expected a statement, but found `;`.' ? 'Remove the extra `;`.' : undefined;
 }
 
 function symbolIn({ code, line, from, after, message: told }: Surroundings, span: Span): Habit | undefined {
-  if (told === 'expected an expression after this') return comparisonBelow(span);
+  if (told === 'Expected an expression after this.') return comparisonBelow(span);
   if (code === 'MP104') {
     // In `x < 3 && y < 3`, `&&` binds tighter than `<`.
     const and = /(&&?)[^&;]*$/.exec(line);
@@ -351,7 +360,7 @@ function symbolIn({ code, line, from, after, message: told }: Surroundings, span
     const message = (text: string): string => `\`${text}\` ${said}.`;
     if (here !== undefined) return { start: 0, text: here, hint, message: message(here) };
     // `x ==` looks like the start of a definition where an expression is expected.
-    const isHead = pattern === '===?' && /^\w/.test(from) && told.startsWith('expected an expression');
+    const isHead = pattern === '===?' && /^\w/.test(from) && told.startsWith('Expected an expression');
     if (isReadApart !== true && !isHead) continue;
     const [, space = '', next] = new RegExp(`^(\\s*)(${pattern})`).exec(after) ?? [];
     if (next !== undefined)
@@ -375,7 +384,7 @@ function comparisonBelow({ source, start, end }: Span): Habit | undefined {
   return {
     start: end - start + whole.length - text.length,
     text,
-    message: `\`${text}\` does not compare.`,
-    hint: '`==` defines, `=` compares',
+    message: `\`${text}\` is not a comparison operator.`,
+    hint: 'Write `=` to compare; `==` defines.',
   };
 }

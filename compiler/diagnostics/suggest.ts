@@ -38,8 +38,8 @@ export function nameHint(near: string | undefined, otherwise: string): { readonl
 
 /** The hint for a wrong number of arguments. */
 export function countHint(wanted: number): string {
-  if (wanted === 0) return 'Leave the arguments and their parentheses out.';
-  return wanted === 1 ? 'Give 1 argument.' : `Give ${wanted} arguments, one for each parameter.`;
+  if (wanted === 0) return 'Remove the arguments and their parentheses.';
+  return wanted === 1 ? 'Pass 1 argument.' : `Pass ${wanted} arguments, one for each parameter.`;
 }
 
 function editDistance(a: string, b: string): number {

@@ -63,7 +63,7 @@ function ownObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | u
   if (used === undefined) return missingFromRuntime(core);
   const because = unavailable.get(used);
   if (because === undefined) return undefined;
-  const hint = 'use operators that depend on their arguments and on constants only';
+  const hint = 'Use operators that depend only on their arguments and on constants.';
   return { what: `${used.name}, which depends on ${because}`, core, hint };
 }
 
@@ -75,14 +75,14 @@ export function missingFromRuntime(core: CoreArgument): Obstacle | undefined {
       const { operator } = core;
       if (typeof operator === 'string' || operator.kind !== 'standard') return undefined;
       if (standardOperator(operator) !== undefined) return undefined;
-      const hint = `define an operator that does what ${operator.name} does`;
+      const hint = `Define your own version of ${operator.name}.`;
       return { what: `${operator.name} of module ${operator.module}`, core, hint };
     }
     case 'decimal':
-      return { what: 'decimal numbers', core, hint: 'use integers' };
+      return { what: 'decimal numbers', core, hint: 'Use integers.' };
     case 'integer':
       return core.value > BigInt(Number.MAX_SAFE_INTEGER)
-        ? { what: 'integers beyond 2^53 - 1', core, hint: 'use a smaller number' }
+        ? { what: 'integers beyond 2^53 - 1', core, hint: 'Use a smaller number.' }
         : undefined;
     default:
       return undefined;
@@ -102,8 +102,8 @@ export function unsupportedInBody(body: LoweredArchetype, unavailable: Unavailab
       errorAt(
         'MP801',
         symbol.span ?? body.span,
-        `the variable ${symbol.name} of procedure ${body.name} is initialised with \\in`,
-        { hint: 'initialise it with =, and choose by a with statement' },
+        `The variable ${symbol.name} of procedure ${body.name} is initialised with \\in.`,
+        { hint: 'Initialise it with =, and choose the value in a `with` statement.' },
       ),
     ),
   ];
@@ -117,8 +117,10 @@ export function unsupportedInExpression(
   const own = firstObstacle(core, unavailable);
   const what = own?.what ?? stateDependency(core, new Map());
   if (what === undefined) return [];
-  const hint = own?.hint ?? 'only constants and what is made of them can be evaluated on its own';
-  return [errorAt('MP801', own?.core.span ?? core.span, `${what} cannot be evaluated here`, { hint })];
+  const hint = own?.hint ?? 'Use an expression that depends only on constants.';
+  return [
+    errorAt('MP801', own?.core.span ?? core.span, `A constant expression cannot use ${what}.`, { hint }),
+  ];
 }
 
 function unsupported(core: CoreArgument, unavailable: Unavailable): readonly Diagnostic[] {
@@ -128,7 +130,7 @@ function unsupported(core: CoreArgument, unavailable: Unavailable): readonly Dia
       errorAt(
         'MP801',
         core.span,
-        `an archetype or procedure cannot use ${own.what}: ${shortText(core.span)}`,
+        `An archetype or procedure cannot use ${own.what}: \`${shortText(core.span)}\`.`,
         {
           hint: own.hint,
         },
@@ -142,15 +144,15 @@ function bodyObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | 
   if (general !== undefined) return general;
   if (core.kind === 'unbounded')
     return {
-      what: `${core.construct} without a set to choose from`,
+      what: `an unbounded ${core.construct}`,
       core,
-      hint: `write ${core.construct} x \\in S : ...`,
+      hint: `Add a bounding set: \`${core.construct} x \\in S : ...\`.`,
     };
   if (core.kind === 'name' && isOwn(core.symbol)) return undefined;
   const what = ownDependency(core, new Map());
   return what === undefined
     ? undefined
-    : { what, core, hint: 'primes, temporal operators and translation variables belong into properties' };
+    : { what, core, hint: 'Move primes, temporal operators and translation variables to a property.' };
 }
 
 /** True for the locals, parameters and `self` of an archetype or procedure. */

@@ -3,11 +3,14 @@ import type { Doc } from './layout.ts';
 import { identifierFor, uniqueName } from './names.ts';
 import type { StaticType } from './types.ts';
 
+/** The keys under which `$variable` and `$value` are bound. */
+export const specialNames = { variable: { name: '$variable' }, value: { name: '$value' } } as const;
+
 /** A name of the spec that has a value in the generated code. */
 export interface ValueBinding {
   readonly kind: 'value';
   readonly text: string;
-  /** The value is a function to be called: it is evaluated when first asked for. */
+  /** True if the value is a thunk, evaluated on first use. */
   readonly lazy: boolean;
   readonly type: StaticType;
   uses: number;
@@ -23,17 +26,17 @@ export interface FunctionBinding {
 }
 export type Binding = ValueBinding | FunctionBinding;
 
-/** What names of the spec stand for: symbols and temporaries, by identity. */
+/** The keys of bindings: symbols and temporaries, compared by identity. */
 export type Bindable = object | Temporary;
 
 /**
- * A block of generated code: its statements so far, the names it declares, and what the spec's names stand for in it. Expressions that
- * need statements of their own put them here, before the statement they are part of.
+ * A block of generated code, with its statements, declared names and bindings. An expression that needs statements adds
+ * them here, before the statement that contains it.
  */
 export class Block {
   readonly parent: Block | undefined;
   statements: Doc[] = [];
-  /** What `@` stands for. */
+  /** The binding of `@`. */
   atSign: ValueBinding | undefined;
   private readonly names = new Set<string>();
   private readonly nextNumbers = new Map<string, number>();
@@ -41,7 +44,7 @@ export class Block {
   private readonly bindings = new Map<Bindable, Binding>();
   private readonly isTaken: (name: string) => boolean;
 
-  /** `isTaken` says which names of the module must not be hidden. */
+  /** `isTaken` identifies module-level names that must not be shadowed. */
   constructor(parent: Block | undefined, isTaken?: (name: string) => boolean) {
     this.parent = parent;
     this.isTaken = isTaken ?? parent?.isTaken ?? (() => false);
@@ -49,7 +52,7 @@ export class Block {
     this.used = parent?.used ?? new Set();
   }
 
-  /** A new name for something the spec, or the emitter, calls `hint`. */
+  /** Declares a fresh name based on `hint`. */
   declare(hint: string): string {
     const name = uniqueName(identifierFor(hint), (candidate) => this.isUsed(candidate), this.nextNumbers);
     this.names.add(name);
@@ -75,7 +78,7 @@ export class Block {
     return binding;
   }
 
-  /** Makes a symbol stand for what another one does. */
+  /** Gives a symbol an existing binding. */
   alias(symbol: Bindable, binding: Binding): void {
     this.bindings.set(symbol, binding);
   }
@@ -88,13 +91,13 @@ export class Block {
     return undefined;
   }
 
-  /** Notes that the function around uses its parameter `iface` or `frame`. */
+  /** Records that the enclosing function uses its parameter `iface` or `frame`. */
   use(parameter: 'iface' | 'frame'): string {
     this.used.add(parameter);
     return parameter;
   }
 
-  /** `iface`, or `_iface` if the function around does not use it. To be asked at the end. */
+  /** `iface`, or `_iface` if the enclosing function does not use it. Call this after emitting the body. */
   parameterName(parameter: 'iface' | 'frame'): string {
     return this.used.has(parameter) ? parameter : `_${parameter}`;
   }

@@ -65,9 +65,14 @@ function unsupportedConstructs(spec: LoweredSpec, unavailable: Unavailable): rea
   // In a spec with archetypes, plain processes only model the environment.
   const alone = algorithm.archetypes.length === 0 ? algorithm.processes : [];
   const processes = alone.map((process) =>
-    errorAt('MP801', process.nameSpan, `${process.name} is a PlusCal process: only archetypes are compiled`, {
-      hint: 'write it as an archetype in an --mpcal block; what it shares with others becomes ref parameters',
-    }),
+    errorAt(
+      'MP801',
+      process.nameSpan,
+      `${process.name} is a PlusCal process, but only archetypes can be compiled.`,
+      {
+        hint: 'Rewrite it as an archetype in an --mpcal block, and pass shared variables as ref parameters.',
+      },
+    ),
   );
   const bodies = [...algorithm.archetypes, ...algorithm.procedures];
   return [...processes, ...bodies.flatMap((body) => problemsIn(body, algorithm, unavailable))];
@@ -97,9 +102,9 @@ function globalsIn(body: LoweredArchetype, { globals }: LoweredAlgorithm): reado
     errorAt(
       'MP801',
       body.span,
-      `procedure ${body.name} uses the variable ${name} of all processes: only archetypes are compiled`,
+      `Procedure ${body.name} uses the global variable ${name}, so it cannot be compiled.`,
       {
-        hint: `give it ${name} as a ref parameter`,
+        hint: `Pass ${name} as a ref parameter.`,
       },
     ),
   );

@@ -1,7 +1,7 @@
 import type { ConstantSymbol } from '../resolve/index.ts';
 import type { Core, CoreBound, CoreExcept, CoreName, CorePattern } from '../lower/index.ts';
 import { anyCore } from '../lower/index.ts';
-import { Block } from './block.ts';
+import { Block, specialNames } from './block.ts';
 import { CallEmitter } from './calls.ts';
 import { ClosureEmitter } from './closures.ts';
 import { atLeast, atom, level } from './emitted.ts';
@@ -16,7 +16,6 @@ import type { ModuleContext, RuntimeValue } from './module-context.ts';
 import { quote } from './names.ts';
 import { shortText } from './site-table.ts';
 import { recordMakerFor } from './record-makers.ts';
-import { specialNames } from './special-names.ts';
 
 /** Primitive operators that are a call of the runtime with the operands' values and the site. */
 const primitiveFunctions: Readonly<Record<string, RuntimeValue>> = {
@@ -35,18 +34,18 @@ const primitiveFunctions: Readonly<Record<string, RuntimeValue>> = {
 };
 
 /**
- * How deep expressions stand in each other in generated code; what stands deeper becomes a function before the statement. Parsers of TypeScript and
- * JavaScript need a lot of stack for each level: a thousand of `makeSet([makeSet([...` are more than they have.
+ * The maximum nesting of generated expressions. Deeper parts become functions before the statement, because a thousand
+ * levels of `makeSet([makeSet([...` overflow the stack of TypeScript and JavaScript parsers.
  */
 const nestingLimit = 32;
 
-/** Emits expressions. What has no counterpart (primes, temporal formulas) must have been diagnosed before. */
+/** Emits expressions. Unsupported constructs, such as primes and temporal formulas, must already have been reported. */
 export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
   readonly module: ModuleContext;
   private readonly calls: CallEmitter;
   private readonly lets: LetEmitter;
   private readonly closures: ClosureEmitter;
-  /** The depth of the present expression in its statement or function. */
+  /** The depth of the current expression in its statement or function. */
   private nesting = 0;
 
   constructor(module: ModuleContext) {
@@ -65,7 +64,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return { ...emitted, doc: mark(core.span, emitted.doc) };
   }
 
-  /** The expression as a function of its own, called where the expression stands. */
+  /** Moves the expression to a separate function and emits a call to it. */
   private named(core: Core, block: Block): Emitted {
     const inner = new Block(block);
     const emitted = this.dispatch(core, inner);
@@ -207,7 +206,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       case 'unbounded':
         return this.failure(
           'unbounded',
-          `${core.construct} without a set cannot be evaluated: write ${core.construct} x \\in S`,
+          `An unbounded ${core.construct} cannot be evaluated. Write ${core.construct} x \\in S`,
           core,
         );
       case 'if':
@@ -313,7 +312,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     if (args.length === 1 && only !== undefined) return this.condition(only, block);
     const operands = args.map((operand, position) => {
       const emitted = position === 0 ? this.condition(operand, block) : this.conditionApart(operand, block);
-      // JavaScript would do without the brackets; readers of mixed chains would not.
+      // JavaScript does not need the brackets, but they make mixed chains readable.
       return emitted.level === own && position === 0 ? emitted.doc : atLeast(emitted, level.unary);
     });
     const [first, ...rest] = operands;
@@ -359,7 +358,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       : this.call('makeTuple', this.values(args, block));
   }
 
-  /** A record by a function of the values as they are written, so that they are evaluated in that order and need not be sorted. */
+  /** Calls a record maker with the values in source order, so they are evaluated in that order and need no sorting. */
   private record(fields: Extract<Core, { kind: 'record' }>['fields'], block: Block): Doc {
     const names = fields.map((field) => field.name);
     const maker = recordMakerFor(names, this.module);
@@ -421,7 +420,10 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     );
   }
 
-  /** One entry per pattern; a set that serves several patterns, or stands in a nest, is evaluated once, before. */
+  /**
+   * One entry per pattern. A set that is shared by several patterns or used in a nested loop is evaluated once, in
+   * advance.
+   */
   private ranges(
     bounds: readonly CoreBound[],
     block: Block,
@@ -466,7 +468,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return this.closures.ofKey(patterns, block, (inner) => this.returned(body, inner));
   }
 
-  /** Emits a function's body: answers the expression to return if there is nothing else to it. */
+  /** Emits a function's body. Returns the result expression if the body needs no statements. */
   private returned(body: Core, inner: Block): Doc | undefined {
     let only: Doc | undefined;
     const returnLeaf: Leaf = (leaf, place) => {
@@ -497,7 +499,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       this.emitTo(value, inner, leaf, options);
       return blockOf(inner.statements);
     };
-    // Statements for the last alternative: no braces are needed if those before it leave.
+    // The last alternative needs no braces if the earlier ones return.
     const last = (head: Doc, emitLast: (place: Block) => void): void => {
       if (options.leaves === true) {
         block.add(head);
@@ -530,7 +532,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     } else leaf(core, block);
   }
 
-  // --- what is cheap and cannot fail ---
+  // --- safe expressions ---
 
   isSafe(core: Core, block: Block): boolean {
     switch (core.kind) {
@@ -566,7 +568,7 @@ function pair(args: readonly Core[]): readonly [Core, Core] {
 
 type Leaf = (core: Core, block: Block) => void;
 
-/** Whether an expression in statement position is better written as statements: it defines something in one of its branches. */
+/** True if a branch of the expression has a definition, so that it reads better as statements. */
 export function definesInside(core: Core): boolean {
   switch (core.kind) {
     case 'let':

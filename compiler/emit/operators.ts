@@ -11,7 +11,7 @@ import type { ModuleContext } from './module-context.ts';
 import { quote } from './names.ts';
 import { parameterType } from './parameter-types.ts';
 
-/** The checker and `eval` take a recursion of more rounds for one without end; TLC's stack is full long before. */
+/** The checker and `eval` treat a longer recursion as infinite. TLC overflows its stack much earlier. */
 const MOST_ROUNDS = 10_000_000;
 
 /** Emits the definitions of a module as functions of `iface` and the operator's parameters. */
@@ -26,12 +26,12 @@ export class OperatorEmitter {
     this.module = emitter.module;
   }
 
-  /** Number of places that definitions without parameters have taken in `iface.memo`. */
+  /** The number of entries in `iface.memo` used by definitions without parameters. */
   get memoSize(): number {
     return this.memoised.length;
   }
 
-  /** `isExported`: part of what the module offers to programs. */
+  /** `isExported` makes the function available to host programs. */
   emit(operator: LoweredOperator, isExported: boolean): Doc {
     const { definition } = operator;
     const text =
@@ -41,10 +41,10 @@ export class OperatorEmitter {
     return [docComment(operator), text];
   }
 
-  /** The variant whose parameters that may not be needed are functions. */
+  /** Emits the variant that takes thunks for the parameters it may not need. */
   emitLazy(symbol: OperatorDefinitionSymbol): Doc {
     const definition = this.module.definitions.get(symbol);
-    if (definition?.kind !== 'operator') throw new Error(`emitting: ${symbol.name} is no operator`);
+    if (definition?.kind !== 'operator') throw new Error(`emitting: ${symbol.name} is not an operator`);
     return [
       `/** ${symbol.name}, with arguments that are evaluated only when needed. */`,
       hardLine,
@@ -73,7 +73,7 @@ export class OperatorEmitter {
       target.add(['return ', result, this.memoType(definition, memoised), ';']);
     });
     if (memoised && block.statements.length > 1) {
-      // What the body needs before its result is not done again either.
+      // The cache also skips the statements that precede the result.
       const type = this.memoType(definition, true);
       block.statements.unshift(
         `if (iface.memo[${place}] !== undefined) return iface.memo[${place}]${docText(type)};`,
@@ -187,7 +187,7 @@ export class OperatorEmitter {
       outer.uses += 1;
       const variable = block.declare(`next_${outer.text}`);
       block.add([`let ${variable} = ${outer.text};`]);
-      // Each round has parameters of its own, for what it hands out to be evaluated later.
+      // Each round has its own parameters, because lazy values may capture them.
       round.bind(parameter, outer.text);
       return { parameter, variable, text: outer.text };
     });
@@ -216,7 +216,7 @@ export class OperatorEmitter {
     }
     const count = block.declare('round');
     block.add([`for (let ${count} = 0; ${count} < ${MOST_ROUNDS}; ${count}++) `, statements]);
-    const endless = quote('The evaluation goes too deep: is there a recursion without end?');
+    const endless = quote('The evaluation is nested too deeply. Check for infinite recursion.');
     const site = this.module.site(body.span);
     block.add([
       'return ',

@@ -2,12 +2,12 @@ import type { Span } from '../source/index.ts';
 import type { Core, CoreArgument, Step } from '../lower/index.ts';
 import { anyCore, coreChildren } from '../lower/index.ts';
 import type { Block, ValueBinding } from './block.ts';
+import { specialNames } from './block.ts';
 import { stepExpressions, stepsWithin } from './definitions.ts';
 import type { Doc } from './layout.ts';
 import { group, indent, line } from './layout.ts';
 import type { StateSymbol } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
-import { specialNames } from './special-names.ts';
 
 /** A name that an expression reads, with its binding in the generated code. */
 export interface NameRead {

@@ -22,7 +22,7 @@ import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../lower/index.ts';
 import { anyCore, coreChildren, endsPath } from '../lower/index.ts';
-import { Block } from './block.ts';
+import { Block, specialNames } from './block.ts';
 import { forEachStep, stepExpressions } from './definitions.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
@@ -30,7 +30,6 @@ import type { Doc } from './layout.ts';
 import { blockOf, callOf, group, indent, line, list, mark } from './layout.ts';
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from './names.ts';
-import { specialNames } from './special-names.ts';
 import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
@@ -557,7 +556,7 @@ class SectionEmitter implements Caller {
       case 'fellOff':
         return callOf(module.use('fail'), [
           quote('no-return'),
-          quote(`procedure ${this.context.body.name} came to its end without return`),
+          quote(`procedure ${this.context.body.name} ended without a return`),
           '[]',
           module.site(span),
         ]);

@@ -127,8 +127,8 @@ export class AssemblyContext {
     for (const { written, kind, owner, name: text, spokenOf } of renamed) {
       if (spokenOf === undefined) continue;
       const what = kind === 'label' ? 'label' : 'variable';
-      const message = `In the PlusCal form the ${what} ${written} of ${owner} is called ${text}.`;
-      const hint = `There, ${written} is another ${what}: speak of both, or name them differently.`;
+      const message = `The PlusCal form renames the ${what} ${written} of ${owner} to ${text}.`;
+      const hint = `Refer to both names, or rename one. In the PlusCal form, ${written} is a different ${what}.`;
       this.diagnostics.push(warningAt('MP907', spokenOf, message, { hint }));
     }
   }

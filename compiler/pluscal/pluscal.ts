@@ -49,14 +49,14 @@ export function pluscalOf(
   const algorithm = algorithmOf(parsed.value);
   if (algorithm?.dialect !== 'mpcal') {
     const span = algorithm?.name.span ?? parsed.value.name.span;
-    const message = 'there is no Modular PlusCal in this module';
-    const hint = 'a comment of the module holds a block `--mpcal Name { ... }`';
+    const message = 'There is no Modular PlusCal in this module.';
+    const hint = 'Add a block `--mpcal Name { ... }` inside a comment of the module.';
     return failed([...parsed.diagnostics, errorAt('MP801', span, message, { hint })]);
   }
   if (spec?.algorithm === undefined) return failed(found);
   if (algorithm.instances.length + algorithm.processes.length === 0) {
     const message = `${algorithm.name.text} has no process, so it has no PlusCal form.`;
-    const hint = 'Make an instance of an archetype: `process (P = 1) == instance A();`.';
+    const hint = 'Instantiate an archetype: `process (P = 1) == instance A();`.';
     return failed([...found, errorAt('MP801', algorithm.name.span, message, { hint })]);
   }
   const names = namesAround(parsed.value, spec, algorithm, options.findModule);
@@ -69,8 +69,8 @@ export function pluscalOf(
   const problems = problemsOf(new Source(source.name, standalone), options);
   if (problems.length > 0) {
     const [first] = problems;
-    const message = `The PlusCal form of ${algorithm.name.text} is not in order: ${first?.message ?? ''}`;
-    const hint = first?.hint ?? 'Check the MPCal form itself: mpcal-ts check reads it as it is.';
+    const message = `The PlusCal form of ${algorithm.name.text} is invalid: ${first?.message ?? ''}`;
+    const hint = first?.hint ?? 'Run mpcal-ts check on the MPCal source, which needs no translation.';
     return failed([...diagnostics, errorAt('MP801', algorithm.name.span, message, { hint })]);
   }
   const needed = neededModules(standalone, options.findModule);
@@ -85,7 +85,7 @@ export function pluscalOf(
     warningAt(
       'MP905',
       parsed.value.name.span,
-      `The TLA+ that pcal.trans writes for ${purpose} needs the module ${name}, which defines a name that this module defines, too.`,
+      `The TLA+ that pcal.trans writes for ${purpose} needs the module ${name}, which defines a name that this module also defines.`,
       { hint: `Choose another name, and add ${name} to EXTENDS.` },
     ),
   );

@@ -89,7 +89,7 @@ export class ProcedureAssembly {
           label === undefined || label.span === nowhere ? this.context.source.name.span : label.span;
         this.context.diagnostics.push(
           errorAt('MP109', span, 'The PlusCal form of this step would nest too deeply, or become too long.', {
-            hint: 'Put a label into the step, or assign to each variable once.',
+            hint: 'Split the step with a label, or assign to each variable only once.',
           }),
         );
       },
@@ -199,7 +199,7 @@ export class ProcedureAssembly {
       if (argument.kind === 'refArgument' && storage?.kind === 'activation' && storage.level === undefined)
         this.context.reportUnsupported(
           argument.span,
-          `The call leaves the activation that has ${argument.name.text}.`,
+          `This tail call discards the stack frame that holds ${argument.name.text}.`,
           'Put a label before the return.',
         );
     }
@@ -217,7 +217,7 @@ export class ProcedureAssembly {
         this.context.reportUnsupported(
           call.span,
           'These references have no PlusCal form: every call would need a procedure of its own.',
-          'Have fewer procedures with references, or fewer variables that they are given.',
+          'Use fewer procedures with ref parameters, or pass them fewer distinct variables.',
         );
       return undefined;
     }
@@ -280,8 +280,8 @@ export class ProcedureAssembly {
     if (this.context.names.mentionedAfter.has(symbol))
       this.context.reportUnsupported(
         declared.span,
-        `The PlusCal form has ${field} in records of activations, so units after the algorithm cannot speak of it.`,
-        'Put labels before calls that change what they save, and pass no references to locals on by recursion.',
+        `The PlusCal form stores ${field} in activation records, so definitions after the algorithm cannot refer to it.`,
+        'Put a label before each call that saves a changed variable, and do not pass references to locals in recursive calls.',
       );
   }
 

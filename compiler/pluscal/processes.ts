@@ -141,8 +141,8 @@ export class ProcessAssembly {
     if (translated === undefined)
       this.context.reportUnsupported(
         initial.value.span,
-        'The PlusCal form cannot say an initial value whose reading does more than to choose and to wait.',
-        'Assign the value in a first step instead.',
+        'This initial value has no PlusCal equivalent: reading it does more than choose a value or wait.',
+        'Assign the value in the first step instead.',
       );
     return translated ?? initial;
   }

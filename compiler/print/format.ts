@@ -34,8 +34,8 @@ export function formatSpec(source: Source): PhaseResult<string | undefined> {
     const problem = errorAt(
       'MP801',
       algorithm.name.span,
-      `${algorithm.name.text} cannot be laid out anew without changing what it says.`,
-      { hint: 'Move comments that stand in the middle of expressions out of them.' },
+      `${algorithm.name.text} cannot be formatted without changing its meaning or comments.`,
+      { hint: 'Move comments out of the middle of expressions.' },
     );
     return { value: undefined, diagnostics: [...diagnostics, problem] };
   }

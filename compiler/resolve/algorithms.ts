@@ -132,8 +132,8 @@ class AlgorithmResolver {
             kind: 'hidden',
             name: name.text,
             span: name.span,
-            message: `${name.text} is a local of ${kind} ${owner.text}, which is not known here.`,
-            hint: 'Put a definition that speaks of it behind the algorithm, or make it a global variable.',
+            message: `${name.text} is a local of ${kind} ${owner.text} and is not visible here.`,
+            hint: 'Move the definition below the algorithm, or make the variable global.',
           });
         }
     for (const name of reservedNames('abbreviation', this.algorithm))
@@ -142,8 +142,8 @@ class AlgorithmResolver {
           kind: 'hidden',
           name,
           span: undefined,
-          message: `The translation defines ${name} behind the define section, so it is not known here.`,
-          hint: 'Put a definition that speaks of it behind the algorithm.',
+          message: `The translation defines ${name} after the define section, so it is not visible here.`,
+          hint: 'Move the definition below the algorithm.',
         });
     return scope;
   }
@@ -222,7 +222,7 @@ class AlgorithmResolver {
         name: name.text,
         span: name.span,
         message: `${name.text} is declared later.`,
-        hint: 'An initial value may use variables that are declared before it.',
+        hint: 'Reorder the declarations. An initial value can only use variables declared before it.',
       });
     }
   }
@@ -238,7 +238,7 @@ class AlgorithmResolver {
     const hidden = this.globals.own(name.text)?.entry;
     if (this.modular || hidden?.kind !== 'variable') return;
     const related = hidden.span === undefined ? [] : [{ span: hidden.span, message: 'the variable' }];
-    const message = `${name.text} is a variable of the algorithm, so pcal.trans refuses a local of this name.`;
+    const message = `${name.text} is a variable of the algorithm, so pcal.trans rejects a local of this name.`;
     this.findings.report(warningAt('MP908', name.span, message, { related, hint: 'Choose another name.' }));
   }
 
@@ -362,7 +362,7 @@ class AlgorithmResolver {
         name: 'self',
         span: process.name.span,
         message: `A process with a single identity, such as ${process.name.text}, has no self.`,
-        hint: `Make it a set of one, whose processes have self: ${this.processHead(process)}.`,
+        hint: `Use a singleton set to get self: ${this.processHead(process)}.`,
       });
     }
     const inner = new Scope(scope);
@@ -429,12 +429,12 @@ class AlgorithmResolver {
       span,
       message:
         given.length > 0
-          ? `${name} is a parameter by reference, which formulas do not know.`
+          ? `${name} is a ref parameter, which formulas cannot refer to.`
           : `${name} is a local of an archetype that has no instance.`,
       hint:
         given.length > 0
-          ? `Write ${given.join(' or ')}, the variable that it stands for.`
-          : 'Make an instance of the archetype: process (P = 1) == instance A();',
+          ? `Write ${given.join(' or ')}, the variable that it refers to.`
+          : 'Instantiate the archetype: `process (P = 1) == instance A();`.',
     });
   }
 }

@@ -68,7 +68,7 @@ export class ExpressionResolver {
   expression(expression: Expression, scope: Scope): void {
     const { span } = expression;
     if (isPassedOn(expression)) {
-      this.notAnOperatorHere(span, 'This is an operator, but a value is wanted here.', applyIt);
+      this.notAnOperatorHere(span, 'This is an operator, but a value is expected here.', applyIt);
       return;
     }
     switch (expression.kind) {
@@ -192,13 +192,13 @@ export class ExpressionResolver {
       if (arity === 0) {
         this.notAnOperatorHere(
           argument.span,
-          'A LAMBDA is an operator, but a value is wanted here.',
+          'A LAMBDA is an operator, but a value is expected here.',
           applyIt,
         );
       } else if (argument.params.length !== arity) {
         this.notAnOperatorHere(
           argument.span,
-          `An operator with ${countOf(arity)} is wanted here, but this LAMBDA takes ${argument.params.length}.`,
+          `An operator with ${countOf(arity)} is expected here, but this LAMBDA takes ${argument.params.length}.`,
           giveOperator(arity),
         );
       }
@@ -224,7 +224,7 @@ export class ExpressionResolver {
     if (arity > 0 && argument.kind !== 'error') {
       this.notAnOperatorHere(
         argument.span,
-        `An operator with ${countOf(arity)} is wanted here, but this is a value.`,
+        `An operator with ${countOf(arity)} is expected here, but this is a value.`,
         giveOperator(arity),
       );
     }
@@ -316,11 +316,11 @@ export class ExpressionResolver {
         'MP209',
         span,
         inMapping
-          ? '$value is the value being written: a read body has none.'
-          : `$${name} has a meaning in mapping macros only.`,
+          ? '$value is not available in a read body.'
+          : `$${name} can only be used in a mapping macro.`,
         {
           hint: inMapping
-            ? 'A read body yields what $variable holds.'
+            ? 'Use $variable. $value is the value being written.'
             : 'Use the name of the variable itself.',
         },
       ),
@@ -398,7 +398,7 @@ export class ExpressionResolver {
       } else if (wantedArity > 0) {
         this.notAnOperatorHere(
           application.span,
-          `An operator with ${countOf(wantedArity)} is wanted here, but this is a value.`,
+          `An operator with ${countOf(wantedArity)} is expected here, but this is a value.`,
           giveOperator(wantedArity),
         );
       }
@@ -406,8 +406,8 @@ export class ExpressionResolver {
       this.notAnOperatorHere(
         application.span,
         own === 0
-          ? `An operator with ${countOf(wantedArity)} is wanted here, but ${describe(symbol)} is a value.`
-          : `An operator with ${countOf(wantedArity)} is wanted here, but ${describe(symbol)} takes ${own}.`,
+          ? `An operator with ${countOf(wantedArity)} is expected here, but ${describe(symbol)} is a value.`
+          : `An operator with ${countOf(wantedArity)} is expected here, but ${describe(symbol)} takes ${own}.`,
         giveOperator(wantedArity),
       );
     }
@@ -426,7 +426,7 @@ export class ExpressionResolver {
       const what = total === 0 ? 'this is a value' : `this subexpression takes ${total}`;
       this.notAnOperatorHere(
         span,
-        `An operator with ${countOf(wantedArity)} is wanted here, but ${what}.`,
+        `An operator with ${countOf(wantedArity)} is expected here, but ${what}.`,
         giveOperator(wantedArity),
       );
       return;
@@ -435,7 +435,7 @@ export class ExpressionResolver {
       if (name.text === '@') {
         this.notAnOperatorHere(
           name.span,
-          '`!@` names an operator, but a value is wanted here: give `!(...)`.',
+          '`!@` names an operator, but a value is expected here. Write `!(...)`.',
           applyIt,
         );
         return;
@@ -447,7 +447,7 @@ export class ExpressionResolver {
     if (wantedArity > 0) {
       this.notAnOperatorHere(
         span,
-        `An operator with ${countOf(wantedArity)} is wanted here, but this is a value.`,
+        `An operator with ${countOf(wantedArity)} is expected here, but this is a value.`,
         giveOperator(wantedArity),
       );
     }
@@ -508,7 +508,7 @@ export class ExpressionResolver {
 
   private operatorArgument(node: object, operator: string, span: Span, arity: number, scope: Scope): void {
     if (arity === 0) {
-      this.notAnOperatorHere(span, `${operator} is an operator, but a value is wanted here.`, applyIt);
+      this.notAnOperatorHere(span, `${operator} is an operator, but a value is expected here.`, applyIt);
       return;
     }
     let own = unaryLanguageOperators.has(operator) ? 1 : 2;
@@ -521,7 +521,7 @@ export class ExpressionResolver {
     if (own !== arity) {
       this.notAnOperatorHere(
         span,
-        `An operator with ${countOf(arity)} is wanted here, but ${operator} takes ${own}.`,
+        `An operator with ${countOf(arity)} is expected here, but ${operator} takes ${own}.`,
         giveOperator(arity),
       );
     }
@@ -556,7 +556,7 @@ const applyIt = 'Apply it to arguments, or use an expression.';
 
 function giveOperator(arity: number): string {
   const params = Array.from({ length: arity }, (_, place) => `x${arity === 1 ? '' : String(place + 1)}`);
-  return `Give the name of an operator that takes ${countOf(arity)}, or LAMBDA ${params.join(', ')} : ... .`;
+  return `Pass the name of an operator that takes ${countOf(arity)}, or \`LAMBDA ${params.join(', ')} : ...\`.`;
 }
 
 /** In a parameterised instance, every bare operator name has become a LAMBDA. */

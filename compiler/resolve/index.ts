@@ -55,9 +55,9 @@ export function resolveSpec(
     (algorithm, scope, define) => {
       if (resolved !== undefined) {
         findings.report(
-          errorAt('MP801', algorithm.name.span, 'A specification can have one algorithm only.', {
-            related: [{ span: resolved.name.span, message: 'the other one' }],
-            hint: 'Put each algorithm into a module of its own.',
+          errorAt('MP801', algorithm.name.span, 'A specification can have only one algorithm.', {
+            related: [{ span: resolved.name.span, message: 'the other algorithm' }],
+            hint: 'Put each algorithm in its own module.',
           }),
         );
         return new Scope(scope);

@@ -105,7 +105,7 @@ export function expandMacro(
         `Macro ${macro.name.text} assigns to its parameter ${use.text}, so this argument must be a variable.`,
         {
           related: [{ span: use.span, message: 'assigned here' }],
-          hint: 'Give a variable, with indices or fields if need be.',
+          hint: 'Pass a variable, optionally with indices or fields.',
         },
       ),
     );
@@ -175,7 +175,7 @@ export function checkMacroDefinitions(
       return [
         errorAt('MP403', call.macro.span, `Macro ${macro.name.text} calls itself.`, {
           related: [{ span: macro.name.span, message: 'the macro' }],
-          hint: 'A macro stands for its text, so it cannot contain itself: use a procedure.',
+          hint: 'Use a procedure. Macros are expanded inline, so they cannot be recursive.',
         }),
       ];
     }),
@@ -190,7 +190,7 @@ function usedEarly(
 ): readonly Diagnostic[] {
   if (called === undefined || called.span.start < name.span.start) return [];
   return [
-    warningAt('MP908', span, `pcal.trans does not know macro ${text} here, which is defined below.`, {
+    warningAt('MP908', span, `pcal.trans requires macro ${text} to be defined before it is used.`, {
       related: [{ span: called.name.span, message: 'defined here' }],
       hint: `Move ${text} above ${name.text}.`,
     }),
@@ -209,7 +209,7 @@ export function checkMacroCall(
       'MP401',
       call.macro.span,
       `There is no macro ${call.macro.text}.`,
-      nameHint(near, `Define it: macro ${call.macro.text}(...) { ... }; a procedure is called with call.`),
+      nameHint(near, `Define it: macro ${call.macro.text}(...) { ... }. To call a procedure, use \`call\`.`),
     );
   }
   if (macro.params.length !== call.args.length) {
@@ -229,7 +229,7 @@ export function announcementOf(name: string, arity: number): string {
 }
 
 export function countOf(number: number): string {
-  return number === 0 ? 'no argument' : number === 1 ? '1 argument' : `${number} arguments`;
+  return number === 0 ? 'no arguments' : number === 1 ? '1 argument' : `${number} arguments`;
 }
 
 /** The macros whose expansion would never end: recursive ones, and their callers. */

@@ -41,7 +41,7 @@ export class ModuleLoader {
     if (this.underWay.length >= longestChain) {
       this.findings.report(
         errorAt('MP109', name.span, `More than ${longestChain} modules depend on each other in a chain.`, {
-          hint: 'Let one module extend several others, instead of each the next.',
+          hint: 'Shorten the chain by extending several modules from one.',
         }),
       );
       scope.incomplete = true;
@@ -76,7 +76,7 @@ export class ModuleLoader {
     const way = this.underWay.slice(place).map((module) => module.name.text);
     this.findings.report(
       errorAt('MP205', name.span, `Module ${name.text} depends on itself.`, {
-        hint: `The way round is ${[...way, name.text].join(' -> ')}.`,
+        hint: `Break the cycle ${[...way, name.text].join(' -> ')}.`,
       }),
     );
     scope.incomplete = true;
@@ -98,9 +98,9 @@ export class ModuleLoader {
   private checkName(wanted: Name, { name }: Module): void {
     if (name.text === '' || name.text === wanted.text) return;
     this.findings.report(
-      errorAt('MP204', wanted.span, `The file of module ${wanted.text} holds module ${name.text}.`, {
-        related: [{ span: name.span, message: 'here it is named' }],
-        hint: `Call the module ${wanted.text}, as the file.`,
+      errorAt('MP204', wanted.span, `The file for module ${wanted.text} contains module ${name.text}.`, {
+        related: [{ span: name.span, message: 'named here' }],
+        hint: `Rename the module to ${wanted.text} to match the file.`,
       }),
     );
   }
@@ -132,7 +132,7 @@ export class ModuleLoader {
       errorAt('MP204', name.span, `There is no module ${name.text}.`, {
         hint:
           near === undefined
-            ? `${name.text} is no standard module, and there is no file ${name.text}.tla beside the specification.`
+            ? `Put ${name.text}.tla next to the spec, or name a standard module.`
             : `Did you mean ${near}?`,
       }),
     );

@@ -468,7 +468,7 @@ export class ModuleElaborator {
         errorAt(
           'MP801',
           at.span,
-          `Module ${at.text} holds an algorithm without a translation, so there is nothing to instantiate.`,
+          `Module ${at.text} contains an algorithm without a translation, so there is nothing to instantiate.`,
           { hint: 'Translate it to TLA+ with pcal.trans, or extend it instead.' },
         ),
       );
@@ -482,7 +482,7 @@ export class ModuleElaborator {
         'MP201',
         substitution.name.span,
         `Module ${module.text} has no constant or variable ${substitution.name.text}.`,
-        { hint: `Leave the substitution out, or name what ${module.text} declares.` },
+        { hint: `Remove the substitution, or use a name that ${module.text} declares.` },
       ),
     );
   }

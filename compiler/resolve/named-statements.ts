@@ -81,7 +81,7 @@ export class Theorems {
       kind: 'hidden',
       name: text,
       span,
-      message: `What theorem ${text} states is no formula, so its name cannot be used in one.`,
+      message: `Theorem ${text} does not state a plain formula, so its name cannot be used in an expression.`,
       hint: 'Define the part that you need as an operator.',
     });
   }

@@ -79,7 +79,7 @@ export function findForUse(text: string, span: Span, scope: Scope, findings: Fin
 }
 
 function unknownName(text: string, span: Span, scope: Scope, findings: Findings): Diagnostic {
-  const what = text === '-.' ? 'Minus before an operand' : text;
+  const what = text === '-.' ? 'Unary minus' : text;
   const modules = modulesThatDefine(text);
   const [module] = modules;
   if (module !== undefined) {
@@ -89,7 +89,7 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
   const near = findings.closest(text, () => scope.names());
   const otherwise =
     text === 'Done'
-      ? 'Labels are strings: write "Done".'
+      ? 'Write "Done" in quotes. Labels are strings.'
       : 'Define or declare it above, or add the module that defines it to EXTENDS.';
   return errorAt('MP201', span, `${what} is not defined.`, nameHint(near, otherwise));
 }
@@ -120,8 +120,8 @@ function warnOfTranslation(name: Name, scope: Scope, findings: Findings): void {
     warningAt(
       'MP908',
       name.span,
-      `The translation of the algorithm defines ${name.text}, so SANY refuses the name here.`,
-      { related: [{ span: translates, message: 'for this' }], hint: 'Choose another name.' },
+      `The translation of the algorithm defines ${name.text}, so SANY rejects the name here.`,
+      { related: [{ span: translates, message: 'generated from this' }], hint: 'Choose another name.' },
     ),
   );
 }

@@ -136,7 +136,7 @@ export class StatementResolver {
     const at = oldValueIn(value);
     if (at === undefined) return value;
     if (target.path.length === 0) {
-      const message = `\`@\` has no meaning where a whole variable is assigned.`;
+      const message = '`@` cannot be used in an assignment to a whole variable.';
       this.findings.report(errorAt('MP103', at, message, { hint: `Write ${target.name.text}.` }));
       return { kind: 'error', span: value.span };
     }

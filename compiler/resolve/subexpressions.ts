@@ -66,10 +66,15 @@ export class SubexpressionNames {
     const home = this.homes.get(base);
     if (home === undefined) {
       this.findings.report(
-        errorAt('MP212', at.span, `${base.name} has no parts yet: its definition ends further down.`, {
-          ...(base.span === undefined ? {} : { related: [{ span: base.span, message: 'defined here' }] }),
-          hint: 'Name its parts below the definition.',
-        }),
+        errorAt(
+          'MP212',
+          at.span,
+          `The parts of ${base.name} cannot be selected inside or before its definition.`,
+          {
+            ...(base.span === undefined ? {} : { related: [{ span: base.span, message: 'defined here' }] }),
+            hint: 'Select them after the definition.',
+          },
+        ),
       );
       return undefined;
     }
@@ -100,9 +105,7 @@ export class SubexpressionNames {
           ...(base.span === undefined
             ? {}
             : { related: [{ span: base.span, message: `${base.name} is defined here` }] }),
-          hint:
-            reached.hint ??
-            'Parts are counted from 1 in the order they stand in; a part with a label goes by that.',
+          hint: reached.hint ?? 'Select a part by its label, or by its position counting from 1.',
         }),
       );
       return undefined;
@@ -211,8 +214,8 @@ class Walk {
     if (part.kind === 'caseArm' || part.kind === 'otherArm') {
       return {
         span: last.span,
-        message: 'An arm of a CASE is no expression.',
-        hint: 'Its condition is `!1`, its value `!2`.',
+        message: 'A CASE arm is not an expression.',
+        hint: 'Select its condition with `!1` or its value with `!2`.',
       };
     }
     const operator = operatorPart(part, (application) => {
@@ -232,7 +235,7 @@ class Walk {
     const { text } = step;
     if (text === ':') {
       if (this.isBody) return undefined;
-      return { span: step.span, message: '`!:` stands behind the name of an operator only.' };
+      return { span: step.span, message: '`!:` can only follow the name of an operator.' };
     }
     this.isBody = false;
     const part = this.part === undefined ? undefined : whole(this.part);
@@ -247,7 +250,7 @@ class Walk {
     if (found === undefined) {
       return {
         span: step.span,
-        message: `\`!${step.text === '' ? '(...)' : step.text}\` is about bound names, but ${partsText(part)} binds none.`,
+        message: `\`!${step.text === '' ? '(...)' : step.text}\` needs bound names, but ${partsText(part)} binds none.`,
       };
     }
     this.bind(found.names);
@@ -261,14 +264,14 @@ class Walk {
     if ((text === '<<' || text === '>>') && (count < 1 || count > 2)) {
       return {
         span: step.span,
-        message: `\`!${text}\` selects an operand of one or two, but ${partsText(part)} has ${count}.`,
+        message: `\`!${text}\` needs one or two operands, but ${partsText(part)} has ${count}.`,
         hint: count > 2 ? 'Select it by its number: `!1`, `!2`, ...' : undefined,
       };
     }
     const position = text === '<<' ? 1 : text === '>>' ? count : Number(text);
     if (position < 1 || position > count) {
       const range =
-        count === 0 ? 'has no numbered parts' : count === 1 ? 'has part 1 only' : `has parts 1 to ${count}`;
+        count === 0 ? 'has no numbered parts' : count === 1 ? 'has only one part' : `has parts 1 to ${count}`;
       return { span: step.span, message: `There is no part ${text}: ${partsText(part)} ${range}.` };
     }
     if (part.kind === 'let') this.around(part);
@@ -298,11 +301,11 @@ class Walk {
       return {
         span: step.span,
         message: `There is no label ${step.text} in the definition, and no LET of that part defines it.`,
-        hint: labels.length === 0 ? undefined : `Labels are ${labels.join(', ')}.`,
+        hint: labels.length === 0 ? undefined : `Use one of its labels: ${labels.join(', ')}.`,
       };
     }
     if (isTwice)
-      return { span: step.span, message: `The label ${step.text} stands in the definition twice.` };
+      return { span: step.span, message: `The label ${step.text} occurs twice in the definition.` };
     const wanted = found.frames.flatMap((frame) => (frame.kind === 'names' ? frame.names : []));
     const { params } = found.labelled;
     const isComplete =
@@ -342,7 +345,7 @@ class Walk {
       return undefined;
     }
     if (entry === undefined || !isSymbol(entry) || (entry.kind !== 'operator' && entry.kind !== 'function'))
-      return { span: step.span, message: `${step.text} is no definition.` };
+      return { span: step.span, message: `${step.text} is not a definition.` };
     this.enter(entry, scope);
     return undefined;
   }

@@ -79,10 +79,10 @@ export class Substituter {
       errorAt(
         'MP201',
         instance.moduleName.span,
-        `Module ${instance.moduleName.text} needs a meaning for ${name.text}, which is not defined here.`,
+        `Module ${instance.moduleName.text} needs a substitution for ${name.text}, which is not defined here.`,
         {
           related: [{ span: name.span, message: 'declared here' }],
-          hint: `Say WITH ${name.text} <- ... .`,
+          hint: `Add \`WITH ${name.text} <- ...\`.`,
         },
       ),
     );

@@ -62,7 +62,7 @@ export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Fi
         warningAt(
           'MP908',
           translates,
-          `The translation defines ${name.text} for this, but the name has a meaning already.`,
+          `The translation defines ${name.text} here, but that name is already in use.`,
           {
             hint: 'Choose another name.',
             related: known.span === undefined ? [] : [{ span: known.span, message: 'defined here' }],

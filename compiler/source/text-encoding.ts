@@ -21,9 +21,11 @@ export function decodeText(bytes: Uint8Array): DecodedText | { readonly problem:
   const content = encoding.hasMark ? bytes.subarray(marks[encoding.name].length) : bytes;
   try {
     const text = new TextDecoder(encoding.name, { fatal: true, ignoreBOM: true }).decode(content);
-    return text.includes('\0') ? { problem: 'it is no text: it has NUL characters' } : { text, encoding };
+    return text.includes('\0')
+      ? { problem: 'it is not a text file: it contains NUL characters' }
+      : { text, encoding };
   } catch {
-    if (encoding.name !== 'utf-8') return { problem: 'it is no text in UTF-8 or UTF-16' };
+    if (encoding.name !== 'utf-8') return { problem: 'it is not UTF-8 or UTF-16 text' };
     return { problem: notUtf8(content) };
   }
 }
@@ -52,5 +54,5 @@ function notUtf8(bytes: Uint8Array): string {
   const wrong = bytes.findIndex((byte, index) => byte !== read[index]);
   const line = bytes.subarray(0, wrong).reduce((count, byte) => (byte === 0x0a ? count + 1 : count), 1);
   const code = bytes[wrong]?.toString(16).toUpperCase().padStart(2, '0') ?? '';
-  return `it is no text in UTF-8 (line ${line} has the byte ${code}); save it as UTF-8`;
+  return `it is not valid UTF-8 (line ${line} has the byte ${code}); save it as UTF-8`;
 }

@@ -91,7 +91,11 @@ export class AlgorithmGrammar extends StatementGrammar {
         this.reportBodyBesideProcesses(sections);
         const isWhole = !hasErrors(this.diagnostics);
         if (isWhole && name !== undefined && sections.body === undefined && sections.processes.length === 0)
-          this.refused(name.span, 'pcal.trans wants an algorithm to have a body or a process.', 'Add one.');
+          this.refused(
+            name.span,
+            'pcal.trans requires an algorithm to have a body or a process.',
+            'Add a body or a process.',
+          );
         const span = { source: this.text.source, start: start.start, end: this.ahead(-1).endOffset };
         const missing: Name = { kind: 'name', text: '', span: start.head };
         const { dialect } = start;
@@ -173,7 +177,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     if (!options.includes('version 1.5'))
       this.refused(
         this.ahead(),
-        'pcal.trans takes `fair` before a body with the option `version 1.5` only.',
+        'pcal.trans accepts `fair` before a body only with the option `version 1.5`.',
         'Write `--fair algorithm` instead.',
       );
     for (let count = 0; count < length; count += 1) this.SKIP_TOKEN();
@@ -184,7 +188,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const body = this.SUBRULE(this.body);
     if (this.RECORDING_PHASE) return;
     if (into.body !== undefined)
-      this.diagnostics.push(errorAt('MP103', this.name(first).span, 'an algorithm has one body'));
+      this.diagnostics.push(errorAt('MP103', this.name(first).span, 'An algorithm can have only one body.'));
     into.body = body;
   });
 
@@ -193,7 +197,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const [process] = [...processes, ...instances];
     if (body === undefined || process === undefined) return;
     const related = body.slice(0, 1).map(({ span }) => ({ span, message: 'the body begins here' }));
-    const message = 'an algorithm has either a body or processes';
+    const message = 'An algorithm cannot have both a body and processes.';
     this.diagnostics.push(errorAt('MP103', process.name.span, message, { related }));
   }
 
@@ -220,8 +224,8 @@ export class AlgorithmGrammar extends StatementGrammar {
     if (this.next(t.Semicolon))
       this.refused(
         this.ahead(),
-        `pcal.trans expects another variable behind \`${last.image}\`.`,
-        'One semicolon ends the variables: take the other sign out.',
+        `pcal.trans expects another variable after \`${last.image}\`.`,
+        'End the declarations with a single semicolon.',
       );
   }
 
@@ -270,7 +274,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const params = this.SUBRULE(this.parameters);
     const body = this.SUBRULE(this.body);
     this.SUBRULE(this.bodyEnd, { ARGS: [t.MacroWord] });
-    this.checkInitials(params, 'a parameter of a macro', () => false);
+    this.checkInitials(params, 'a macro parameter', () => false);
     return { kind: 'macro', name, params, body, span: this.spanFrom(first) };
   });
 
@@ -295,7 +299,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     this.SUBRULE(this.bodyEnd, { ARGS: [t.ProcedureWord] });
     this.checkInitials(
       [...listed(params), ...listed(variables)],
-      'a name of a procedure',
+      'a parameter or variable of a procedure',
       (relation) => relation === '=',
     );
     return { kind: 'procedure', name, params, variables, body, span: this.spanFrom(first) };
@@ -312,7 +316,7 @@ export class AlgorithmGrammar extends StatementGrammar {
       if (initial !== undefined && !isAccepted(initial.relation))
         this.refused(
           span,
-          `pcal.trans does not take \`${initial.relation}\` behind ${what}.`,
+          `pcal.trans does not accept \`${initial.relation}\` after ${what}.`,
           'Assign the value in the body.',
         );
   }
@@ -332,8 +336,8 @@ export class AlgorithmGrammar extends StatementGrammar {
       if (list.length > 0)
         this.refused(
           this.ahead(),
-          'pcal.trans takes the variables in one section.',
-          'Join the two sections.',
+          'pcal.trans requires the variables to be in one section.',
+          'Merge the two sections.',
         );
       list.push(...listed(this.SUBRULE(this.variables)));
     });

@@ -18,7 +18,7 @@ import type { Definition } from './modules.ts';
 import { canonicalSpelling } from './operators.ts';
 import * as t from './tokens.ts';
 
-const otherAlone = 'OTHER is what holds in no arm of the CASE, but there is none';
+const otherAlone = 'A CASE needs at least one arm before OTHER.';
 
 /** Expressions that start with a keyword or quantifier and extend as far right as possible. */
 export abstract class BinderRules extends BracketRules {
@@ -38,7 +38,7 @@ export abstract class BinderRules extends BracketRules {
     const names: Name[] = [];
     for (const pattern of patterns) {
       if (pattern.kind === 'name') names.push(pattern);
-      else this.fail('expected `\\in` and a set after a tuple of bound names');
+      else this.fail('Expected `\\in` and a set after a tuple of bound names');
     }
     return names;
   }
@@ -47,7 +47,7 @@ export abstract class BinderRules extends BracketRules {
     const start = this.expect(t.Choose).startOffset;
     const pattern = this.pattern();
     const set = this.accept(t.ElementOf) ? yield* call(this.expression()) : undefined;
-    this.expect(t.Colon, 'after what CHOOSE binds');
+    this.expect(t.Colon, 'after the name bound by CHOOSE');
     const predicate = yield* call(this.expression());
     return { kind: 'choose', pattern, set, predicate, span: this.spanFrom(start) };
   }
@@ -57,7 +57,7 @@ export abstract class BinderRules extends BracketRules {
     const condition = yield* call(this.expression());
     this.expect(t.ThenWord);
     const then = yield* call(this.expression());
-    this.expect(t.ElseWord, '(an IF expression has both branches)');
+    this.expect(t.ElseWord, '(an IF expression needs both branches)');
     const otherwise = yield* call(this.expression());
     return { kind: 'ifExpression', condition, then, else: otherwise, span: this.spanFrom(start) };
   }
@@ -68,7 +68,8 @@ export abstract class BinderRules extends BracketRules {
     do {
       if (this.at(t.Other)) {
         const other = tokenSpan(this.source, this.advance());
-        if (arms.length === 0) this.report('MP103', other, otherAlone, 'leave CASE and OTHER out');
+        if (arms.length === 0)
+          this.report('MP103', other, otherAlone, 'Add an arm, or remove CASE and OTHER.');
         this.expect(t.Arrow);
         const value = yield* call(this.expression());
         return { kind: 'case', arms, other: value, span: this.spanFrom(start) };

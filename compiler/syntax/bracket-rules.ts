@@ -54,7 +54,7 @@ export abstract class BracketRules extends ExpressionRules {
       case t.LeftBracket:
         return yield* call(this.function());
       default:
-        return this.fail('expected a name or an expression in brackets');
+        return this.fail('Expected a name or an expression in brackets');
     }
   }
 
@@ -145,7 +145,7 @@ export abstract class BracketRules extends ExpressionRules {
         this.close(t.RightBracketSubscript);
         return yield* call(this.actionSubscript(true, first, start));
       default:
-        return this.fail('expected `|->`, `->`, `EXCEPT` or `]_`');
+        return this.fail('Expected `|->`, `->`, `EXCEPT` or `]_`');
     }
   }
 
@@ -159,7 +159,7 @@ export abstract class BracketRules extends ExpressionRules {
     } else {
       const pattern = this.patternOf(first);
       if (pattern === undefined)
-        this.fail('expected `\\in` and a set before `|->`, as in `[x \\in S |-> e]`');
+        this.fail('Expected `\\in` and a set before `|->`, as in `[x \\in S |-> e]`');
       bounds = yield* call(this.bounds([pattern]));
     }
     this.expect(t.MapsTo);
@@ -189,9 +189,9 @@ export abstract class BracketRules extends ExpressionRules {
     this.diagnostics.push({
       code: 'MP203',
       severity: 'error',
-      message: `the field \`${name}\` is given twice`,
+      message: `The field \`${name}\` is given twice.`,
       span,
-      related: [{ span: earlier, message: 'it is given here already' }],
+      related: [{ span: earlier, message: 'first given here' }],
       hint: undefined,
     });
   }
@@ -201,9 +201,9 @@ export abstract class BracketRules extends ExpressionRules {
     this.expect(t.ExceptWord);
     const updates: ExceptUpdate[] = [];
     do {
-      const updateStart = this.expect(t.Bang, 'before the place to change').startOffset;
+      const updateStart = this.expect(t.Bang, 'before the path to update').startOffset;
       const path = yield* call(this.path());
-      if (path.length === 0) this.fail('expected `.field` or `[index]` after `!`');
+      if (path.length === 0) this.fail('Expected `.field` or `[index]` after `!`');
       this.expect(t.EqualSign);
       this.exceptDepth += 1;
       const value = yield* call(this.expression());

@@ -86,7 +86,7 @@ function hintFor(before: Token | undefined, actual: Token | undefined): { readon
       upper !== token.image && keywordType(upper, 'module') !== undefined
         ? upper
         : closest(token.image, moduleSpellings());
-    if (meant !== undefined) return { hint: `did you mean \`${meant}\`?` };
+    if (meant !== undefined) return { hint: `Did you mean \`${meant}\`?` };
   }
   return {};
 }
@@ -94,15 +94,15 @@ function hintFor(before: Token | undefined, actual: Token | undefined): { readon
 /** A hint for text such as `=<<1>>`, whose first token is `=<`. */
 export function partedHint(symbol: Token | undefined, next: Token | undefined): string | undefined {
   const isMeant = symbol?.image === '=<' && next?.image === '<' && symbol.endOffset === next.startOffset;
-  return isMeant ? '`=<` is one symbol: write a space after `=`' : undefined;
+  return isMeant ? 'Put a space after `=`, because `=<` is a single symbol.' : undefined;
 }
 
 /** Hints for syntax from other languages. */
 const slips: Readonly<Record<string, string>> = {
-  "'": 'a string stands in double quotes: "text"',
-  '==': '`==` defines, `=` compares',
-  '=': '`==` defines, `=` compares',
-  '!': '`~` negates, `/=` or `#` says that two values differ',
+  "'": 'Write a string in double quotes: "text".',
+  '==': 'Write `==` to define and `=` to compare.',
+  '=': 'Write `==` to define and `=` to compare.',
+  '!': 'Write `~` for "not", and `/=` or `#` for "not equal".',
 };
 
 const unitStarts: ReadonlySet<TokenType> = new Set([
@@ -165,7 +165,7 @@ export class Cursor {
   /** Consumes a token of the given type. `purpose` adds context to the "expected" message. */
   expect(type: TokenType, purpose?: string): Token {
     if (this.at(type)) return this.advance();
-    return this.fail(`expected ${type.LABEL ?? type.name}${purpose === undefined ? '' : ` ${purpose}`}`);
+    return this.fail(`Expected ${type.LABEL ?? type.name}${purpose === undefined ? '' : ` ${purpose}`}`);
   }
 
   open(type: TokenType): Token {
@@ -177,7 +177,7 @@ export class Cursor {
   close(type: TokenType, purpose?: string): Token {
     const opened = this.brackets[this.brackets.length - 1];
     if (!this.at(type) && opened !== undefined) {
-      const message = `expected ${type.LABEL ?? type.name}${purpose === undefined ? '' : ` ${purpose}`}`;
+      const message = `Expected ${type.LABEL ?? type.name}${purpose === undefined ? '' : ` ${purpose}`}`;
       this.fail(message, [
         { span: tokenSpan(this.source, opened), message: `\`${opened.image}\` is opened here` },
       ]);
@@ -187,13 +187,13 @@ export class Cursor {
   }
 
   name(purpose = 'a name'): Name {
-    if (!this.atName()) this.fail(`expected ${purpose}`);
+    if (!this.atName()) this.fail(`Expected ${purpose}`);
     return this.nameOf(this.advance());
   }
 
   /** The name of a record field. PlusCal keywords are allowed here. */
   fieldName(): Name {
-    if (!this.atFieldName()) this.fail('expected the name of a field');
+    if (!this.atFieldName()) this.fail('Expected the name of a field');
     return this.nameOf(this.advance());
   }
 
@@ -224,18 +224,18 @@ export class Cursor {
 
   unexpected(expected: string, related: readonly RelatedSpan[] = []): Diagnostic {
     const actual = this.text.tokens[this.position];
-    if (actual === undefined) return this.atEnd(`${expected}, but the text ends here`, related);
+    if (actual === undefined) return this.atEnd(`${expected}, but the text ends here.`, related);
     const span = tokenSpan(this.source, actual);
     const bullet = this.bullets[this.bullets.length - 1];
     if (bullet !== undefined && actual.column <= bullet.column) {
-      const list = { span: bullet.span, message: 'the list that ends has its bullet here' };
+      const list = { span: bullet.span, message: 'the bullet of the list' };
       return errorAt(
         'MP105',
         span,
-        `${expected}, but \`${actual.image}\` stands left of or below the bullet of its list`,
+        `${expected}, but \`${actual.image}\` is not indented past the bullet of its list.`,
         {
           related: [list, ...related],
-          hint: 'whatever belongs to a bulleted item stands to the right of the bullet, also inside brackets',
+          hint: 'Indent the whole item further than its bullet, even inside brackets.',
         },
       );
     }
@@ -243,15 +243,15 @@ export class Cursor {
     // Report something missing at the end of its line, not at the start of the next unit.
     if (before !== undefined && actual.firstOnLine && this.beginsAnew(actual)) {
       const place = tokenSpan(this.source, before);
-      return errorAt('MP103', place, `${expected} after this`, {
+      return errorAt('MP103', place, `${expected} after this.`, {
         related,
-        hint: 'complete this line',
+        hint: 'Complete this line.',
         ...hintFor(before, undefined),
       });
     }
-    return errorAt('MP103', span, `${expected}, found \`${actual.image}\``, {
+    return errorAt('MP103', span, `${expected}, but found \`${actual.image}\`.`, {
       related,
-      hint: `complete what stands before \`${actual.image}\`, or take that out`,
+      hint: `Add the missing syntax before \`${actual.image}\`, or remove that token.`,
       ...hintFor(before, actual),
     });
   }
@@ -265,7 +265,7 @@ export class Cursor {
     const last = this.text.tokens[this.text.tokens.length - 1];
     const end = this.text.endToken.startOffset;
     const span = last === undefined ? { source: this.source, start: end, end } : tokenSpan(this.source, last);
-    return errorAt('MP103', span, message, { related, hint: 'complete what stands before the end' });
+    return errorAt('MP103', span, message, { related, hint: 'Add the missing syntax at the end.' });
   }
 
   report(code: DiagnosticCode, span: Span, message: string, hint?: string): void {

@@ -94,7 +94,7 @@ export abstract class DefinitionRules extends BinderRules {
     const operator = this.at(t.DefinedAs) ? undefined : operatorAt(this.peek());
     if (operator !== undefined && !this.at(t.LeftParenthesis) && !this.at(t.LeftBracket)) {
       const infix = infixOperators.has(operator) && this.atName(1) && this.at(t.DefinedAs, 2);
-      if (!infix && !postfixOperators.has(operator)) this.fail('expected `==`');
+      if (!infix && !postfixOperators.has(operator)) this.fail('Expected `==`');
       const left: OperatorParameter = {
         kind: 'operatorParameter',
         name,

@@ -60,7 +60,7 @@ export class ExpressionParser extends DefinitionRules {
     while (operators.length > 0) this.reduce(operators, operands);
     this.depth -= 1;
     const whole = operands.pop();
-    if (whole === undefined) return this.fail('expected an expression');
+    if (whole === undefined) return this.fail('Expected an expression');
     return whole;
   }
 
@@ -72,9 +72,9 @@ export class ExpressionParser extends DefinitionRules {
 
   private failTooDeep(): never {
     const span = tokenSpan(this.source, this.peek());
-    const message = `expressions are nested more than ${expressionDepthLimit} deep`;
+    const message = `Expressions are nested more than ${expressionDepthLimit} deep.`;
     throw new SyntaxFailure(
-      errorAt('MP109', span, message, { hint: 'give the inner part a name of its own' }),
+      errorAt('MP109', span, message, { hint: 'Move the inner part to a separate definition.' }),
     );
   }
 
@@ -200,12 +200,12 @@ export class ExpressionParser extends DefinitionRules {
     const [a, b] = [sourceSpelling(left), sourceSpelling(right)];
     const message =
       a === b
-        ? `\`${a}\` does not associate: what a chain of it means is not defined`
-        : `\`${a}\` and \`${b}\` have no order of precedence between them`;
+        ? `\`${a}\` is not associative, so this chain is ambiguous.`
+        : `\`${a}\` and \`${b}\` have conflicting precedence.`;
     this.diagnostics.push(
       errorAt('MP104', right.span, message, {
-        related: [{ span: left.span, message: `\`${a}\` stands here` }],
-        hint: 'put parentheses around what belongs together',
+        related: [{ span: left.span, message: `\`${a}\` is here` }],
+        hint: 'Add parentheses to show the grouping.',
       }),
     );
   }
@@ -293,11 +293,11 @@ export class ExpressionParser extends DefinitionRules {
       case t.FairnessPrefix:
         return yield* call(this.fairness());
       case t.LambdaWord:
-        return this.fail('expected an expression (a LAMBDA is only allowed as an argument of an operator)');
+        return this.fail('Expected an expression (a LAMBDA is only allowed as an argument of an operator)');
       default:
-        if (!this.atName()) return this.fail('expected an expression');
+        if (!this.atName()) return this.fail('Expected an expression');
         if (token.firstOnLine && startsDefinition(this.text, token.index)) {
-          return this.fail('expected an expression');
+          return this.fail('Expected an expression');
         }
         return yield* call(this.named());
     }
@@ -309,8 +309,8 @@ export class ExpressionParser extends DefinitionRules {
       this.report(
         'MP103',
         span,
-        '`@` has a meaning only in the new value of an EXCEPT or of an element',
-        '`[f EXCEPT ![i] = @ + 1]`',
+        '`@` can only be used in the new value of an EXCEPT or of an element assignment.',
+        'Use it as in `[f EXCEPT ![i] = @ + 1]`.',
       );
     }
     return { kind: 'atSign', span };

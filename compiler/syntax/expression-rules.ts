@@ -192,7 +192,7 @@ export abstract class ExpressionRules extends Cursor {
     if (operator !== undefined) return { ...this.nameOf(this.advance()), text: operator };
     // `!(x)` is parsed as an empty name with arguments.
     if (this.at(t.LeftParenthesis)) return { ...this.nameOf(token), text: '' };
-    if (!selectors.has(token.tokenType)) this.fail('expected the name of an operator after `!`');
+    if (!selectors.has(token.tokenType)) this.fail('Expected the name of an operator after `!`');
     return { ...this.nameOf(this.advance()), text: canonicalSpelling(token.image) };
   }
 
@@ -205,7 +205,7 @@ export abstract class ExpressionRules extends Cursor {
     if (this.at(t.DoubleColon) && steps.length === 0) {
       const params = args.map((argument) => bareName(argument));
       if (!params.every((param) => param !== undefined))
-        this.fail('expected names only in the brackets of a label');
+        this.fail('Expected only names in the parentheses of a label');
       this.advance();
       const body = yield* call(this.expression());
       return { kind: 'labelled', label: name, params, body, span: this.spanFrom(start) };
@@ -243,7 +243,7 @@ export abstract class ExpressionRules extends Cursor {
       this.advance();
       const operator = this.peek();
       const canonical = operatorAt(operator);
-      if (canonical === undefined) this.fail('expected an operator symbol after `_`');
+      if (canonical === undefined) this.fail('Expected an operator symbol after `_`');
       const name: Name = { ...this.nameOf(this.advance()), text: canonical };
       const infix = this.accept(t.Underscore) !== undefined;
       return { kind: 'operatorParameter', name, arity: infix ? 2 : 1, span: this.spanFrom(start) };

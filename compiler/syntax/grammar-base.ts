@@ -14,10 +14,10 @@ import { allTokenTypes, EOF, ExpressionStart, Identifier, OperatorToken, Recursi
 
 /** Our wording of chevrotain's messages. They omit the position, which the span carries. */
 const messages: IParserErrorMessageProvider = {
-  buildMismatchTokenMessage: ({ expected }) => `expected ${expected.LABEL ?? expected.name}`,
-  buildNotAllInputParsedMessage: () => 'expected the end of the text',
-  buildNoViableAltMessage: ({ ruleName }) => `expected ${choices[ruleName] ?? ruleName}`,
-  buildEarlyExitMessage: ({ ruleName }) => `expected ${choices[ruleName] ?? ruleName}`,
+  buildMismatchTokenMessage: ({ expected }) => `Expected ${expected.LABEL ?? expected.name}`,
+  buildNotAllInputParsedMessage: () => 'Expected the end of the text',
+  buildNoViableAltMessage: ({ ruleName }) => `Expected ${choices[ruleName] ?? ruleName}`,
+  buildEarlyExitMessage: ({ ruleName }) => `Expected ${choices[ruleName] ?? ruleName}`,
 };
 
 /** A user-facing description of each rule that has alternatives. */
@@ -195,7 +195,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
       opened === undefined
         ? []
         : [{ span: this.name(opened).span, message: `\`${opened.image}\` is opened here` }];
-    this.report(`expected ${type.LABEL ?? type.name}`, related);
+    this.report(`Expected ${type.LABEL ?? type.name}`, related);
     return true;
   }
 
@@ -204,17 +204,17 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     const token = this.text.tokens[this.position];
     if (token !== undefined) {
       const span = { source: this.text.source, start: token.startOffset, end: token.endOffset };
-      return errorAt('MP103', span, `${expected}, found \`${token.image}\``, {
+      return errorAt('MP103', span, `${expected}, but found \`${token.image}\`.`, {
         related,
-        hint: `complete what stands before \`${token.image}\`, or take that out`,
+        hint: `Add the missing syntax before \`${token.image}\`, or remove that token.`,
         ...this.hintFor(expected, token),
       });
     }
     const end = this.text.tokens.at(-1) ?? this.text.endToken;
     const span = { source: this.text.source, start: end.startOffset, end: end.endOffset };
-    return errorAt('MP103', span, `${expected}, but the text ends here`, {
+    return errorAt('MP103', span, `${expected}, but the text ends here.`, {
       related,
-      hint: 'complete what stands before the end',
+      hint: 'Add the missing syntax at the end.',
     });
   }
 

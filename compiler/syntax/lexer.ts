@@ -100,10 +100,10 @@ function withInvalidText(
   const invalid = result.errors.map(({ offset, length }): IToken => {
     const start = offset + window.start;
     const image = window.text.slice(start, start + length);
-    const message = `\`${image}\` is not a symbol of TLA+ or PlusCal`;
+    const message = `\`${image}\` is not a symbol of TLA+ or PlusCal.`;
     diagnostics.push(
       errorAt('MP101', { source, start, end: start + length }, message, {
-        hint: 'leave it out, or put it into a string or a comment',
+        hint: 'Remove it, or put it in a string or a comment.',
       }),
     );
     const token = { image, startOffset: offset, tokenType: InvalidText, tokenTypeIdx: 0 };
@@ -119,8 +119,8 @@ function commentOf(raw: IToken, window: Window, source: Source, diagnostics: Dia
   const closed = !block || blockCommentEnd(raw.image, 0).closed;
   if (!closed) {
     diagnostics.push(
-      errorAt('MP102', { source, start, end: start + 2 }, 'this comment is never closed', {
-        hint: 'every `(*` needs its own `*)`; comments nest',
+      errorAt('MP102', { source, start, end: start + 2 }, 'This comment is never closed.', {
+        hint: 'Close every `(*` with its own `*)`. Comments nest.',
       }),
     );
   }
@@ -157,14 +157,16 @@ function classify(token: Token, vocabulary: Vocabulary, source: Source, diagnost
     }
     case Underscore:
       if (token.image.length > 1) {
-        const message = `\`${token.image}\` is not a name: a name has a letter`;
-        diagnostics.push(errorAt('MP101', tokenSpan(source, token), message, { hint: 'give it a letter' }));
+        const message = `\`${token.image}\` is not a valid name.`;
+        diagnostics.push(
+          errorAt('MP101', tokenSpan(source, token), message, { hint: 'Include at least one letter.' }),
+        );
       }
       return;
     case UnterminatedString:
       diagnostics.push(
-        errorAt('MP102', tokenSpan(source, token), 'this string is never closed', {
-          hint: 'a string ends with `"` on the line where it begins',
+        errorAt('MP102', tokenSpan(source, token), 'This string is never closed.', {
+          hint: 'Close the string with `"` on the same line.',
         }),
       );
       setType(token, StringText);
@@ -176,9 +178,9 @@ function classify(token: Token, vocabulary: Vocabulary, source: Source, diagnost
 /** Replaces an unknown backslash word with the operator that was probably meant. */
 function correctOperator(token: Token, source: Source, diagnostics: Diagnostic[]): void {
   const meant = closest(token.image, symbolSpellings) ?? '\\';
-  const message = `\`${token.image}\` is not an operator of TLA+`;
+  const message = `\`${token.image}\` is not a TLA+ operator.`;
   diagnostics.push(
-    errorAt('MP101', tokenSpan(source, token), message, { hint: `did you mean \`${meant}\`?` }),
+    errorAt('MP101', tokenSpan(source, token), message, { hint: `Did you mean \`${meant}\`?` }),
   );
   setType(token, symbolType(meant) ?? OperatorToken);
   token.image = meant;

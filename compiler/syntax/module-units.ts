@@ -72,7 +72,7 @@ export class ModuleReader {
     const closed = this.parser.accept(t.ModuleEnd) !== undefined;
     // A comment that is never closed has swallowed the end, and has been reported.
     if (!closed && this.text.comments.every((comment) => comment.closed)) {
-      this.report(() => this.parser.fail('expected `====` at the end of the module'));
+      this.report(() => this.parser.fail('Expected `====` at the end of the module'));
     }
     return { kind: 'module', name, extends: extended, units, closed, span: this.parser.spanFrom(start) };
   }
@@ -81,7 +81,7 @@ export class ModuleReader {
   units(): readonly Unit[] {
     const units: Unit[] = [];
     while (!this.atEnd()) this.recovering(() => this.unit(units));
-    if (this.parser.at(t.ModuleEnd)) this.report(() => this.parser.fail('there is no module to end here'));
+    if (this.parser.at(t.ModuleEnd)) this.report(() => this.parser.fail('There is no module to end here.'));
     return units;
   }
 
@@ -99,7 +99,7 @@ export class ModuleReader {
   private names(purpose: string): Name[] {
     const names: Name[] = [];
     do {
-      if (startsDefinition(this.text, this.parser.position)) this.parser.fail(`expected ${purpose}`);
+      if (startsDefinition(this.text, this.parser.position)) this.parser.fail(`Expected ${purpose}`);
       names.push(this.parser.name(purpose));
     } while (this.parser.accept(t.Comma));
     return names;
@@ -143,7 +143,7 @@ export class ModuleReader {
         else units.push(this.definition(true, first));
         return;
       default:
-        if (!parser.atDefinition()) parser.fail('expected a definition or a declaration');
+        if (!parser.atDefinition()) parser.fail('Expected a definition or a declaration');
         units.push(this.definition(false, first));
     }
   }

@@ -36,8 +36,8 @@ export function parseModule(source: Source): ParsedModule {
   const start = moduleStart(source.text);
   if (start === undefined) {
     const span = { source, start: 0, end: Math.min(1, source.text.length) };
-    const hint = 'a module begins with a line `---- MODULE Name ----`';
-    const diagnostic = errorAt('MP106', span, `there is no module in ${source.name}`, { hint });
+    const hint = 'Start the module with the line `---- MODULE Name ----`.';
+    const diagnostic = errorAt('MP106', span, `There is no module in ${source.name}.`, { hint });
     const name = { kind: 'name' as const, text: '', span };
     const none = { translation: undefined, pluscalTranslation: undefined };
     const value: Module = { kind: 'module', name, extends: [], units: [], span, ...none };
@@ -161,7 +161,7 @@ export function parseExpression(source: Source): PhaseResult<Expression> {
   const parser = new ExpressionParser(text, diagnostics);
   try {
     const value = parser.read(parser.expression());
-    if (parser.position < text.tokens.length) parser.fail('expected the end of the expression');
+    if (parser.position < text.tokens.length) parser.fail('Expected the end of the expression');
     return { value, diagnostics: withoutEchoes(diagnostics) };
   } catch (failure) {
     if (!(failure instanceof SyntaxFailure)) throw failure;

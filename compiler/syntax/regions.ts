@@ -55,23 +55,23 @@ function region(source: Source, from: number, kind: string, diagnostics: Diagnos
   const [begin, end, extra] = markers;
   if (begin === undefined) return undefined;
   if (!begin.begin) {
-    const message = `END ${kind}TRANSLATION stands before any BEGIN ${kind}TRANSLATION`;
+    const message = `END ${kind}TRANSLATION has no BEGIN ${kind}TRANSLATION before it.`;
     diagnostics.push(
-      errorAt('MP107', begin.span, message, { hint: 'write the pair in order, or leave both out' }),
+      errorAt('MP107', begin.span, message, { hint: 'Put the markers in order, or remove both.' }),
     );
     return undefined;
   }
   if (end === undefined || end.begin) {
-    const message = `BEGIN ${kind}TRANSLATION without END ${kind}TRANSLATION`;
-    const related = end === undefined ? [] : [{ span: end.span, message: 'here the next one begins' }];
-    const hint = `add a line \`\\* END ${kind}TRANSLATION\``;
+    const message = `BEGIN ${kind}TRANSLATION has no matching END ${kind}TRANSLATION.`;
+    const related = end === undefined ? [] : [{ span: end.span, message: 'the next one begins here' }];
+    const hint = `Add a line \`\\* END ${kind}TRANSLATION\`.`;
     diagnostics.push(errorAt('MP107', begin.span, message, { related, hint }));
     return undefined;
   }
   if (extra !== undefined) {
-    const message = `there is a second pair of markers for the ${kind === '' ? 'TLA+' : 'PlusCal'} translation`;
+    const message = `There is a second pair of markers for the ${kind === '' ? 'TLA+' : 'PlusCal'} translation.`;
     const related = [{ span: begin.span, message: 'the first one is here' }];
-    diagnostics.push(errorAt('MP107', extra.span, message, { related, hint: 'keep one pair only' }));
+    diagnostics.push(errorAt('MP107', extra.span, message, { related, hint: 'Keep only one pair.' }));
   }
   return { source, start: begin.lineEnd, end: Math.max(begin.lineEnd, end.lineStart) };
 }
@@ -127,9 +127,9 @@ export function findAlgorithm(
   for (const other of found) {
     if (chosen === undefined || other === chosen) continue;
     diagnostics.push(
-      errorAt('MP103', other.head, 'a module holds one algorithm', {
-        related: [{ span: chosen.head, message: 'this is the one that counts' }],
-        hint: 'remove one of them, or move it to a module of its own',
+      errorAt('MP103', other.head, 'A module can contain only one algorithm.', {
+        related: [{ span: chosen.head, message: 'this algorithm is used' }],
+        hint: 'Remove one of them, or move it to a module of its own.',
       }),
     );
   }
@@ -156,14 +156,9 @@ export function findAlgorithmAround(
   }
   if (above !== undefined)
     diagnostics.push(
-      warningAt(
-        'MP908',
-        above.head,
-        'The module does not say where the translation of this algorithm belongs.',
-        {
-          hint: 'Write the lines `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION` into the module, or move the algorithm into a comment of it.',
-        },
-      ),
+      warningAt('MP908', above.head, 'The module has no markers for the translation of this algorithm.', {
+        hint: 'Add the lines `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION` to the module, or move the algorithm into a comment inside it.',
+      }),
     );
   return undefined;
 }

@@ -38,11 +38,14 @@ export class SectionOrder {
     }
     if (section.place < last.place)
       return {
-        message: `pcal.trans wants ${section.name} before ${last.name}.`,
-        hint: 'Its order is: variables, define, macros, procedures, then processes or the body.',
+        message: `pcal.trans requires ${section.name} before ${last.name}.`,
+        hint: 'Use this order: variables, define, macros, procedures, then processes or the body.',
       };
     return section.isSingle
-      ? { message: `pcal.trans takes ${section.name} in one section.`, hint: 'Join the two sections.' }
+      ? {
+          message: `pcal.trans requires ${section.name} to be in one section.`,
+          hint: 'Merge the two sections.',
+        }
       : undefined;
   }
 }

@@ -53,8 +53,8 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   private failTooDeep(): never {
     const token = this.ahead();
     const span = { source: this.text.source, start: token.startOffset, end: token.endOffset };
-    const message = `statements are nested more than ${statementDepthLimit} deep`;
-    throw new SyntaxFailure(errorAt('MP109', span, message, { hint: 'move the inner part to a macro' }));
+    const message = `Statements are nested more than ${statementDepthLimit} deep.`;
+    throw new SyntaxFailure(errorAt('MP109', span, message, { hint: 'Move the inner part to a macro.' }));
   }
 
   private readonly blockStatement = this.RULE(
@@ -109,7 +109,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     if (statements.length === 0)
       this.refused(
         this.ahead(-1),
-        'pcal.trans wants a statement behind this.',
+        'pcal.trans requires a statement after this.',
         'Write `skip` to do nothing.',
       );
     return statements;
@@ -303,7 +303,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   private readonly endOf = this.RULE('endOf', (word: TokenType): void => {
     // `end algorithm` and the like close an outer construct.
     if (!this.RECORDING_PHASE && this.next(t.EndWord) && outerWords.has(this.ahead(1).tokenType)) {
-      this.report(`expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
+      this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
       return;
     }
     if (this.lacks(t.EndWord)) return;

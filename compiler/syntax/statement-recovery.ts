@@ -38,13 +38,13 @@ export abstract class StatementRecovery extends GrammarBase {
   protected hintFor(expected: string, token: Token): { readonly hint?: string } {
     const parted = partedHint(token, this.text.tokens[token.index + 1]);
     if (parted !== undefined) return { hint: parted };
-    if (expected === `expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
+    if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
     const atWord = token.tokenType === t.Identifier && !expected.includes(':=');
     const word = atWord ? token : this.text.tokens[token.index - 1];
     if (!atWord && !expected.includes(':=')) return {};
     const meant = word === undefined ? undefined : closest(word.image, t.statementSpellings());
-    if (meant !== undefined) return { hint: `did you mean \`${meant}\`?` };
-    return token.tokenType === t.EqualSign ? { hint: '`:=` assigns, `=` compares' } : {};
+    if (meant !== undefined) return { hint: `Did you mean \`${meant}\`?` };
+    return token.tokenType === t.EqualSign ? { hint: 'Write `:=` to assign; `=` compares.' } : {};
   }
 
   /** Runs an assignment's rule, with `@` allowed in its expressions. */
@@ -60,7 +60,7 @@ export abstract class StatementRecovery extends GrammarBase {
   /** A reference is to a whole variable: `ref x[_]`, not `ref x[1]`. */
   private wholeHint({ index }: Token): string {
     const name = this.text.tokens[index - 2]?.image ?? 'x';
-    return `write \`${name}[_]\`: a reference is to the whole variable, and its user says which element it means, as in \`${name}[self]\``;
+    return `Write \`${name}[_]\` to pass the whole variable, and select the element where it is used, as in \`${name}[self]\`.`;
   }
 
   protected override readExpression(): Expression {
@@ -94,7 +94,7 @@ export abstract class StatementRecovery extends GrammarBase {
     const example = `${word} ${this.braces ? `(${inside})` : inside}`;
     this.refused(
       at,
-      `pcal.trans wants ${this.braces ? '' : 'no '}parentheses behind \`${word}\` in this syntax.`,
+      `pcal.trans expects ${this.braces ? '' : 'no '}parentheses after \`${word}\` in this syntax.`,
       `Write it as \`${example}\`.`,
     );
   }
@@ -132,14 +132,14 @@ export abstract class StatementRecovery extends GrammarBase {
     const found = this.ahead();
     const startsStatement = this.atLabel() || this.next(t.Identifier) || statementWords.has(found.tokenType);
     if (!startsStatement) {
-      this.report('expected `;`');
+      this.report('Expected `;`');
       this.skipStatement(found);
       return;
     }
     const span = { source: this.text.source, start: last.startOffset, end: last.endOffset };
     this.diagnostics.push(
-      errorAt('MP103', span, `expected \`;\` after this, before \`${found.image}\``, {
-        hint: 'statements are separated by semicolons',
+      errorAt('MP103', span, `Expected \`;\` after this, before \`${found.image}\`.`, {
+        hint: 'Separate statements with semicolons.',
       }),
     );
   }

@@ -48,8 +48,8 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
     const following = known[name];
     if (following === undefined) {
       diagnostics.push(
-        warningAt('MP908', word.span, `${word.text} is no option of pcal.trans.`, {
-          hint: `Those that change the meaning are ${[...fairnessOptions, 'termination', 'noDoneDisjunct'].map((each) => `-${each}`).join(', ')}.`,
+        warningAt('MP908', word.span, `${word.text} is not an option of pcal.trans.`, {
+          hint: `Check the spelling. The options that affect the meaning are ${[...fairnessOptions, 'termination', 'noDoneDisjunct'].map((each) => `-${each}`).join(', ')}.`,
         }),
       );
       continue;
@@ -57,8 +57,8 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
     const earlier = options.find((option) => fairnessOptions.includes(option));
     if (earlier !== undefined && fairnessOptions.includes(name)) {
       diagnostics.push(
-        warningAt('MP908', word.span, `pcal.trans takes one of -${earlier} and -${name}, not both.`, {
-          hint: `-${earlier} counts. Take one of them out.`,
+        warningAt('MP908', word.span, `pcal.trans accepts either -${earlier} or -${name}, not both.`, {
+          hint: `Remove one of them. Only -${earlier} takes effect.`,
         }),
       );
       continue;
@@ -73,8 +73,8 @@ function reportMisspelt(source: Source, diagnostics: Diagnostic[]): void {
   const found = /\bpluscal\s+options?(?=\s*\(\s*-[a-z])/i.exec(source.text);
   if (found === null) return;
   const span = { source, start: found.index, end: found.index + found[0].length };
-  const hint = 'Write `PlusCal options (...)`, with these capitals.';
-  diagnostics.push(warningAt('MP908', span, 'pcal.trans does not read options behind this.', { hint }));
+  const hint = 'Write `PlusCal options (...)`, with this capitalisation.';
+  diagnostics.push(warningAt('MP908', span, 'pcal.trans ignores the options after this.', { hint }));
 }
 
 /** An option's argument: `1.5` for `version`. */

@@ -9,28 +9,28 @@ import type { Value } from './value.ts';
 
 export function asBoolean(v: Value, at?: Site): boolean {
   if (typeof v === 'boolean') return v;
-  return fail('not-a-boolean', 'A boolean was expected, but instead it is: {0}', [v], at);
+  return fail('not-a-boolean', 'Expected a boolean, but found {0}', [v], at);
 }
 
 export function asInteger(v: Value, at?: Site): number {
   if (typeof v === 'number') return v;
-  return fail('not-an-integer', 'An integer was expected, but instead it is: {0}', [v], at);
+  return fail('not-an-integer', 'Expected an integer, but found {0}', [v], at);
 }
 
 export function asString(v: Value, at?: Site): string {
   if (typeof v === 'string') return v;
-  return fail('not-a-string', 'A string was expected, but instead it is: {0}', [v], at);
+  return fail('not-a-string', 'Expected a string, but found {0}', [v], at);
 }
 
 export function asSet(v: Value, at?: Site): TlaSet {
   if (v instanceof TlaSet) return v;
-  return fail('not-a-set', 'A set was expected, but instead it is: {0}', [v], at);
+  return fail('not-a-set', 'Expected a set, but found {0}', [v], at);
 }
 
 /** A function in its canonical class, or a lazy function with an infinite domain. */
 export function asFunction(v: Value, at?: Site): TlaFunctionLike {
   if (v instanceof TlaFunctionLike) return v.evaluated();
-  return fail('not-a-function', 'A function was expected, but instead it is: {0}', [v], at);
+  return fail('not-a-function', 'Expected a function, but found {0}', [v], at);
 }
 
 /** Returns v as a tuple, or undefined if it is not one. */
@@ -41,19 +41,14 @@ export function tupleOf(v: Value): TlaTuple | undefined {
 }
 
 export function asTuple(v: Value, at?: Site): TlaTuple {
-  return tupleOf(v) ?? fail('not-a-sequence', 'A sequence was expected, but instead it is: {0}', [v], at);
+  return tupleOf(v) ?? fail('not-a-sequence', 'Expected a sequence, but found {0}', [v], at);
 }
 
 /** The n components of a tuple matched by a pattern <<x1, ..., xn>>. */
 export function tupleComponents(v: Value, n: number, at?: Site): readonly Value[] {
   const tuple = tupleOf(v);
   if (tuple === undefined || tuple.length !== n) {
-    return fail(
-      'pattern-mismatch',
-      `A tuple of ${n} components was expected, but instead it is: {0}`,
-      [v],
-      at,
-    );
+    return fail('pattern-mismatch', `Expected a tuple of ${n} components, but found {0}`, [v], at);
   }
   return tuple.toArray();
 }

@@ -87,7 +87,7 @@ class Decoder {
   }
 
   #truncated(): never {
-    throw new TlaCodecError('truncated', `the value goes beyond its ${this.#end} bytes`);
+    throw new TlaCodecError('truncated', `the value extends past its ${this.#end} bytes`);
   }
 
   #byte(): number {
@@ -104,7 +104,7 @@ class Decoder {
       if (byte < 0x80) return Number.isSafeInteger(result) ? result : this.#fail('an integer out of range');
       factor *= 128;
     }
-    return this.#fail('an integer of too many bytes');
+    return this.#fail('an integer with too many bytes');
   }
 
   /** Reads an item count and checks it against the remaining bytes, so that no allocation outgrows the input. */
@@ -218,7 +218,7 @@ class Decoder {
     const start = this.#position;
     let shape = recognisedShape(this.#bytes, start, length);
     if (shape === undefined) {
-      shape = shapeOfKey(this.#text(length)) ?? this.#fail('field names out of order or too many');
+      shape = shapeOfKey(this.#text(length)) ?? this.#fail('unsorted or too many field names');
       rememberShape(this.#bytes, start, length, shape);
     }
     this.#position = start + length;
@@ -252,7 +252,7 @@ class Decoder {
     const low = this.#value();
     const high = this.#value();
     if (typeof low !== 'number' || typeof high !== 'number' || low > high) {
-      return this.#fail('an interval without proper ends');
+      return this.#fail('an interval with invalid bounds');
     }
     if (!Number.isSafeInteger(high - low + 1)) return this.#fail('an interval that is too large');
     return new IntervalSet(low, high);
@@ -260,7 +260,7 @@ class Decoder {
 
   #modelValue(): ModelValue {
     const name = this.#text(this.#count(1));
-    return boundedModelValue(name) ?? this.#fail('one model value too many');
+    return boundedModelValue(name) ?? this.#fail('too many model values');
   }
 }
 
@@ -284,6 +284,8 @@ export function decodeValue(bytes: Uint8Array): Value {
     return new Decoder(bytes).decode();
   } catch (error) {
     if (!(error instanceof TlaEvaluationError)) throw error;
-    throw new TlaCodecError('malformed', `the bytes stand for no value: ${error.message}`, { cause: error });
+    throw new TlaCodecError('malformed', `the bytes do not encode a value: ${error.message}`, {
+      cause: error,
+    });
   }
 }

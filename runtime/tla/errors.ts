@@ -75,14 +75,14 @@ export function asEvaluationError(error: unknown): unknown {
   return error.message.includes('call stack')
     ? new TlaEvaluationError(
         'stack-overflow',
-        'The evaluation goes too deep: is there a recursion without end?',
+        'The evaluation is nested too deeply. Check for infinite recursion.',
         [],
         undefined,
         { cause: error },
       )
     : new TlaEvaluationError(
         'too-large',
-        `A value outgrows what can be held (${error.message})`,
+        `A value is too large to represent (${error.message})`,
         [],
         undefined,
         { cause: error },

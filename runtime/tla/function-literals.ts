@@ -58,12 +58,7 @@ export function makeRecordFromObject(fields: Readonly<Record<string, Value>>): V
 /** `[x \in S |-> e]`. */
 export function makeFunction(domainSet: Value, body: (x: Value) => Value, at?: Site): Value {
   if (!(domainSet instanceof TlaSet)) {
-    return fail(
-      'not-a-set',
-      'A set was expected in [x \\in S |-> e], but instead it is: {0}',
-      [domainSet],
-      at,
-    );
+    return fail('not-a-set', 'Expected a set in [x \\in S |-> e], but found {0}', [domainSet], at);
   }
   if (domainSet.size > EAGER_DOMAIN_LIMIT) return new LazyFunction(domainSet, () => body, at);
   if (domainSet instanceof IntervalSet && domainSet.low === 1) {
@@ -86,7 +81,7 @@ export function makeFunctionMany(
   const sets = domains.map((set) =>
     set instanceof TlaSet
       ? set
-      : fail('not-a-set', 'A set was expected in [x \\in S, ... |-> e], but instead it is: {0}', [set], at),
+      : fail('not-a-set', 'Expected a set in [x \\in S, ... |-> e], but found {0}', [set], at),
   );
   return makeFunction(productOf(sets), (x) => body(...(x as TlaTuple).toArray()), at);
 }
@@ -96,7 +91,7 @@ export function makeFunctionFromEntries(entries: Iterable<readonly [Value, Value
   const sorted = [...entries].sort((a, b) => compare(a[0], b[0]));
   const keys = sorted.map((entry) => entry[0]);
   if (sortDistinct(keys, at).length !== keys.length) {
-    return fail('duplicate-argument', 'An argument of a function is given twice', [], at);
+    return fail('duplicate-argument', 'A function has the same key twice', [], at);
   }
   return canonicalFunction(
     keys,
@@ -111,7 +106,7 @@ export function makeRecursiveFunction(
   at?: Site,
 ): Value {
   if (domainSet instanceof TlaSet) return new LazyFunction(domainSet, body, at);
-  return fail('not-a-set', 'A set was expected in f[x \\in S] == e, but instead it is: {0}', [domainSet], at);
+  return fail('not-a-set', 'Expected a set in f[x \\in S] == e, but found {0}', [domainSet], at);
 }
 
 /** `x :> y`. */

@@ -36,7 +36,7 @@ function failApplication(f: Value, x: Value, at: Site | undefined): never {
       'Attempted to apply function {0} to argument {1}, which is not in the domain of the function.';
     return fail('not-in-domain', message, [f, x], at);
   }
-  const message = `Attempted to apply to {1} as a function the ${typeName(f)} {0}`;
+  const message = `Attempted to apply the ${typeName(f)} {0}, which is not a function, to {1}`;
   return fail('not-a-function', message, [f, x], at);
 }
 
@@ -91,7 +91,7 @@ export function except(f: Value, key: Value, update: Value | ((old: Value) => Va
   const old = f.get(key);
   if (old === undefined) {
     warn(
-      () => `nothing is changed at ${abbreviate(key)}, which is not in the domain of ${abbreviate(f)}`,
+      () => `the update has no effect at ${abbreviate(key)}, which is not in the domain of ${abbreviate(f)}`,
       at,
     );
     return f;

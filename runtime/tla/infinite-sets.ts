@@ -117,7 +117,7 @@ export class FilteredSet extends InfiniteSet {
 
   /** Throws. TLC does not allow such a set in a state either. */
   override hash(): number {
-    return fail('not-enumerable', 'Attempted to enumerate {0}, whose elements are infinitely many', [this]);
+    return fail('not-enumerable', 'Attempted to enumerate {0}, which has infinitely many elements', [this]);
   }
 
   override get constructedBy(): string {

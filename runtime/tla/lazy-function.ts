@@ -114,7 +114,7 @@ export class LazyFunction extends TlaFunctionLike {
     if (evaluated !== this) return evaluated.hash(lane);
     return fail(
       'not-enumerable',
-      'Attempted to tell the function {0} from others, whose domain is infinite',
+      'Attempted to compare the function {0}, whose domain is infinite',
       [this],
       this.#site,
     );

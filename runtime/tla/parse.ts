@@ -73,7 +73,7 @@ class ValueParser {
 
   parse(): Value {
     const value = this.#value();
-    if (this.#peek().kind !== 'end') this.#fail('a value ends here, but there is more');
+    if (this.#peek().kind !== 'end') this.#fail('expected the end of the value');
     return value;
   }
 

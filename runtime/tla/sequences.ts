@@ -86,7 +86,7 @@ export function selectSeq(s: Value, test: (x: Value) => Value, at?: Site): TlaTu
     if (typeof answer !== 'boolean') {
       return fail(
         'not-a-boolean',
-        'The test of SelectSeq should give a boolean, but instead it is: {0}',
+        'Expected the test of SelectSeq to return a boolean, but found {0}',
         [answer],
         at,
       );

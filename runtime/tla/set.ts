@@ -138,7 +138,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     if (size === Infinity || set.size === Infinity) {
       return fail(
         'not-enumerable',
-        'Attempted to compare the sets {0} and {1}, of which one is infinite',
+        'Attempted to compare the sets {0} and {1}, one of which is infinite',
         [this, set],
         at,
       );

@@ -23,7 +23,7 @@ const MOST_VISITED = 2 ** 32;
 /** Checks that an operand is a set. `form` shows the operator in the error message. */
 export function operand(v: Value, form: string, at?: Site): TlaSet {
   if (v instanceof TlaSet) return v;
-  return fail('not-a-set', `A set was expected in ${form}, but instead it is: {0}`, [v], at);
+  return fail('not-a-set', `Expected a set in ${form}, but found {0}`, [v], at);
 }
 
 /** The same set with its elements listed. */
@@ -34,7 +34,7 @@ function enumerated(set: TlaSet, at?: Site): EnumeratedSet {
 /** Checks that a predicate returned a boolean. `form` shows the expression in the error message. */
 export function isTrue(answer: Value, form: string, at?: Site): boolean {
   if (typeof answer === 'boolean') return answer;
-  return fail('not-a-boolean', `A boolean was expected in ${form}, but instead it is: {0}`, [answer], at);
+  return fail('not-a-boolean', `Expected a boolean in ${form}, but found {0}`, [answer], at);
 }
 
 // ---- membership

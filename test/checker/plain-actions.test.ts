@@ -117,8 +117,8 @@ describe('an initial predicate is enumerated like an action', () => {
 describe('a formula that cannot be enumerated is reported with its position, cause and fix', () => {
   it.each([
     [zero, tla`y' = x' /\ x' = 1`, /x' is read before it has a value.*earlier conjunct.*at x' \(Actions/s],
-    [zero, tla`x' = 1`, /does not say what y' is.*UNCHANGED y.*at x' = 1 \(Actions/s],
-    [zero, tla`(x = 1 => y' = 1) /\ x' = 1`, /does not say what y' is/],
+    [zero, tla`x' = 1`, /does not assign a value to y'.*UNCHANGED y.*at x' = 1 \(Actions/s],
+    [zero, tla`(x = 1 => y' = 1) /\ x' = 1`, /does not assign a value to y'/],
     [zero, tla`x' = 1 /\ (x + y)' = 2`, /y' is read before/],
     [
       zero,

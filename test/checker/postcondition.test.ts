@@ -40,7 +40,7 @@ describe('POSTCONDITION', () => {
   });
 
   it('a postcondition cannot read variables', async () => {
-    await expect(checked(withPost('x = 3'), config)).rejects.toThrow(/MP211: Post is about states/);
+    await expect(checked(withPost('x = 3'), config)).rejects.toThrow(/MP211: Post is a state function/);
   });
 
   it('a misspelt postcondition is reported', async () => {

@@ -27,14 +27,14 @@ describe('compile exits with 1, explains the problem and keeps the input unchang
     );
     expect(code).toBe(1);
     expect(lines).toEqual([
-      expect.stringMatching(/cannot read .*Spec\.tla: it is no text in UTF-8 or UTF-16$/),
+      expect.stringMatching(/cannot read .*Spec\.tla: it is not UTF-8 or UTF-16 text$/),
     ]);
   });
 
   it('Latin-1 text, giving the position', async () => {
     const { code, lines } = await compiled(Buffer.from(moduleWith('x == "caf\u00e9"'), 'latin1'));
     expect(code).toBe(1);
-    expect(lines).toEqual([expect.stringContaining('it is no text in UTF-8 (line 3 has the byte E9)')]);
+    expect(lines).toEqual([expect.stringContaining('it is not valid UTF-8 (line 3 has the byte E9)')]);
   });
 
   it('a file of 100 MB', async () => {
@@ -44,7 +44,7 @@ describe('compile exits with 1, explains the problem and keeps the input unchang
     closeSync(file);
     const { code, error } = await runIn(folder, 'compile', 'Spec.tla');
     expect(code).toBe(1);
-    expect(error).toContain('it has 100 MB, and the limit is 16 MB');
+    expect(error).toContain('it is 100 MB, and the limit is 16 MB');
   });
 
   it.each([
@@ -87,7 +87,7 @@ describe('compile exits with 1, explains the problem and keeps the input unchang
     const { lines } = await compiled(moduleWith('x == 1').replace('Naturals', 'One'), {
       'One.tla': moduleWith('y == 1', 'Other'),
     });
-    expect(lines).toEqual([expect.stringContaining('MP204: The file of module One holds module Other.')]);
+    expect(lines).toEqual([expect.stringContaining('MP204: The file for module One contains module Other.')]);
   });
 
   it('an error in another module, giving its position there', async () => {

@@ -80,7 +80,7 @@ describe('check reports configuration errors with their position and exits with 
       'a constraint with primes',
       { config: 'CONSTRAINT Up', definitions: "Up == x' > x" },
       'Bad.cfg:2:12',
-      'is about steps',
+      'is an action',
     ],
     [
       'an invariant that is temporal',
@@ -143,7 +143,7 @@ describe('check reports evaluation errors with their position and exits with 75'
     [
       'a constraint that is no formula',
       { config: 'CONSTRAINT C', definitions: 'C == IF x = 1 THEN 7 ELSE TRUE' },
-      'instead it is: 7\n  at C (Bad.tla:12:1)',
+      'but found 7\n  at C (Bad.tla:12:1)',
     ],
     [
       'a part of a property that is no formula',

@@ -113,7 +113,7 @@ describe('a specification without an algorithm', () => {
     ["Init == x = 0\nNext == [][x' = 1]_x", /M.tla:5:9: .*it is a temporal formula.*SPECIFICATION/s],
     ["Init == x' = 0\nNext == x' = 1", /M.tla:4:9: .*Init is not a state predicate/],
     ["Init == x \\in {}\nNext == x' = 1", /no initial state.*M.tla:4:9.*empty set/s],
-    ["Init == TRUE\nNext == x' = 1", /does not say what x is.*M.tla:4:9/s],
+    ["Init == TRUE\nNext == x' = 1", /does not assign a value to x.*M.tla:4:9/s],
     ['Begin == x = 0', /M.tla:3:10: .*neither Spec nor Init and Next.*--init-cfg/s],
   ])('gets a position, cause and remedy for %j', async (body, message) => {
     const { out, error } = await runIn(moduleWith(body), 'check', 'M.tla');

@@ -28,7 +28,7 @@ describe('mpcal-ts check --replay', () => {
     const { code, out } = await runIn(folder, 'check', 'Counter.tla', '--replay', 'trace.json');
     expect([code, out]).toEqual([
       0,
-      'The trace is no behaviour of the spec: at state 9, step put of raiser(2) makes x 3, not 4\n',
+      'The trace is no behaviour of the spec: at state 9, step put of raiser(2) sets x to 3, not 4\n',
     ]);
   });
 

@@ -146,7 +146,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     });
     const { code, error } = await runTelling(folder, ...distributed, '2');
     expect(code).toBe(0);
-    expect(error).toMatch(/^TLC's worker [12] was ended by SIGKILL\n$/);
+    expect(error).toMatch(/^TLC's worker [12] was killed by SIGKILL\n$/);
   });
 
   it('exits with 1 when no worker is left', async () => {
@@ -156,7 +156,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     });
     const { code, out, error } = await runIn(folder, ...distributed, '2');
     expect([code, out]).toEqual([1, '']);
-    expect(error).toContain('no TLC worker is left: the last ended with code 1\nRemoteException');
+    expect(error).toContain('no TLC worker is left: the last exited with code 1\nRemoteException');
     expect(stillRunning(folder)).toEqual([]);
   });
 
@@ -200,7 +200,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     const folder = playedIn({ awaited: 3, worker: ['exit 0'] });
     const { code, error } = await runIn(folder, ...distributed, '2', '--tlc-wait', '1');
     expect(code).toBe(1);
-    expect(error).toContain('no TLC worker is left: the last ended with code 0');
+    expect(error).toContain('no TLC worker is left: the last exited with code 0');
     expect(stillRunning(folder)).toEqual([]);
   });
 
@@ -219,7 +219,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     });
     const { code, error } = await runIn(folder, ...distributed, '1');
     expect(code).toBe(1);
-    expect(error).toContain('TLC ended with code 1 without a verdict');
+    expect(error).toContain('TLC exited with code 1 without a verdict');
     expect(error).toContain('Port already in use');
     expect(stillRunning(folder)).toEqual([]);
   });
@@ -231,7 +231,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     expect(code).toBe(0);
     const java = 'java -Djava.rmi.server.hostname=THAT_MACHINE -Dtlc2.tool.distributed.TLCServer.port=4000';
     expect(error).toContain(`${java} -cp tla2tools.jar tlc2.tool.distributed.TLCWorker big.local\n`);
-    expect(error).toContain('TLC waits for 2 sets of fingerprints');
+    expect(error).toContain('TLC is waiting for 2 sets of fingerprints');
     expect(error).toContain(
       `${java} -cp tla2tools.jar tlc2.tool.distributed.fp.DistributedFPSet big.local\n`,
     );
@@ -252,7 +252,7 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
     });
     const { code, error } = await runTelling(folder, ...distributed, '1', '--tlc-host', 'big.local');
     expect(code).toBe(0);
-    expect(error).toContain("TLC's worker 1 ended with code 1");
+    expect(error).toContain("TLC's worker 1 exited with code 1");
   });
 
   it('stops all processes on an interrupt, reports progress and exits with 130', async () => {

@@ -327,7 +327,7 @@ Few == total < 5
     ],
     ['an overflow', [2178, 'Overflow when computing 2147483647+1'], [75, 'error', /^Overflow/]],
     [
-      'a step that does not say all',
+      'a step that leaves a variable unassigned',
       [2109, 'Successor state is not completely specified by action put'],
       [75, 'error', /^Successor/],
     ],
@@ -401,7 +401,7 @@ Few == total < 5
     });
     expect([code, out]).toEqual([1, '']);
     expect(error).toBe(
-      'mpcal-ts: TLC ended with code 150 without a verdict:\n***Parse Error***\n' +
+      'mpcal-ts: TLC exited with code 150 without a verdict:\n***Parse Error***\n' +
         'Encountered "====" at line 2, column 1 and token "+"\n\nFatal errors\n' +
         'Line 2 of the translation: EXTENDS Naturals\n',
     );
@@ -410,7 +410,7 @@ Few == total < 5
   it('reports a configuration that TLC cannot read and exits with 1', async () => {
     const message = 'The invariant Missing specified in the configuration file\nis not defined.';
     const { code, error } = await failing({ messages: [[2229, message], finished], code: 151 });
-    expect([code, error]).toEqual([1, `mpcal-ts: TLC ended with code 151 without a verdict:\n${message}\n`]);
+    expect([code, error]).toEqual([1, `mpcal-ts: TLC exited with code 151 without a verdict:\n${message}\n`]);
   });
 
   it('quotes a pcal.trans error and exits with 1', async () => {
@@ -427,7 +427,7 @@ Few == total < 5
     const { code, error } = await failing({ messages, isKilled: true });
     expect(code).toBe(1);
     expect(error).toBe(
-      'mpcal-ts: TLC was ended by SIGKILL without a verdict; it had found 30,613 states and no violation\n',
+      'mpcal-ts: TLC was killed by SIGKILL without a verdict; it had found 30,613 states and no violation\n',
     );
   });
 

@@ -48,7 +48,7 @@ VIEW View
 CHECK_DEADLOCK FALSE
 `;
 
-const tooDeep = 'The evaluation goes too deep: is there a recursion without end?';
+const tooDeep = 'The evaluation is nested too deeply. Check for infinite recursion.';
 const places = [
   ['step', 75],
   ['function', 75],

@@ -9,8 +9,8 @@ describe('mpcal-ts explain', () => {
     expect(code).toBe(0);
     expect(out).toBe(`MP206: RECURSIVE without a definition
 
-RECURSIVE announces an operator so that its definition can use it. The
-definition has to follow, in the same module or LET, with the name as announced.
+RECURSIVE declares an operator so that its definition can refer to it. A
+definition with the same name must follow in the same module or LET.
 
 Wrong:
 

@@ -117,7 +117,7 @@ test('pluscal reports a spec without Modular PlusCal', async () => {
   const folder = folderWith('---- MODULE Counter ----\n====\n');
   const outcome = await runIn(folder, 'pluscal', 'Counter.tla');
   expect(outcome.code).toBe(1);
-  expect(outcome.error).toContain('there is no Modular PlusCal in this module');
+  expect(outcome.error).toContain(':1:13: error MP801');
 });
 
 test('pluscal does not write a read-only file', async () => {
@@ -156,7 +156,7 @@ test('pluscal rejects a binary file', async () => {
   writeFileSync(join(folder, 'Counter.tla'), Buffer.from([0x2d, 0xff, 0xfe, 0x00]));
   const outcome = await runIn(folder, 'pluscal', 'Counter.tla');
   expect(outcome).toMatchObject({ code: 1 });
-  expect(outcome.error).toContain('it is no text in UTF-8');
+  expect(outcome.error).toContain('it is not valid UTF-8');
 });
 
 test('pluscal names a file that it cannot read', async () => {

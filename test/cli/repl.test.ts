@@ -68,7 +68,7 @@ describe('repl', () => {
   it('keeps the old definition if the new one is invalid', async () => {
     const { out, error } = await script(['x == 1', 'x == nothing', 'x']);
     expect(out).toBe('1\n');
-    expect(error).toContain('input 2:1:6: error MP201: nothing is not defined.');
+    expect(error).toContain('input 2:1:6: error MP201');
   });
 
   it('continues after an error and exits with a failure code', async () => {

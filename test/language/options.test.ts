@@ -59,9 +59,9 @@ describe('options of pcal.trans', () => {
   });
 
   it.each([
-    ['PlusCal options (-wf, -fast)', '-fast', 'is no option of pcal.trans.'],
-    ['PlusCal options (-wf -nof)', '-nof', 'takes one of'],
-    ['Pluscal options (-wf)', 'Pluscal options', 'does not read'],
+    ['PlusCal options (-wf, -fast)', '-fast', 'is not an option of pcal.trans.'],
+    ['PlusCal options (-wf -nof)', '-nof', 'accepts either'],
+    ['Pluscal options (-wf)', 'Pluscal options', 'ignores the options'],
   ])('options that pcal.trans rejects are reported: %s', (line, place, message) => {
     const [problem, ...more] = listed(problemsOf(spec('', one).replace('PlusCal options ()', line)));
     expect([problem, more]).toEqual([expect.stringContaining(`MP908 «${place}»`), []]);

@@ -61,7 +61,7 @@ export class Actions {
   resolve(state: PartialState, slot: number, site?: Site): Value {
     const next = this.builderOf(state);
     if (next === undefined)
-      return fail('undetermined', 'A variable is read where there is no state', [], site);
+      return fail('undetermined', 'A variable cannot be read outside a state', [], site);
     if (!next.isDetermined(slot)) return next.failUndetermined(slot, site);
     return next.from[slot] ?? this.resolve(next.from, slot, site);
   }

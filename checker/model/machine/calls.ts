@@ -1,5 +1,5 @@
 import type { LoweredArchetype, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
-import { programCounter } from '../../../compiler/internals.ts';
+import { programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaTuple,
@@ -15,8 +15,8 @@ import type { Reference, Target } from './reference.ts';
 import { PlainReference, WholeTarget } from './reference.ts';
 
 /**
- * Calls of procedures as pcal.trans translates them: the stack has, for each activation that has not returned, a record of what was called, the
- * label to go on at, and what the procedure's parameters and variables were before.
+ * Runs procedure calls as pcal.trans translates them. The stack has one record for each pending activation, with the
+ * procedure, the return label and the previous values of its parameters and variables.
  */
 export class Calls {
   private readonly procedures: readonly {
@@ -46,7 +46,7 @@ export class Calls {
     this.byName = new Map(this.procedures.map(({ name }, number) => [name, number]));
   }
 
-  /** `initialise` gives the callee's variables their values, the parameters being set. */
+  /** `initialise` sets the callee's variables, after its parameters are set. */
   call(
     machine: Machine,
     procedure: number,
@@ -58,7 +58,7 @@ export class Calls {
     this.enter(machine, procedure, args, returnTo, frames, initialise);
   }
 
-  /** A call directly followed by `return`: the caller's frame is left first. */
+  /** A call directly followed by `return`. It pops the caller's frame first. */
   tailCall(
     machine: Machine,
     procedure: number,
@@ -114,17 +114,17 @@ export class Calls {
   }
 
   private top(frames: readonly Value[]): Value {
-    return frames[0] ?? fail('empty-stack', 'return in a procedure that was not called', []);
+    return frames[0] ?? fail('empty-stack', 'Cannot return from a procedure that was not called', []);
   }
 
   // --- references to variables of procedures ---
 
-  /** The value that stands for variable `variable` of the activation of `procedure` that runs now. */
+  /** Encodes a reference to `variable` in the current activation of `procedure`. */
   frameReference(machine: Machine, variable: number, procedure: number): Value {
     return makeTupleFrom([variable, procedure, this.framesOf(machine).length]);
   }
 
-  /** What such a value stands for. */
+  /** Decodes a value made by `frameReference`. */
   frameVariable(reference: TlaTuple, layout: ModelLayout): Reference {
     const key = reference.toString();
     const known = this.frames.get(key);
@@ -141,10 +141,13 @@ export class Calls {
     return made;
   }
 
-  /** The variable in its place while its activation is the latest of its procedure; otherwise where the next activation has saved it. */
+  /**
+   * The variable is in its slot while its activation is the procedure's latest. After that it is in the frame that
+   * saved it.
+   */
   private frameTarget(variable: ModelVariable, procedure: number, level: number): Target {
     const name = this.procedures[procedure]?.name;
-    /** The position in the stack of what saved the variable; -1 if nothing has. */
+    /** The stack index of the frame that saved the variable, or -1. */
     const savedIn = (frames: readonly Value[]): number => {
       for (let position = frames.length - level - 1; position >= 0; position -= 1)
         if (fieldOf(frames[position] as Value, 'procedure') === name) return position;
@@ -181,14 +184,10 @@ class FrameTarget extends WholeTarget {
   }
 }
 
-function slotOf(machine: Machine, { place }: ModelVariable): number {
-  return place.kind === 'shared' ? place.slot : machine.base + place.offset;
-}
-
 function getIn(machine: Machine, variable: ModelVariable): Value {
-  return machine.next[slotOf(machine, variable)] as Value;
+  return machine.next[slotOf(variable, machine.base)] as Value;
 }
 
 function setIn(machine: Machine, variable: ModelVariable, value: Value): void {
-  machine.next[slotOf(machine, variable)] = value;
+  machine.next[slotOf(variable, machine.base)] = value;
 }

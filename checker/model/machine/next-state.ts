@@ -42,7 +42,7 @@ export class NextState {
   private open: number;
   private readonly trail: number[] = [];
   private readonly ofInstances: { readonly target: Target; readonly value: Value }[] = [];
-  /** Counts the values that were taken back. */
+  /** Counts the assignments that were undone. */
   private retractions = 0;
 
   constructor(machine: Machine, { variables }: ModelLayout, size: number) {
@@ -67,7 +67,7 @@ export class NextState {
     return this.determined[slot] === 1;
   }
 
-  /** Takes back everything since `mark`. */
+  /** Undoes everything since `mark`. */
   undo(mark: number): void {
     while (this.mark > mark) {
       this.mark -= 1;
@@ -161,9 +161,9 @@ export class NextState {
     const { index, name, isBeside } = missing[0] as ModelVariable;
     const names = missing.map((variable) => this.nameOf(variable.index)).join(', ');
     const subject = this.isInitial ? 'initial predicate' : 'action';
-    const cause = `The ${subject} does not say what ${names} ${missing.length > 1 ? 'are' : 'is'}.`;
+    const cause = `The ${subject} does not assign a value to ${names}.`;
     const beside = isBeside
-      ? `\n  VARIABLE declares ${name} beside the algorithm, which does not set it.`
+      ? `\n  ${name} is declared with VARIABLE outside the algorithm, so the algorithm does not set it.`
       : '';
     const other = this.isInitial ? `${name} \\in S` : `UNCHANGED ${name}`;
     const remedy = `Write ${this.nameOf(index)} = e or ${other} in every branch.`;
@@ -204,7 +204,7 @@ export class NextState {
   private distribute(variable: number, value: Value, site: Site): void {
     const keys = this.machine.ownersOf(this.variables[variable] as ModelVariable)?.keys ?? [];
     if (!sameValue(domain(value, site), makeSet(keys))) {
-      const message = `${this.nameOf(variable)} must be a function of the processes that have it`;
+      const message = `${this.nameOf(variable)} must be a function over the processes that declare it`;
       fail('not-the-processes', message, [value], site);
     }
     this.slotsOf(variable).forEach((slot, position) => {

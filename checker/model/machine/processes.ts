@@ -12,7 +12,7 @@ import { Machine } from './machine.ts';
 import type { ProcessPlace } from './machine.ts';
 import type { Program } from './program.ts';
 
-/** The processes there are, in the order of their declarations, with the set of their identities. */
+/** All processes in declaration order, and the set of their identities. */
 export interface Population {
   readonly places: readonly ProcessPlace[];
   readonly procSet: Value;
@@ -46,8 +46,8 @@ export function populationOf(
         errorAt(
           'MP801',
           declaration.id?.span ?? declaration.span,
-          `The processes ${declaration.name} cannot be told: ${error.message}`,
-          { hint: 'Give the identities by a finite set, or by one value.' },
+          `The identities of process ${declaration.name} cannot be evaluated: ${error.message}`,
+          { hint: 'Use a finite set of identities, or a single value.' },
         ),
       );
     }
@@ -66,7 +66,7 @@ export function populationOf(
     return {
       value: undefined,
       diagnostics: [
-        errorAt('MP801', first.span, `The identities of the processes make no set: ${error.message}`, {
+        errorAt('MP801', first.span, `The process identities do not form a set: ${error.message}`, {
           hint: 'Use identities of one type, or model values.',
         }),
       ],
@@ -85,8 +85,8 @@ function sharedIdentities(layout: ModelLayout, places: readonly ProcessPlace[]):
     if (!isSecond || present === undefined || other === undefined) return [];
     return [
       errorAt('MP801', present.id?.span ?? present.span, `Two processes have the identity ${text}.`, {
-        related: [{ span: other.id?.span ?? other.span, message: 'the other one' }],
-        hint: 'Give every process an identity of its own.',
+        related: [{ span: other.id?.span ?? other.span, message: 'the other process' }],
+        hint: 'Give every process a unique identity.',
       }),
     ];
   });

@@ -12,17 +12,17 @@ import {
 import type { ProcessPlace } from './machine.ts';
 import { Permutation } from './permutation.ts';
 
-/** More permutations than those of eight values are too many to try on every state. */
+/** 8! permutations. More are too many to try on every state. */
 const largestGroup = 40_320;
 
-/** A permutation with where the values of a permuted state come from. */
+/** A permutation, with the source slot of each slot in a permuted state. */
 export interface SymmetricImage {
   readonly permutation: Permutation;
   /** By slot of the image. */
   readonly sources: readonly number[];
 }
 
-/** The configuration's symmetry is none. */
+/** The configuration's SYMMETRY is invalid. */
 export class SymmetryProblem extends Error {
   readonly span: Span;
 
@@ -52,7 +52,7 @@ export function symmetricImages(
 
 type Mapping = ReadonlyMap<Value, Value>;
 
-/** A function from model values to model values, without those that stay as they are. */
+/** Converts a permutation to a map of model values, without its fixed points. */
 function mappingOf(value: Value, span: Span): Mapping {
   const mapping = new Map<Value, Value>();
   try {
@@ -61,23 +61,23 @@ function mappingOf(value: Value, span: Span): Mapping {
       if (!isModelValue(key) || !isModelValue(image))
         throw new SymmetryProblem(
           span,
-          `A symmetry exchanges model values, which ${toTlaString(isModelValue(key) ? image : key)} is not.`,
+          `A symmetry can only permute model values, and ${toTlaString(isModelValue(key) ? image : key)} is not one.`,
         );
       if (key !== image) mapping.set(key, image);
     }
   } catch (error) {
     if (!(error instanceof TlaEvaluationError)) throw error;
-    throw new SymmetryProblem(span, `A symmetry is a set of permutations: ${error.message}`);
+    throw new SymmetryProblem(span, `A symmetry must be a set of permutations: ${error.message}`);
   }
   if (
     new Set(mapping.values()).size !== mapping.size ||
     [...mapping.values()].some((image) => !mapping.has(image))
   )
-    throw new SymmetryProblem(span, `${toTlaString(value)} is no permutation.`);
+    throw new SymmetryProblem(span, `${toTlaString(value)} is not a permutation.`);
   return mapping;
 }
 
-/** All combinations of the generators but the identity. */
+/** All products of the generators, except the identity. */
 function groupOf(generators: readonly Mapping[], span: Span | undefined): readonly Mapping[] {
   const values = [...new Set(generators.flatMap((mapping) => [...mapping.keys()]))];
   const identity = [...values.keys()];
@@ -105,7 +105,7 @@ function groupOf(generators: readonly Mapping[], span: Span | undefined): readon
     .map((images) => new Map(images.map((to, from) => [values[from] as Value, values[to] as Value])));
 }
 
-/** Where the values of an image come from: what belonged to a process belongs to the process it becomes. */
+/** The source slots of an image. The variables of a process move to the process that it is mapped to. */
 function sourcesOf(
   permutation: Permutation,
   layout: ModelLayout,
@@ -123,7 +123,7 @@ function sourcesOf(
       if (span === undefined) throw new Error('model: a symmetry without a place');
       throw new SymmetryProblem(
         span,
-        `The symmetry makes ${toTlaString(becomes)} of process ${toTlaString(place.self as Value)}, which is no process of the same kind.`,
+        `The symmetry maps process ${toTlaString(place.self as Value)} to ${toTlaString(becomes)}, which is not a process of the same kind.`,
       );
     }
     for (let offset = 0; offset < length; offset += 1) sources[image.base + offset] = place.base + offset;

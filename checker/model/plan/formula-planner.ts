@@ -46,7 +46,7 @@ export class FormulaPlanner {
     if (level <= levelOf.state) return this.leaf('state', core);
     if (level === levelOf.action) {
       if (boxed) return this.leaf('action', core);
-      return this.problem(core, 'A formula about steps must stand under [] or <>, as [][A]_v or <><<A>>_v.');
+      return this.problem(core, 'An action in a temporal formula must have the form [][A]_v or <><<A>>_v.');
     }
     switch (core.kind) {
       case 'primitive':
@@ -81,12 +81,12 @@ export class FormulaPlanner {
         if (core.operator.kind === 'operator' && core.operator.recursive)
           return this.problem(
             core,
-            `${core.operator.name} is recursive, which a temporal formula cannot be.`,
+            `${core.operator.name} is recursive, and recursive temporal formulas are not supported.`,
           );
         return this.named(core, core.operator.name, boxed);
       }
       default:
-        return this.problem(core, 'This is no temporal formula that can be checked.');
+        return this.problem(core, 'This kind of temporal formula cannot be checked.');
     }
   }
 
@@ -121,7 +121,7 @@ export class FormulaPlanner {
   /** Plans a formula that pcal.trans defines. */
   private named(core: Core, name: string, boxed: boolean): FormulaPlan {
     if (name === 'Termination') return { kind: 'eventually', operand: { kind: 'terminated' } };
-    if (name !== 'Spec') return this.problem(core, `${name} is no temporal formula that can be checked.`);
+    if (name !== 'Spec') return this.problem(core, `${name} cannot be checked as a temporal formula.`);
     const { span } = core;
     const next: Core = {
       kind: 'action',
@@ -157,7 +157,7 @@ export class FormulaPlanner {
     const wanted = bounds.flatMap(({ set, patterns }) =>
       patterns.map((pattern): Range => {
         if (this.levels.of(set) > levelOf.constant)
-          this.problem(set, 'A temporal formula can be quantified over a constant set only.');
+          this.problem(set, 'A temporal formula can only be quantified over a constant set.');
         const range: Range = {
           set: this.add(set),
           symbols: patternSymbols(pattern),
@@ -273,7 +273,7 @@ export class FormulaPlanner {
   private problem(core: Core, message: string): FormulaPlan {
     this.diagnostics.push(
       errorAt('MP211', core.span, message, {
-        hint: 'Use [], <>, ~>, WF_ and SF_ over formulas about states, and [][A]_v for steps.',
+        hint: 'Use [], <> and ~> with state predicates, and [][A]_v, WF_ and SF_ with actions.',
       }),
     );
     return { kind: 'constant', value: true };

@@ -67,14 +67,14 @@ export class FrontEnd {
 
 function hintForFile(missing: readonly ConstantSymbol[]): string {
   const lines = missing.map(({ name, arity }) => (arity === 0 ? `${name} = ...` : `${name} <- ...`));
-  return `Say CONSTANTS ${lines.join(' ')} in the configuration.`;
+  return `Add CONSTANTS ${lines.join(' ')} to the configuration.`;
 }
 
 function hintWithoutFile(missing: readonly ConstantSymbol[]): string {
   const options = missing.map(({ name, arity }) =>
     arity === 0 ? `--const ${name}=3` : `--const '${name}<-Definition'`,
   );
-  return `Say ${options.join(' ')}, or let check --init-cfg write a configuration file to fill in.`;
+  return `Pass ${options.join(' ')}, or run check --init-cfg to create a configuration file.`;
 }
 
 /**
@@ -93,7 +93,7 @@ function withMisspeltStatements(
     const word = spanText(span);
     const meant = misspeltKeyword(word);
     if (meant === undefined || statements.has(lineOf(diagnostic))) continue;
-    const message = `${word} is no statement of a configuration, and the spec does not define it.`;
+    const message = `${word} is not a configuration keyword, and the spec does not define it.`;
     statements.set(lineOf(diagnostic), { ...diagnostic, message, hint: `Did you mean ${meant}?` });
   }
   return diagnostics.flatMap((diagnostic) => {
@@ -103,7 +103,7 @@ function withMisspeltStatements(
     if (statement !== undefined && span.start >= statement.span.start)
       return span.start === statement.span.start ? [statement] : [];
     if (code !== 'MP201' || isSuggestion(diagnostic)) return [diagnostic];
-    return [{ ...diagnostic, hint: `Define ${spanText(span)} in the spec, or leave it out.` }];
+    return [{ ...diagnostic, hint: `Define ${spanText(span)} in the spec, or remove it here.` }];
   });
 }
 

@@ -141,7 +141,11 @@ export function initialConfigText(required: Requirements): string {
     ]);
   const list = (keyword: string, names: readonly string[]): void => {
     if (names.length > 0)
-      sections.push([`\\* Remove what is no claim.`, keyword, ...names.map((name) => `    ${name}`)]);
+      sections.push([
+        '\\* Remove any that are not meant to hold.',
+        keyword,
+        ...names.map((name) => `    ${name}`),
+      ]);
   };
   list('INVARIANTS', invariants);
   list('PROPERTIES', properties);

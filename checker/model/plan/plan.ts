@@ -113,31 +113,35 @@ class Planner {
   }
 
   plan(): Plan {
-    const invariants = this.predicates('invariant', levelOf.state, 'an invariant is about single states');
-    const constraints = this.predicates('constraint', levelOf.state, 'a constraint is about single states');
+    const invariants = this.predicates('invariant', levelOf.state, 'an invariant must be a state predicate');
+    const constraints = this.predicates(
+      'constraint',
+      levelOf.state,
+      'a constraint must be a state predicate',
+    );
     const actionConstraints = this.predicates(
       'actionConstraint',
       levelOf.action,
-      'an action constraint is about single steps',
+      'an action constraint must be an action',
     );
     const symmetry = this.predicates(
       'symmetry',
       levelOf.constant,
-      'a symmetry is a constant set of permutations',
+      'a symmetry must be a constant set of permutations',
     );
-    const [view] = this.predicates('view', levelOf.state, 'a view is about single states');
+    const [view] = this.predicates('view', levelOf.state, 'a view must be a state function');
     const postconditions = this.predicates(
       'postcondition',
       levelOf.constant,
-      'a postcondition is about no state: it asks TLCGet what was explored',
+      'a postcondition can only use constants and TLCGet',
     );
-    const possible = this.predicates('possible', levelOf.state, '_POSSIBLE is about single states');
+    const possible = this.predicates('possible', levelOf.state, '_POSSIBLE needs a state predicate');
     const properties = this.filling('property').flatMap(({ expression, definition }) => {
       const core = bodyOf(definition);
       if (!this.isFormula(expression, core)) return [];
       const { name } = expression;
       if (this.levels.of(core) === levelOf.action) {
-        this.reportLevel('property', expression, levelOf.action, 'a property is about behaviours');
+        this.reportLevel('property', expression, levelOf.action, 'a property must be a temporal formula');
         return [];
       }
       return [{ name, span: definitionSpan(definition), formula: this.formulas.plan(core) }];
@@ -199,7 +203,7 @@ class Planner {
   private isFormula({ name, span }: NamedExpression, core: Core): boolean {
     const other = otherThanFormula(core, this.unfolding);
     if (other !== undefined)
-      this.diagnostics.push(errorAt('MP211', span, `${name} is ${other}, which is neither TRUE nor FALSE.`));
+      this.diagnostics.push(errorAt('MP211', span, `${name} is ${other}, not a boolean.`));
     return other === undefined;
   }
 
@@ -221,12 +225,12 @@ class Planner {
           'MP110',
           alone.expression.span,
           'A configuration has either SPECIFICATION or INIT and NEXT, not both.',
-          { hint: 'Leave one of them out.' },
+          { hint: 'Remove SPECIFICATION, or remove INIT and NEXT.' },
         ),
       );
     else if (alone !== undefined && (init === undefined || next === undefined))
       this.diagnostics.push(
-        errorAt('MP110', alone.expression.span, 'INIT and NEXT go together.', {
+        errorAt('MP110', alone.expression.span, 'INIT and NEXT must be used together.', {
           hint: `Add ${init === undefined ? 'INIT' : 'NEXT'}, or use SPECIFICATION.`,
         }),
       );
@@ -272,7 +276,7 @@ class Planner {
   }
 }
 
-const levelNames = ['a constant', 'about states', 'about steps', 'a temporal formula'] as const;
+const levelNames = ['a constant', 'a state function', 'an action', 'a temporal formula'] as const;
 
 /** Suggests a correction that works verbatim. `isOption` is true if the formula came from the command line. */
 function remedyFor(role: Role, name: string, level: FormulaLevel, isOption: boolean): string | undefined {
@@ -285,20 +289,20 @@ function remedyFor(role: Role, name: string, level: FormulaLevel, isOption: bool
           ? `Check it as a property: --prop '${name}'.`
           : `Check it as a property: PROPERTY ${name}.`;
       const always = `[][${name}]_vars`;
-      if (isOption) return `Check it of every step: --prop '${always}'.`;
-      return `Check it of every step: add EveryStep == ${always} to the spec and PROPERTY EveryStep to the configuration, or use --prop '${always}'.`;
+      if (isOption) return `Check it on every step: --prop '${always}'.`;
+      return `Check it on every step: add EveryStep == ${always} to the spec and PROPERTY EveryStep to the configuration, or use --prop '${always}'.`;
     }
     case 'constraint':
       return isAboutSteps
-        ? `Constrain steps by it: ACTION_CONSTRAINT ${name}.`
-        : 'Leave the temporal operators out.';
+        ? `Use it to constrain steps: ACTION_CONSTRAINT ${name}.`
+        : 'Remove the temporal operators.';
     case 'actionConstraint':
-      return 'Leave the temporal operators out.';
+      return 'Remove the temporal operators.';
     case 'view':
     case 'possible':
-      return isAboutSteps ? 'Leave the primes out.' : 'Leave the temporal operators out.';
+      return isAboutSteps ? 'Remove the primes.' : 'Remove the temporal operators.';
     case 'postcondition':
-      return level === levelOf.state ? `Check it of every state: INVARIANT ${name}.` : undefined;
+      return level === levelOf.state ? `Check it on every state: INVARIANT ${name}.` : undefined;
     default:
       return undefined;
   }

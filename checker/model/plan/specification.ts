@@ -114,10 +114,9 @@ export class SpecificationPlanner {
     const hint = this.isPlain
       ? 'Write Init /\\ [][Next]_vars, or name INIT and NEXT in the configuration.'
       : 'Write Init /\\ [][Next]_vars /\\ ... with the names that pcal.trans defines.';
-    if (initParts.length === 0) this.problem(at, `${name} does not say how behaviours begin.`, hint);
+    if (initParts.length === 0) this.problem(at, `${name} has no initial predicate.`, hint);
     else this.init(initParts);
-    if (nextParts.length === 0)
-      this.problem(at, `${name} does not say what the steps of behaviours are.`, hint);
+    if (nextParts.length === 0) this.problem(at, `${name} has no next-state relation.`, hint);
     else this.next(nextParts);
     return this.result();
   }
@@ -125,7 +124,7 @@ export class SpecificationPlanner {
   /** Plans the pair named by INIT and NEXT. */
   ofPredicates(init: Core, next: Core): SpecificationPlan {
     if (this.levels.of(init) > levelOf.state) {
-      const hint = 'Leave out primes and temporal operators: x = 0.';
+      const hint = 'Remove primes and temporal operators, as in x = 0.';
       this.problem(init.span, `${nameOf(init) ?? 'INIT'} is not a state predicate.`, hint);
     } else this.init([init]);
     this.next([{ action: next, boxed: next }]);
@@ -206,14 +205,14 @@ export class SpecificationPlanner {
     if (missing.every(({ isBeside }) => isBeside))
       this.problem(
         span,
-        `Nothing says what ${what} may be in the initial states: VARIABLE declares it beside the algorithm, which says nothing of it.`,
-        `Check a specification that does: Init /\\ ${name} = ... /\\ [][Next /\\ ${name}' = ...]_<<vars, ${name}>>. Or declare ${name} in the algorithm.`,
+        `No initial value is given for ${what}. The algorithm does not initialise variables declared with VARIABLE.`,
+        `Check a specification that initialises it: Init /\\ ${name} = ... /\\ [][Next /\\ ${name}' = ...]_<<vars, ${name}>>. Or declare ${name} in the algorithm.`,
       );
     else
       this.problem(
         span,
-        `The initial states are not those of the algorithm, and nothing says what ${what} may be in them.`,
-        `Write Init /\\ ... with the Init that pcal.trans defines, or say ${name} = ... or ${name} \\in ... too.`,
+        `The initial predicate does not include the Init of the algorithm, and gives no value to ${what}.`,
+        `Write Init /\\ ... with the Init that pcal.trans defines, or add ${name} = ... or ${name} \\in ... as a conjunct.`,
       );
   }
 

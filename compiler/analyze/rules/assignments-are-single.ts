@@ -83,7 +83,7 @@ class Paths {
   private told(problem: Diagnostic): Diagnostic {
     if (!this.analysis.options.multipleWrites) return problem;
     const { span, message, related, hint } = problem;
-    return warningAt('MP908', span, `${message.slice(0, -1)}, which pcal.trans refuses.`, {
+    return warningAt('MP908', span, `${message.slice(0, -1)}, which pcal.trans rejects.`, {
       related,
       ...(hint === undefined ? {} : { hint }),
     });
@@ -102,10 +102,10 @@ class Paths {
         warningAt(
           'MP908',
           headOf(statement),
-          `pcal.trans wants a label before this ${statement.kind}, which assigns ${name.text} again.`,
+          `pcal.trans requires a label before this ${statement.kind}, which assigns ${name.text} again.`,
           {
-            related: [{ span: earlier, message: 'first here' }],
-            hint: 'Write a name and a colon before it.',
+            related: [{ span: earlier, message: 'first assigned here' }],
+            hint: 'Add a label, such as `step:`, before it.',
           },
         ),
       );

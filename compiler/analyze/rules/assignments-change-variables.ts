@@ -15,7 +15,7 @@ export const assignmentsChangeVariables: Rule = ({ algorithm, bodies, symbolOf }
       if (target.name.text === '$value') {
         return [
           errorAt('MP501', target.name.span, '$value cannot be assigned to.', {
-            hint: 'yield says what is stored.',
+            hint: 'Use yield to set the value that is stored.',
           }),
         ];
       }
@@ -36,7 +36,7 @@ function problemOf(target: AssignmentTarget, symbol: Symbol): readonly Diagnosti
   return [
     errorAt('MP501', target.name.span, `${target.name.text} is ${what}, which cannot be assigned to.`, {
       ...(symbol.span === undefined ? {} : { related: [{ span: symbol.span, message: 'declared here' }] }),
-      hint: 'Only variables and parameters of the algorithm can be assigned to.',
+      hint: 'Assign to a variable or parameter of the algorithm.',
     }),
   ];
 }

@@ -34,8 +34,8 @@ export const boundNamesAreFree: Rule = ({ algorithm, bodies, spec }) => {
         warningAt(
           'MP908',
           bound.span,
-          `The translation defines ${bound.text} above this step, so SANY refuses the name here.`,
-          { related: [{ span: earlier, message: 'for this' }], hint: 'Choose another name.' },
+          `The translation defines ${bound.text} above this step, so SANY rejects the name here.`,
+          { related: [{ span: earlier, message: 'generated from this' }], hint: 'Choose another name.' },
         ),
       );
       return undefined;

@@ -65,7 +65,7 @@ function argumentProblems(
         `Parameter ${param.name.text} of ${owner} is a reference, but a value is given.`,
         {
           related,
-          hint: `Give a variable: ref ${withPlaceholders('x', param.arity)}.`,
+          hint: `Pass a variable: ref ${withPlaceholders('x', param.arity)}.`,
         },
       ),
     ];
@@ -78,7 +78,7 @@ function argumentProblems(
         `Parameter ${param.name.text} of ${owner} is a value, but a reference is given.`,
         {
           related,
-          hint: 'Leave ref out.',
+          hint: 'Remove ref.',
         },
       ),
     ];
@@ -90,12 +90,12 @@ function argumentProblems(
       errorAt(
         'MP604',
         argument.span,
-        `${argument.name.text} is not a variable, so there is no reference to it.`,
+        `${argument.name.text} is not a variable, so it cannot be passed by reference.`,
         {
           ...(symbol.span === undefined
             ? {}
             : { related: [{ span: symbol.span, message: 'declared here' }] }),
-          hint: 'Keep the value in a variable, and give a reference to that.',
+          hint: 'Store the value in a variable, and pass a reference to that variable.',
         },
       ),
     ];

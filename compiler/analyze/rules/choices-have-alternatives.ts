@@ -16,8 +16,8 @@ export const choicesHaveAlternatives: Rule = ({ algorithm, bodies }) => {
     [...allSteps(statements)].flatMap(({ statement }) => {
       if (statement.kind === 'either' && statement.branches.length < 2) {
         return [
-          warningAt(isPlain ? 'MP908' : 'MP903', headOf(statement), 'This either has one branch only.', {
-            hint: 'Add another branch with or, or leave either out.',
+          warningAt(isPlain ? 'MP908' : 'MP903', headOf(statement), 'This `either` has only one branch.', {
+            hint: 'Add a branch with `or`, or remove `either`.',
           }),
         ];
       }
@@ -30,7 +30,7 @@ export const choicesHaveAlternatives: Rule = ({ algorithm, bodies }) => {
                 'MP903',
                 value.span,
                 'The set to choose from is empty, so this step can never be taken.',
-                { hint: 'Choose from a set that has elements.' },
+                { hint: 'Choose from a non-empty set.' },
               ),
             ]
           : [];

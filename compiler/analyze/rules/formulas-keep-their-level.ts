@@ -18,8 +18,8 @@ export const formulasKeepTheirLevel: Rule<ModuleAnalysis> = ({ spec }) => {
       checker.require(
         assumption,
         levelOf.constant,
-        'What is assumed',
-        'Say in an invariant or a property what is about states.',
+        'An assumption',
+        'Move conditions on variables to an invariant or a property.',
       );
     checker.substitutions();
   } while (checker.hasLearnt);

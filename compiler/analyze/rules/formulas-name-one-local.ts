@@ -38,9 +38,9 @@ export const formulasNameOneLocal: Rule = (analysis) => {
         warningAt(
           'MP909',
           span,
-          `${symbol.name} is a local of ${meant.owner}, as here, and of ${others.map(({ owner }) => owner).join(', ')}.`,
+          `${symbol.name} refers to the local of ${meant.owner} here, but is also a local of ${others.map(({ owner }) => owner).join(', ')}.`,
           {
-            hint: `For the others write ${others.map(({ owner, shown }) => `${shown} (${owner})`).join(', ')}.`,
+            hint: `Refer to the others as ${others.map(({ owner, shown }) => `${shown} (${owner})`).join(', ')}.`,
           },
         ),
       );

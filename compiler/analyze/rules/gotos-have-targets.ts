@@ -14,14 +14,17 @@ export const gotosHaveTargets: Rule = ({ bodies }) => {
       if (labels.has(target.text) || target.text === 'Done') return [];
       if (target.text === 'Error')
         return [
-          errorAt('MP304', target.span, 'Error is no label that a goto can lead to.', {
-            hint: 'It is where a procedure is that does not return. Write `assert FALSE` to stop with an error.',
+          errorAt('MP304', target.span, 'A goto cannot jump to Error.', {
+            hint: 'Write `assert FALSE` to stop with an error. Error is reserved for procedures that end without a return.',
           }),
         ];
       const near = closest(target.text, () => labels);
       return [
         errorAt('MP304', target.span, `There is no label ${target.text} in ${body.kind} ${body.name}.`, {
-          hint: near === undefined ? 'A goto stays inside its body.' : `Did you mean ${near}?`,
+          hint:
+            near === undefined
+              ? 'Use a label of the same body. A goto cannot leave it.'
+              : `Did you mean ${near}?`,
         }),
       ];
     });

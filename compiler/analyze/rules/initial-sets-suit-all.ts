@@ -21,9 +21,9 @@ export const initialSetsSuitAll: Rule = (analysis) => {
           warningAt(
             'MP908',
             span,
-            `The set that ${name.text} is chosen from is not the same for all of ${process.name.text}, which SANY refuses.`,
+            `The initial set of ${name.text} differs between the processes of ${process.name.text}, which SANY rejects.`,
             {
-              hint: 'Choose from one set for all processes, or in the first step.',
+              hint: 'Use the same set for all processes, or choose the value in the first step.',
             },
           ),
         ),

@@ -68,7 +68,7 @@ function argumentProblems(
         'MP604',
         argument.span,
         `Parameter ${param.name.text} of archetype ${archetype.name.text} is a value, but a reference is given.`,
-        { related, hint: 'Leave ref out.' },
+        { related, hint: 'Remove ref.' },
       ),
     ];
   }
@@ -79,7 +79,7 @@ function argumentProblems(
       errorAt(
         'MP604',
         argument.span,
-        `${argument.name.text} is a VARIABLE of the module, to which no algorithm can assign, so there is no reference to it.`,
+        `${argument.name.text} is a VARIABLE of the module, so the algorithm cannot assign to it or pass it by reference.`,
         {
           ...(symbol.span === undefined
             ? {}
@@ -94,12 +94,12 @@ function argumentProblems(
       errorAt(
         'MP604',
         argument.span,
-        `${argument.name.text} is not a global variable, so there is no reference to it.`,
+        `${argument.name.text} is not a global variable, so it cannot be passed by reference.`,
         {
           ...(symbol.span === undefined
             ? {}
             : { related: [{ span: symbol.span, message: 'declared here' }] }),
-          hint: 'Without ref it is a value, kept in a local variable of the process.',
+          hint: 'Remove ref to pass the value, which the process keeps in a local variable.',
         },
       ),
     ];

@@ -15,7 +15,7 @@ export const labelsAreNotReserved: Rule = ({ bodies }) =>
             errorAt(
               'MP305',
               label.name.span,
-              `${label.name.text} cannot be a label: it has a meaning already.`,
+              `${label.name.text} is reserved and cannot be used as a label.`,
               {
                 hint: 'Choose another name.',
               },

@@ -18,7 +18,7 @@ export const labelsAreReachable: Rule = ({ bodies }) =>
         ? []
         : [
             warningAt('MP902', label.name.span, `Label ${label.name.text} cannot be reached.`, {
-              hint: 'No goto leads here, and the statement before it never ends here.',
+              hint: 'Add a goto that jumps here, or remove the unreachable code.',
             }),
           ],
     );

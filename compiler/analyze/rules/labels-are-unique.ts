@@ -20,7 +20,7 @@ export const labelsAreUnique: Rule = ({ bodies }) =>
           label.name.span,
           `Label ${label.name.text} occurs twice in ${body.kind} ${body.name}.`,
           {
-            related: [{ span: earlier.span, message: 'first here' }],
+            related: [{ span: earlier.span, message: 'first defined here' }],
             hint: 'Choose another name.',
           },
         ),

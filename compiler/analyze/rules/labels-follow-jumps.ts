@@ -26,8 +26,8 @@ function inSequence(statements: readonly Statement[]): readonly Diagnostic[] {
         headOf(next.statement),
         `This statement needs a label, because it follows ${reason}.`,
         {
-          related: [{ span: headOf(step.statement), message: 'the statement before it' }],
-          hint: 'Write a name and a colon before it.',
+          related: [{ span: headOf(step.statement), message: 'the previous statement' }],
+          hint: 'Add a label, such as `step:`, before it.',
         },
       ),
     ];

@@ -22,10 +22,10 @@ function labelsIn(statements: readonly Statement[], place: string): readonly Dia
     label === undefined
       ? []
       : [
-          errorAt('MP302', label.name.span, `Label ${label.name.text} stands inside ${place}.`, {
+          errorAt('MP302', label.name.span, `Label ${label.name.text} is not allowed inside ${place}.`, {
             hint:
               place === 'a with'
-                ? 'A with is one step: put the label before or after it.'
+                ? 'Move the label before or after the `with`, which runs as one step.'
                 : 'Remove the label.',
           }),
         ],

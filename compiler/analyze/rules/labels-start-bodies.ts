@@ -9,7 +9,7 @@ export const labelsStartBodies: Rule = ({ bodies }) =>
     if (first === undefined) {
       return [
         errorAt('MP301', body.span, `The body of ${body.kind} ${body.name} is empty.`, {
-          hint: 'Write at least one labelled statement, such as done: skip;',
+          hint: 'Write at least one labelled statement, such as `done: skip;`.',
         }),
       ];
     }
@@ -19,7 +19,7 @@ export const labelsStartBodies: Rule = ({ bodies }) =>
         'MP301',
         headOf(first.statement),
         `The first statement of ${body.kind} ${body.name} needs a label.`,
-        { hint: 'Write a name and a colon before it.' },
+        { hint: 'Add a label, such as `step:`, before it.' },
       ),
     ];
   });

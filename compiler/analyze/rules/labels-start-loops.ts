@@ -14,7 +14,7 @@ export const labelsStartLoops: Rule = ({ bodies }) =>
         const call = macroCallOf(statement, body.statements);
         return errorAt('MP301', headOf(statement), 'A while loop needs a label of its own.', {
           ...(call === undefined
-            ? { hint: 'Control returns to the loop, so a step begins there: write a label before while.' }
+            ? { hint: 'Add a label before `while`. Each iteration starts a new step there.' }
             : {
                 related: [{ span: headOf(call), message: 'the macro is called here' }],
                 hint: 'Begin the macro with its loop, and write a label before the call.',

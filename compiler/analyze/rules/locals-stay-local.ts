@@ -25,7 +25,7 @@ export const localsStayLocal: Rule = ({ algorithm, bodies, symbolOf }) => {
           ...(symbol.span === undefined
             ? {}
             : { related: [{ span: symbol.span, message: 'declared here' }] }),
-          hint: 'It denotes the variable with the identity of the process that runs this; a global function says whose it is.',
+          hint: 'Use a global function indexed by process. Here the local is indexed by the identity of the running process.',
         }),
       );
       return undefined;

@@ -27,7 +27,7 @@ export const mappedReadsAreFree: Rule = (analysis) => {
             ...(access.param.span === undefined
               ? {}
               : { related: [{ span: access.param.span, message: 'the parameter' }] }),
-            hint: 'Bind the index with a with statement before.',
+            hint: 'Bind the index in an enclosing `with` statement.',
           },
         ),
       ];

@@ -35,7 +35,7 @@ function readProblems(body: readonly Statement[], span: Span, what: string): rea
         ...(end.yielded === undefined
           ? {}
           : { related: [{ span: end.yielded, message: 'other paths yield here' }] }),
-        hint: 'A read needs a value: yield one on every path, or end the path with assert FALSE.',
+        hint: 'Yield a value on every path, or end the path with assert FALSE.',
       }),
     );
   }
@@ -57,7 +57,7 @@ function follow(
         problems.push(
           errorAt('MP608', headOf(statement), `${what} has a path that yields twice.`, {
             related: [{ span: paths.yielded, message: 'the first yield' }],
-            hint: 'A path yields at most once: remove one of them, or put them into different branches.',
+            hint: 'Remove one yield, or put the two in different branches.',
           }),
         );
       }

@@ -49,8 +49,8 @@ function targetProblems(
       if (earlier !== undefined) {
         return [
           errorAt('MP606', spanOfTarget(mapping), `Argument ${position + 1} is mapped twice.`, {
-            related: [{ span: spanOfTarget(earlier), message: 'first here' }],
-            hint: 'Keep one of the two mappings, or put what both do into one mapping macro.',
+            related: [{ span: spanOfTarget(earlier), message: 'first mapped here' }],
+            hint: 'Remove one mapping, or combine the two in one mapping macro.',
           }),
         ];
       }
@@ -95,9 +95,9 @@ function positionProblem(
     const count = instance.args.length;
     return mapping.target.kind === 'byPosition'
       ? errorAt('MP605', span, `There is no argument ${text}: the instance has ${count}.`, {
-          hint: 'Positions count from 1.',
+          hint: 'Use the position of an argument, counting from 1.',
         })
-      : errorAt('MP605', span, `${text} is no reference argument of this instance.`, {
+      : errorAt('MP605', span, `${text} is not a reference argument of this instance.`, {
           hint: `Pass it as ref ${withPlaceholders(text, mapping.arity)}, or give the position of the argument.`,
         });
   }
@@ -106,7 +106,7 @@ function positionProblem(
   const param = archetype.params[value];
   return errorAt('MP605', span, `Parameter ${param?.name.text ?? ''} is a value, which cannot be mapped.`, {
     ...(param === undefined ? {} : { related: [{ span: param.span, message: 'the parameter' }] }),
-    hint: 'Leave the mapping out, or declare the parameter as ref and pass a variable.',
+    hint: 'Remove the mapping, or declare the parameter as ref and pass a variable.',
   });
 }
 

@@ -19,7 +19,7 @@ export const namesAreNotReserved: Rule = ({ algorithm, bodies }) => {
     ...becomeVariables.filter(({ text }) => forTranslation.has(text)),
   ];
   return culprits.map((name) =>
-    errorAt('MP208', name.span, `${name.text} is reserved: it has a meaning in this algorithm.`, {
+    errorAt('MP208', name.span, `${name.text} is a reserved name in this algorithm.`, {
       hint: 'Choose another name.',
     }),
   );

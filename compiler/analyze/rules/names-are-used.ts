@@ -40,8 +40,8 @@ function unused(
       related: rest.map(({ span, text }) => ({ span, message: `${text} is not used either` })),
       hint:
         names.length === 1
-          ? `Leave it out, or call it _${first.text} if it is meant not to be used.`
-          : 'Leave them out, or let their names begin with _ if they are meant not to be used.',
+          ? `Remove it, or rename it to _${first.text} to mark it as unused.`
+          : 'Remove them, or start their names with _ to mark them as unused.',
     }),
   ];
 }

@@ -24,7 +24,7 @@ export const operatorsHideNoGlobals: Rule = ({ algorithm, bodies, spec }) => {
         'MP209',
         node.name.span,
         `${operator.name} reads ${global.name}, which archetypes, procedures and mapping macros cannot see.`,
-        { related, hint: `Give ${operator.name} what it needs as arguments.` },
+        { related, hint: `Pass the value to ${operator.name} as an argument.` },
       ),
     ];
   });

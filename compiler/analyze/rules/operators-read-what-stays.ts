@@ -54,8 +54,8 @@ function reportUses(statement: Statement, assigned: Assigned, { reads, problems 
       warningAt(
         'MP906',
         node.name.span,
-        `${operator.name} reads ${changed.name} as it was before this step, which has assigned it.`,
-        { hint: `Give ${operator.name} the value as an argument, or put a label before this statement.` },
+        `${operator.name} reads the old value of ${changed.name}, although this step has already assigned to it.`,
+        { hint: `Pass the value to ${operator.name} as an argument, or put a label before this statement.` },
       ),
     );
   }

@@ -43,7 +43,7 @@ export function assignedTwice(
   where: 'in one step' | 'in one statement',
 ): Diagnostic {
   return errorAt('MP502', target.span, `${target.name.text} is assigned twice ${where}.`, {
-    related: [{ span: earlier, message: 'first here' }],
+    related: [{ span: earlier, message: 'first assigned here' }],
     hint: where === 'in one step' ? 'Put a label between the two, or assign once.' : 'Assign to it once.',
   });
 }

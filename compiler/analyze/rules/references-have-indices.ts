@@ -23,12 +23,12 @@ export const referencesHaveIndices: Rule = ({ bodies, symbolOf }) =>
         errorAt(
           'MP602',
           target.span,
-          `An assignment to ${withPlaceholders(param.name, param.arity)} cannot change a part of its value.`,
+          `An assignment to ${withPlaceholders(param.name, param.arity)} cannot change part of its value.`,
           {
             ...(param.span === undefined
               ? {}
               : { related: [{ span: param.span, message: 'the parameter' }] }),
-            hint: `Read the value first: with (v = ${param.name}${'[...]'.repeat(param.arity)}) { ... := [v EXCEPT ...]; }`,
+            hint: `Read the value first: \`with (v = ${param.name}${'[...]'.repeat(param.arity)}) { ... := [v EXCEPT ...]; }\`.`,
           },
         ),
       ];

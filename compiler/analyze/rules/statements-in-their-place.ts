@@ -13,7 +13,7 @@ export const statementsInTheirPlace: Rule = ({ algorithm, bodies }) => [
     misplaced(body.statements, {
       ...(body.kind === 'procedure'
         ? {}
-        : { return: ['Only a procedure can return.', 'To end the process, write goto Done.'] }),
+        : { return: ['Only a procedure can return.', 'Write `goto Done` to end the process.'] }),
       yield: ['Only a mapping macro can yield.', 'Assign the value to a variable instead.'],
     }),
   ),
@@ -21,16 +21,16 @@ export const statementsInTheirPlace: Rule = ({ algorithm, bodies }) => [
     misplaced([...macro.read, ...macro.write], {
       goto: [
         'A mapping macro is part of a step and cannot jump.',
-        'Decide by if, or jump where the variable is used.',
+        'Branch with `if`, or jump in the code that uses the variable.',
       ],
-      return: ['A mapping macro is part of a step and cannot return.', 'Its body ends with yield.'],
+      return: ['A mapping macro is part of a step and cannot return.', 'End the body with yield.'],
       call: [
         'A mapping macro is part of a step and cannot call a procedure.',
-        'Use an operator or a macro for what is shared.',
+        'Move the shared code to an operator or a macro.',
       ],
       while: [
         'A mapping macro is part of a step and cannot loop.',
-        'Compute the value by a recursive operator.',
+        'Compute the value with a recursive operator.',
       ],
     }),
   ),

@@ -4,7 +4,7 @@ import type { Explanation } from './explanation.ts';
 export const controlExplanations = {
   MP301: {
     meaning:
-      'A label is where an atomic step begins. One is needed at the beginning of every body, before a loop, after return, goto and call, and after an `if` or `either` that contains a label or a jump, since control comes back there from another step.',
+      'A label starts an atomic step. One is required at the start of every body, before a loop, and after return, goto and call. One is also required after an `if` or `either` that contains a label or a jump, because control can arrive there from another step.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Counter(ref n)\n{ start: n := 0;\n  while (n < 3) { n := n + 1 } }',
@@ -13,7 +13,7 @@ export const controlExplanations = {
   },
   MP302: {
     meaning:
-      'The bodies of macros, mapping macros and `with` are part of one step, so no step can begin inside them.',
+      'The body of a macro, mapping macro or `with` runs within one step, so it cannot contain a label.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n)\n{ a: with (x \\in {1, 2}) { n := x; b: n := x + 1 } }',
@@ -30,7 +30,7 @@ export const controlExplanations = {
     },
   },
   MP304: {
-    meaning: 'A goto names a label that the body it stands in does not have. It cannot leave its body.',
+    meaning: 'The target of a goto must be a label in the same body.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n) { loop: n := 1; goto lop }',
@@ -38,7 +38,7 @@ export const controlExplanations = {
     },
   },
   MP305: {
-    meaning: 'The labels `Done` and `Error` belong to the translation: `pc` has these values at the end.',
+    meaning: 'The translation reserves the labels `Done` and `Error` as final values of `pc`.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n) { work: n := 1; Done: n := 2 }',
@@ -47,7 +47,7 @@ export const controlExplanations = {
   },
   MP306: {
     meaning:
-      'The statement has no meaning here: return stands in procedures, yield in mapping macros; a mapping macro is part of a step and neither jumps nor calls nor loops.',
+      'The statement is not allowed here. Only procedures can return, and only mapping macros can yield. A mapping macro runs within one step, so it cannot jump, call or loop.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n) { work: n := 1; return }',
@@ -56,7 +56,7 @@ export const controlExplanations = {
   },
   MP401: {
     meaning:
-      'A statement of the form `name(...)` calls a macro, and there is none of that name. A procedure is called with `call`.',
+      'A statement of the form `name(...)` calls a macro, but no macro has that name. To call a procedure, use `call`.',
     examples: {
       kind: 'mpcal',
       wrong: 'macro add(x) { x := x + 1 }\narchetype Worker(ref n) { work: ad(n) }',
@@ -64,7 +64,7 @@ export const controlExplanations = {
     },
   },
   MP402: {
-    meaning: 'A macro is called with more or fewer arguments than it has parameters.',
+    meaning: 'A macro is called with the wrong number of arguments.',
     examples: {
       kind: 'mpcal',
       wrong: 'macro add(x, by) { x := x + by }\narchetype Worker(ref n) { work: add(n) }',
@@ -73,7 +73,7 @@ export const controlExplanations = {
   },
   MP403: {
     meaning:
-      'A macro stands for its text, so one that calls itself, directly or through others, would stand for a text without end.',
+      'Macros are expanded inline. If one called itself, directly or indirectly, its expansion would never end.',
     examples: {
       kind: 'mpcal',
       wrong: 'macro more(x) { x := x + 1; more(x) }\narchetype Worker(ref n) { work: n := 1 }',
@@ -82,7 +82,7 @@ export const controlExplanations = {
   },
   MP404: {
     meaning:
-      'A macro assigns to this parameter, so the argument has to be something that can be assigned to: a variable, with indices or fields if need be.',
+      'The macro assigns to this parameter, so the argument must be a variable, optionally with indices or fields.',
     examples: {
       kind: 'mpcal',
       wrong: 'macro add(x) { x := x + 1 }\narchetype Worker(ref n) { work: add(n + 1) }',
@@ -91,7 +91,7 @@ export const controlExplanations = {
   },
   MP501: {
     meaning:
-      'Only variables and parameters of a body change. Constants, operators, `self` and names bound by `with` or a quantifier do not.',
+      'Only variables and the parameters of a body can be assigned to. Constants, operators, `self` and names bound by `with` or a quantifier cannot.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n) { work: with (x \\in {1, 2}) { x := 3 } }',
@@ -100,7 +100,7 @@ export const controlExplanations = {
   },
   MP502: {
     meaning:
-      'A variable is assigned to twice in one step: by two parts of one `||`, which happen at once, or on one path from label to label, which PlusCal does not allow and --no-multiple-writes forbids.',
+      'A variable is assigned twice in one step. The parts of a `||` happen at once, so they must have different targets. PlusCal also forbids two assignments on one path between labels, and so does --no-multiple-writes.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n) { work: n := 1 || n := 2 }',

@@ -4,7 +4,7 @@ import type { Explanation } from './explanation.ts';
 export const nameExplanations = {
   MP201: {
     meaning:
-      'A name is used that nothing gives a meaning to at this place: it is misspelt, defined further down, or belongs to a module that EXTENDS does not list.',
+      'The name is not defined at this point. It may be misspelt, defined further down, or part of a module that is missing from EXTENDS.',
     examples: {
       kind: 'units',
       wrong: 'VARIABLE count\nInit == coutn = 0',
@@ -12,7 +12,7 @@ export const nameExplanations = {
     },
   },
   MP202: {
-    meaning: 'An operator is used with more or fewer arguments than its definition has parameters.',
+    meaning: 'An operator is applied to the wrong number of arguments.',
     examples: {
       kind: 'units',
       wrong: 'Add(a, b) == a + b\nThree == Add(3)',
@@ -21,7 +21,7 @@ export const nameExplanations = {
   },
   MP203: {
     meaning:
-      'A name is given a meaning where it has one already. In TLA+ no bound name, parameter or definition hides another one.',
+      'The name is already defined. TLA+ does not allow a bound name, parameter or definition to shadow another.',
     examples: {
       kind: 'units',
       wrong: 'VARIABLE n\nAll(S) == \\A n \\in S : n > 0',
@@ -30,7 +30,7 @@ export const nameExplanations = {
   },
   MP204: {
     meaning:
-      'EXTENDS or INSTANCE names a module that is no standard module, and for which there is no file `Name.tla` beside the spec or in a folder of `--module-path`.',
+      'EXTENDS or INSTANCE names a module that cannot be found. It is not a standard module, and there is no file `Name.tla` next to the spec or in a `--module-path` folder.',
     examples: {
       kind: 'module',
       wrong: '---- MODULE Example ----\nEXTENDS Natruals\nTwo == 2\n====',
@@ -38,7 +38,7 @@ export const nameExplanations = {
     },
   },
   MP205: {
-    meaning: 'Modules extend or instantiate each other in a circle, so none of them can come first.',
+    meaning: 'Modules extend or instantiate each other in a cycle.',
     examples: {
       kind: 'module',
       wrong: '---- MODULE Example ----\nEXTENDS Circle\n====',
@@ -52,7 +52,7 @@ export const nameExplanations = {
   },
   MP206: {
     meaning:
-      'RECURSIVE announces an operator so that its definition can use it. The definition has to follow, in the same module or LET, with the name as announced.',
+      'RECURSIVE declares an operator so that its definition can refer to it. A definition with the same name must follow in the same module or LET.',
     examples: {
       kind: 'units',
       wrong: 'RECURSIVE Sum(_)\nTotal(n) == IF n = 0 THEN 0 ELSE n',
@@ -61,7 +61,7 @@ export const nameExplanations = {
   },
   MP207: {
     meaning:
-      'A value stands where an operator is wanted, or an operator where a value is. A parameter written `Op(_)` takes the name of an operator, a LAMBDA or an operator symbol.',
+      'A value is used where an operator is expected, or the other way round. A parameter written `Op(_)` takes an operator name, a LAMBDA or an operator symbol.',
     examples: {
       kind: 'units',
       wrong: 'Apply(Op(_), x) == Op(x)\nOne == Apply(1, 1)',
@@ -70,7 +70,7 @@ export const nameExplanations = {
   },
   MP208: {
     meaning:
-      'Some names belong to an algorithm or to its translation: `pc`, `self` beside processes, `stack` beside procedures, and in PlusCal `vars`, `ProcSet`, `Init`, `Next`, `Spec`, `Termination`. A variable or parameter needs another one.',
+      'The algorithm and its translation reserve some names: `pc`, `self` if there are processes, and `stack` if there are procedures. PlusCal also reserves `vars`, `ProcSet`, `Init`, `Next`, `Spec` and `Termination`. Rename the variable or parameter.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref out)\nvariables pc = 1;\n{ work: out := pc }',
@@ -79,7 +79,7 @@ export const nameExplanations = {
   },
   MP209: {
     meaning:
-      'The name exists but not for this place. Archetypes, procedures and mapping macros do not see the global variables: they get what they need as parameters, which is what makes them modular.',
+      'The name exists, but is not visible here. Archetypes, procedures and mapping macros cannot see global variables. They receive everything as parameters, which makes them modular.',
     examples: {
       kind: 'mpcal',
       wrong:
@@ -90,17 +90,17 @@ export const nameExplanations = {
   },
   MP210: {
     meaning:
-      'A constant of the spec has no value in the configuration file, so there is nothing to compute with. Say `CONSTANT Name = value` or `Name <- Operator`.',
+      'A constant of the spec has no value. Add `CONSTANT Name = value` or `CONSTANT Name <- Operator` to the configuration.',
     examples: undefined,
   },
   MP211: {
     meaning:
-      'What the configuration names is no formula of the kind that is wanted: an invariant speaks about one state, a property about behaviours, a constraint about a state. Initial states are those of the algorithm (`Init`) or some of them, or any that are described by `v = e` and `v \\in S` of every variable, from left to right.',
+      "The configuration names the wrong kind of formula. Invariants and constraints must be state predicates, and properties must be temporal formulas. An initial predicate must include the algorithm's `Init`, or give every variable a value with `v = e` or `v \\in S`, from left to right.",
     examples: undefined,
   },
   MP212: {
     meaning:
-      'After a defined operator, `!` leads to parts of its definition: `Op!2` is the second item of a list or the second operand, `Op!(e)` the body of a quantifier or constructor with `e` for the bound name, `Op!name` what a label or a LET calls so. The definition has no such part, or is not complete yet where the name stands.',
+      'The definition has no such part, or is not yet complete at this point. After an operator name, `!` selects part of its definition. `Op!2` is the second list item or operand. `Op!(e)` is the body of a quantifier or constructor, with `e` for the bound name. `Op!name` is a labelled part or a LET definition.',
     examples: {
       kind: 'units',
       wrong: 'Bounds(n) == /\\ n > 0\n             /\\ n < 9\nSmall == Bounds(5)!3',
@@ -109,7 +109,7 @@ export const nameExplanations = {
   },
   MP213: {
     meaning:
-      'Expressions are constant, about one state, about a step (with primes), or about behaviours (temporal formulas), and not each of them has a meaning everywhere: only what is about one state can be primed, only constants assumed, and [] and <> stand before an action only as [][A]_v and <><<A>>_v.',
+      'Every expression has a level: constant, state function, action (with primes) or temporal formula. Some contexts limit the level. Actions and temporal formulas cannot be primed, and assumptions must be constant. [] and <> apply to an action only in the forms [][A]_v and <><<A>>_v.',
     examples: {
       kind: 'units',
       wrong: "VARIABLE n\nStep == n' = 1\nAlways == []Step",

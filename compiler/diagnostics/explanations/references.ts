@@ -6,7 +6,7 @@ const plain = 'mapping macro Plain { read { yield $variable } write { yield $val
 export const referenceExplanations = {
   MP601: {
     meaning:
-      'A parameter `ref x[_]` stands for a family of resources, one for each index; only with all its indices does it denote something to read or write.',
+      'A parameter `ref x[_]` is a family of resources, one for each index. Every read and write must supply all the indices.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref net[_]) { send: net := 1 }',
@@ -15,7 +15,7 @@ export const referenceExplanations = {
   },
   MP602: {
     meaning:
-      'A write has more indices than the parameter has `[_]`. To change a part, it would have to read the rest and write it back: say so, with a `with`.',
+      'A write has more indices than the parameter has `[_]`. Changing part of a value means reading it and writing it back. Make the read explicit in a `with` statement.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref table) { set: table[1] := 5 }',
@@ -24,7 +24,7 @@ export const referenceExplanations = {
   },
   MP603: {
     meaning:
-      'A reference that is handed on keeps its number of `[_]`: in the parameter, in the argument and in what receives it.',
+      'A forwarded reference must have the same number of `[_]` in its declaration, in the argument and in the receiving parameter.',
     examples: {
       kind: 'mpcal',
       wrong:
@@ -34,7 +34,7 @@ export const referenceExplanations = {
     },
   },
   MP604: {
-    meaning: 'A parameter with `ref` takes `ref` and a variable, one without takes a value.',
+    meaning: 'A `ref` parameter takes `ref` and a variable. Any other parameter takes a value.',
     examples: {
       kind: 'mpcal',
       wrong: 'variables x = 0;\narchetype Node(n) { a: print n }\nprocess (p = 1) == instance Node(ref x);',
@@ -44,7 +44,7 @@ export const referenceExplanations = {
   },
   MP605: {
     meaning:
-      'A mapping says how a reference argument of this instance is read and written. It names the variable that is passed by `ref`, or its position as `@1`.',
+      'A mapping defines how an instance reads and writes one of its reference arguments. It must name a variable passed with `ref`, or the position of the argument, as in `@1`.',
     examples: {
       kind: 'mpcal',
       wrong: `variables x = 0, y = 0;\n${plain}archetype Node(ref n) { a: n := 1 }\nprocess (p = 1) == instance Node(ref x) mapping y via Plain;`,
@@ -52,7 +52,7 @@ export const referenceExplanations = {
     },
   },
   MP606: {
-    meaning: 'Two mappings of an instance speak about one argument; each argument has at most one.',
+    meaning: 'An instance has two mappings for the same argument. Each argument can have at most one.',
     examples: {
       kind: 'mpcal',
       wrong: `variables x = 0;\n${plain}archetype Node(ref n) { a: n := 1 }\nprocess (p = 1) == instance Node(ref x) mapping x via Plain mapping @1 via Plain;`,
@@ -60,7 +60,8 @@ export const referenceExplanations = {
     },
   },
   MP607: {
-    meaning: 'A mapping has as many `[_]` as the argument it maps: it is applied to each element.',
+    meaning:
+      'A mapping applies to each element, so it needs the same number of `[_]` as the argument it maps.',
     examples: {
       kind: 'mpcal',
       wrong: `variables x = <<0>>;\n${plain}archetype Node(ref n[_]) { a: n[1] := 1 }\nprocess (p = 1) == instance Node(ref x[_]) mapping x via Plain;`,
@@ -69,7 +70,7 @@ export const referenceExplanations = {
   },
   MP608: {
     meaning:
-      'The read body of a mapping macro yields what is read, once on every path that can be completed. The write body yields what is stored, at most once on a path.',
+      'The read body of a mapping macro must yield the value read exactly once on every path that can complete. The write body yields the value to store, at most once on each path.',
     examples: {
       kind: 'mpcal',
       wrong:
@@ -80,7 +81,7 @@ export const referenceExplanations = {
   },
   MP609: {
     meaning:
-      'The reads of a mapped variable happen before the expression is evaluated, once for each place in the text. An index that a quantifier or a function constructor binds is not known by then.',
+      'A mapped variable is read before the expression is evaluated, once for each occurrence. An index bound by a quantifier or function constructor has no value at that point.',
     examples: {
       kind: 'mpcal',
       wrong: `variables x = <<0>>;\n${plain}archetype Node(ref n[_]) { a: await \\A i \\in {1} : n[i] = 0 }\nprocess (p = 1) == instance Node(ref x[_]) mapping x[_] via Plain;`,
@@ -88,7 +89,7 @@ export const referenceExplanations = {
     },
   },
   MP701: {
-    meaning: 'An instance names an archetype that the block does not have.',
+    meaning: 'An instance names an archetype that is not defined.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node() { a: skip }\nprocess (p = 1) == instance Nod();',
@@ -96,7 +97,7 @@ export const referenceExplanations = {
     },
   },
   MP702: {
-    meaning: 'A mapping names a mapping macro that the block does not have.',
+    meaning: 'A mapping names a mapping macro that is not defined.',
     examples: {
       kind: 'mpcal',
       wrong: `variables x = 0;\n${plain}archetype Node(ref n) { a: n := 1 }\nprocess (p = 1) == instance Node(ref x) mapping x via Plan;`,
@@ -104,7 +105,7 @@ export const referenceExplanations = {
     },
   },
   MP703: {
-    meaning: 'A call names a procedure that the algorithm does not have. Macros are called without `call`.',
+    meaning: 'A call names a procedure that is not defined. Macros are called without `call`.',
     examples: {
       kind: 'mpcal',
       wrong: 'procedure Work() { w: return }\narchetype Node() { a: call Wrok() }',
@@ -113,7 +114,7 @@ export const referenceExplanations = {
   },
   MP801: {
     meaning:
-      'The text is correct TLA+ or PlusCal, but not something that can be computed here: an archetype cannot evaluate primes, temporal formulas, unbounded quantifiers or numbers that are no exact integers.',
+      'The code is valid TLA+ or PlusCal, but cannot be evaluated here. For example, an archetype cannot use primes, temporal formulas, unbounded quantifiers or numbers other than exact integers.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref n) { a: await \\E x : x > n }',

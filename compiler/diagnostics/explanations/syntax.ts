@@ -8,22 +8,22 @@ const negations = '~'.repeat(90);
 export const syntaxExplanations = {
   MP101: {
     meaning:
-      'The text contains a character or a word with a backslash that TLA+ and PlusCal have no meaning for. Often it comes from another language (`&&` of C is an operator to define, `%` is modulo) or is a misspelt operator.',
+      'The text contains a character or backslash word that is not part of TLA+ or PlusCal. It is often a misspelt operator or syntax from another language. In TLA+, `&&` has no built-in definition and `%` is modulo.',
     examples: { kind: 'units', wrong: 'Half(x) == x \\div 2 ± 1', right: 'Half(x) == x \\div 2 + 1' },
   },
   MP102: {
     meaning:
-      'A comment or a string has a beginning but no end. Block comments nest, so every `(*` needs its own `*)`; a string ends on the line where it begins.',
+      'A comment or string is never closed. Block comments nest, so every `(*` needs its own `*)`. A string must end on the line where it starts.',
     examples: { kind: 'units', wrong: 'Name == "raft', right: 'Name == "raft"' },
   },
   MP103: {
     meaning:
-      'Something else stands where the grammar expects what the message says. A definition uses `==`, an assignment `:=` and a comparison `=`; statements are separated by `;`; every bracket and every `begin` has its end.',
+      'The parser found something other than what the grammar expects. Definitions use `==`, assignments use `:=` and comparisons use `=`. Statements are separated by `;`. Every bracket and every `begin` must be closed.',
     examples: { kind: 'units', wrong: 'Double(n) = 2 * n', right: 'Double(n) == 2 * n' },
   },
   MP104: {
     meaning:
-      'TLA+ gives every operator a range of precedence. Where the ranges of two operators overlap, neither binds tighter, and no reading is chosen for you.',
+      'Every TLA+ operator has a precedence range. If the ranges of two operators overlap, neither binds more tightly, so the expression needs parentheses.',
     examples: {
       kind: 'units',
       wrong: 'F(a, b, c) == a + b % c',
@@ -32,7 +32,7 @@ export const syntaxExplanations = {
   },
   MP105: {
     meaning:
-      'In a list of `/\\` or `\\/` bullets, the column of the first bullet rules: what belongs to an item stands to the right of it, even inside brackets.',
+      'In a list of `/\\` or `\\/` bullets, the first bullet sets the column. Every token of an item must be to the right of that column, even inside brackets.',
     examples: {
       kind: 'units',
       wrong: 'Ok(x, y) ==\n  /\\ x = (y +\n1)\n  /\\ y > 0',
@@ -41,7 +41,7 @@ export const syntaxExplanations = {
   },
   MP106: {
     meaning:
-      'A file holds a module, which begins with a line `---- MODULE Name ----` (four dashes or more on both sides) and ends with `====`. Text before and after it is ignored.',
+      'A file must contain a module. A module starts with the line `---- MODULE Name ----` (at least four dashes on each side) and ends with `====`. Text outside it is ignored.',
     examples: {
       kind: 'module',
       wrong: 'Answer == 42',
@@ -50,7 +50,7 @@ export const syntaxExplanations = {
   },
   MP107: {
     meaning:
-      'The lines `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION` (and those with PLUSCAL) enclose what a translator writes. They come in pairs, in this order, once per file. They may also be left out.',
+      "The lines `\\* BEGIN TRANSLATION` and `\\* END TRANSLATION`, and their PLUSCAL variants, enclose a translator's output. Each pair is optional, but must be complete, in this order, and occur only once in a file.",
     examples: {
       kind: 'units',
       wrong: '\\* END TRANSLATION\n\\* BEGIN TRANSLATION\nx == 1',
@@ -59,7 +59,7 @@ export const syntaxExplanations = {
   },
   MP109: {
     meaning:
-      'Expressions or statements stand in each other deeper than the compiler follows them. Give the inner part a name: an operator, a LET definition or a macro.',
+      'Expressions or statements are nested more deeply than the compiler allows. Move the inner part to an operator, a LET definition or a macro.',
     examples: {
       kind: 'units',
       wrong: `Deep(x) ==\n  ${Array.from({ length: 6 }, () => negations).join('\n  ')}\n  ${deep}x${deepEnd}`,
@@ -68,7 +68,7 @@ export const syntaxExplanations = {
   },
   MP110: {
     meaning:
-      'A configuration file (`.cfg`) says what the constants are and what is to be checked. A statement in it cannot be read, or says something about the spec that is not so.',
+      'A configuration file (`.cfg`) sets the constants and lists the formulas to check. One of its statements is malformed or does not match the spec.',
     examples: undefined,
   },
 } as const satisfies Readonly<Record<string, Explanation>>;

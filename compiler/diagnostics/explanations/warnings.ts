@@ -3,7 +3,7 @@ import type { Explanation } from './explanation.ts';
 /** MP9xx: legal but probably unintended code. */
 export const warningExplanations = {
   MP901: {
-    meaning: 'A variable or parameter occurs nowhere. A name that begins with `_` says that this is meant.',
+    meaning: 'A variable or parameter is never used. Start its name with `_` if that is intentional.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref n, limit) { a: n := 1 }',
@@ -12,7 +12,7 @@ export const warningExplanations = {
   },
   MP902: {
     meaning:
-      'No goto leads to the label and the statement before it never ends there, so its step never happens.',
+      'No goto jumps to the label, and the previous statement never falls through to it, so its step never runs.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref n)\n{ a: n := 1; goto a;\n  b: n := 2 }',
@@ -20,7 +20,7 @@ export const warningExplanations = {
     },
   },
   MP903: {
-    meaning: 'An `either` with one branch, or a `with` over the empty set: there is nothing to choose.',
+    meaning: 'An `either` with one branch, or a `with` over the empty set, offers no choice.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref n) { a: with (x \\in {}) { n := x } }',
@@ -29,7 +29,7 @@ export const warningExplanations = {
   },
   MP904: {
     meaning:
-      'In PlusCal the locals of all processes are variables of the module, so one process can mention those of another; what it gets is the value that belongs to its own identity.',
+      'In PlusCal, the locals of all processes are variables of the module, so one process can refer to those of another. It then gets the element at its own identity.',
     examples: {
       kind: 'pluscal',
       wrong:
@@ -40,13 +40,13 @@ export const warningExplanations = {
   },
   MP905: {
     meaning:
-      'The TLA+ that pcal.trans writes for `assert` and `print` uses operators of TLC, and for procedures those of Sequences. `mpcal-ts pluscal` adds the module to EXTENDS, but cannot where the spec defines one of its names. mpcal-ts does not need the modules; TLC cannot do without.',
+      'The translator pcal.trans implements `assert` and `print` with operators from the module TLC, and procedures with operators from Sequences. `mpcal-ts pluscal` adds the module to EXTENDS, unless the spec defines one of its names. TLC needs these modules, but mpcal-ts does not.',
     // Reported only by `mpcal-ts pluscal`.
     examples: undefined,
   },
   MP906: {
     meaning:
-      'A variable that stands in a statement has the value that the step has given it; one that stands in a definition has the value from before the step, in mpcal-ts as in what pcal.trans writes.',
+      'A statement sees the assignments made earlier in its step. A definition sees the values from before the step. mpcal-ts and pcal.trans agree on this.',
     examples: {
       kind: 'pluscal',
       wrong:
@@ -57,13 +57,13 @@ export const warningExplanations = {
   },
   MP907: {
     meaning:
-      'Two instances of an archetype have variables and labels of the same names; so have the procedures that PlusCal needs for one that is given different references. In PlusCal all of them are told apart, as pcal.trans does: `x_`, `x`. What stands after the algorithm speaks of all of them in Modular PlusCal and of one only in the PlusCal form.',
+      'Instances of one archetype share the names of their variables and labels. So do the copies of a procedure that is called with different references. The PlusCal form disambiguates them as pcal.trans does: `x_`, `x`. A name used after the algorithm refers to all of them in Modular PlusCal, but to only one in the PlusCal form.',
     // Reported only by `mpcal-ts pluscal`.
     examples: undefined,
   },
   MP908: {
     meaning:
-      'The algorithm is clear, but pcal.trans, the translator of PlusCal, refuses it, or SANY refuses what it writes. As it is, the file cannot be taken to TLC.',
+      'The algorithm is valid in mpcal-ts, but the PlusCal translator pcal.trans rejects it, or SANY rejects the translation. TLC cannot check the file until this is fixed.',
     examples: {
       kind: 'pluscal',
       wrong: 'define\n  Two == 2\nend define;\nvariables n = 0;\nbegin\na: n := Two;',
@@ -72,7 +72,7 @@ export const warningExplanations = {
   },
   MP909: {
     meaning:
-      'Formulas see the locals of all archetypes. Where several have one of the same name, the plain name stands for that of the first process in the text, as PGo has it; the others are called `x_`, `x_A` and so on, as traces show them.',
+      'Formulas can see the locals of all archetypes. If several locals share a name, the plain name refers to that of the first process in the file, as in PGo. The others are called `x_`, `x_A` and so on, as in traces.',
     examples: {
       kind: 'module',
       wrong: `---- MODULE Example ----

@@ -23,7 +23,7 @@ function obstaclesIn(core: CoreArgument): readonly Diagnostic[] {
   const what = obstacle(core);
   if (what !== undefined)
     return [
-      errorAt('MP801', core.span, `${what.what} cannot be evaluated: ${shortText(core.span)}`, {
+      errorAt('MP801', core.span, `The checker cannot evaluate ${what.what}: \`${shortText(core.span)}\`.`, {
         hint: what.hint,
       }),
     ];
@@ -37,8 +37,7 @@ function obstacle(core: CoreArgument): { readonly what: string; readonly hint: s
   return missingFromRuntime(core);
 }
 
-const temporalHint =
-  'temporal formulas belong into properties, and cannot stand inside of what is evaluated in one state';
+const temporalHint = 'Move the temporal formula to a property. It has no value in a single state.';
 
 /**
  * Reports initial values that read the module's own variables. The algorithm's Init is evaluated separately, and the
@@ -59,8 +58,8 @@ export function initialReadsBeside(
       errorAt(
         'MP801',
         root.span,
-        `${name} is a VARIABLE of the module, so what the algorithm begins with cannot depend on it: ${shortText(root.span)}`,
-        { hint: `Choose the value in the algorithm, and let the specification say what ${name} is.` },
+        `${name} is a VARIABLE of the module, so the initial state of the algorithm cannot depend on it: \`${shortText(root.span)}\`.`,
+        { hint: `Choose the value in the algorithm, and initialise ${name} in the specification.` },
       ),
     ];
   });

@@ -24,7 +24,7 @@ export const emptyBag: TlaTuple = emptyTuple;
 export function asBag(v: Value, operator: string, at?: Site): Bag {
   const f = v instanceof TlaFunctionLike ? v.evaluated() : undefined;
   if (f !== undefined && hasPositiveCounts(f)) return f;
-  const message = `A bag was expected by ${operator}, but instead it is: {0}`;
+  const message = `Expected a bag in ${operator}, but found {0}`;
   return fail('not-a-bag', message, [v], at);
 }
 

@@ -58,7 +58,7 @@ export function writeText(
 }
 
 export function failFile(verb: string, path: string, cause: string, at: Site | undefined): never {
-  const remedy = 'Check the path. A relative one starts in the working directory.';
+  const remedy = 'Check the path. Relative paths start at the working directory.';
   return fail('unusable-file', `Cannot ${verb} the file ${path}: ${cause}.\n  ${remedy}`, [], at);
 }
 

@@ -74,7 +74,7 @@ export function kSubset(size: Value, set: Value, at?: Site): TlaSet {
 function extreme(name: string, set: Value, better: (x: Value, y: Value) => boolean, at?: Site): Value {
   const items = asSet(set, at).toArray(at);
   const first = items[0];
-  if (first === undefined) return fail('no-choice', `${name} of the empty set`, [set], at);
+  if (first === undefined) return fail('no-choice', `Attempted to apply ${name} to the empty set`, [set], at);
   return items.reduce((best, x) => (better(x, best) ? x : best), asInteger(first, at));
 }
 
@@ -102,7 +102,7 @@ export function chooseUnique(set: Value, predicate: Operator1, at?: Site): Value
   if (found.size === 1) return found.elementAt(0);
   return fail(
     'no-choice',
-    'Not exactly one element of {0} satisfies the predicate of ChooseUnique',
+    'ChooseUnique needs exactly one element of {0} to satisfy its predicate',
     [set],
     at,
   );

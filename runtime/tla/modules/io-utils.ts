@@ -78,12 +78,7 @@ export function atoi(text: Value, at?: Site): Value {
   const digits = asString(text, at);
   const number = /^[+-]?\d+$/.test(digits) ? Number(digits) : NaN;
   if (Number.isSafeInteger(number)) return number + 0;
-  return fail(
-    'not-an-integer',
-    'atoi expects the digits of an integer, but instead it is given: {0}',
-    [text],
-    at,
-  );
+  return fail('not-an-integer', 'Expected the digits of an integer in atoi, but found {0}', [text], at);
 }
 
 /** `zeroPadN(7, 3)` is "007". */

@@ -24,7 +24,7 @@ export function toJson(v: Value, at?: Site): string {
     const f = v.evaluated();
     return f instanceof TlaTuple ? toJsonArray(f, at) : toJsonObject(f, at);
   }
-  return fail('not-encodable', '{0} has no form in JSON', [v], at);
+  return fail('not-encodable', '{0} cannot be represented in JSON', [v], at);
 }
 
 /** `ToJsonArray(s)`. */

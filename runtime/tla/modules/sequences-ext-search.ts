@@ -14,7 +14,7 @@ import type { Operator1 } from './folds.ts';
 function holds(test: Operator1, x: Value, at?: Site): boolean {
   const answer = test(x);
   if (typeof answer === 'boolean') return answer;
-  return fail('not-a-boolean', 'A test should give a boolean, but instead it is: {0}', [answer], at);
+  return fail('not-a-boolean', 'Expected the test to return a boolean, but found {0}', [answer], at);
 }
 
 /** `SelectInSubSeq(s, from, to, Test)`: the first position from..to whose element passes, 0 if none does. */

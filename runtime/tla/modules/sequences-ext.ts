@@ -200,7 +200,7 @@ export function commonPrefixes(set: Value, at?: Site): TlaSet {
 export function longestCommonPrefix(set: Value, at?: Site): Value {
   const common = commonPrefixes(set, at);
   if (common.size > 0) return common.elementAt(common.size - 1);
-  return fail('no-choice', 'No sequence has a common prefix: the set is {0}', [set], at);
+  return fail('no-choice', 'A common prefix needs at least one sequence, but the set is {0}', [set], at);
 }
 
 // ---- folds

@@ -62,7 +62,7 @@ export function sortSeq(s: Value, before: Operator2, at?: Site): TlaTuple {
     if (typeof answer === 'boolean') return answer;
     return fail(
       'not-a-boolean',
-      'The order given to SortSeq should be a boolean, but instead it is: {0}',
+      'Expected the comparison of SortSeq to return a boolean, but found {0}',
       [answer],
       at,
     );
@@ -124,7 +124,7 @@ function registerName(register: Value, at?: Site): number | string {
   if (typeof register === 'number' || typeof register === 'string') return register;
   return fail(
     'unknown-register',
-    'A register is a natural number or a string, but instead it is: {0}',
+    'Expected a natural number or a string as the register, but found {0}',
     [register],
     at,
   );

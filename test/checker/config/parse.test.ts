@@ -126,13 +126,13 @@ describe('configuration errors are reported with their position', () => {
     ['CONSTANT N = {1, "a"}', '1:21 MP110 Attempted to check equality of the integer 1 with the string "a"'],
     ['CONSTANT N = {1', '1:16 MP110 Expected }, but found the end of the file.'],
     ['VIEW\nCHECK_DEADLOCK maybe', '2:1 MP110 Expected a name after VIEW, but found CHECK_DEADLOCK.', '2:16 MP110 Expected TRUE or FALSE after CHECK_DEADLOCK, but found maybe. (Write CHECK_DEADLOCK TRUE or CHECK_DEADLOCK FALSE.)'],
-    ['SPECIFICATION A B', '1:17 MP110 SPECIFICATION takes one name only.'],
+    ['SPECIFICATION A B', '1:17 MP110 SPECIFICATION takes only one name.'],
     ['CONSTANT N = 1\nINVARAINT A', '2:1 MP110 Expected = or <- after INVARAINT, but found A. (Did you mean INVARIANT?)'],
     ['CONSTANT N = 1\nInvariants A', '2:1 MP110 Expected = or <- after Invariants, but found A. (Did you mean INVARIANTS?)'],
-    ['SPECIFICATION A\nPROPERTIE B', '2:1 MP110 SPECIFICATION takes one name only. (Did you mean PROPERTIES?)'],
+    ['SPECIFICATION A\nPROPERTIE B', '2:1 MP110 SPECIFICATION takes only one name. (Did you mean PROPERTIES?)'],
     ['invariant A', '1:1 MP110 Expected a statement such as CONSTANTS or INVARIANT, but found invariant. (Did you mean INVARIANT?)'],
-    ['CONSTANT N = ;', '1:14 MP101 Unexpected character ";". (Leave it out: nothing ends a statement here.)', '1:15 MP110 Expected a value, but found the end of the file.'],
-    ['(* open', '1:1 MP102 This comment is not closed. (Every (* needs its own *).)'],
+    ['CONSTANT N = ;', '1:14 MP101 Unexpected character ";". (Remove it. Statements in a configuration need no terminator.)', '1:15 MP110 Expected a value, but found the end of the file.'],
+    ['(* open', '1:1 MP102 This comment is never closed. (Close every `(*` with its own `*)`. Comments nest.)'],
     ['CONSTANT N = 99999999999999999999', '1:14 MP110 This number is too large.'],
   ]; // prettier-ignore
   test.each(cases)('%j', (text, ...expected) => {
@@ -140,15 +140,15 @@ describe('configuration errors are reported with their position', () => {
   });
 
   const habits: readonly (readonly [text: string, place: string, remedy: string])[] = [
-    ['// three\nCONSTANT N = 3', '1:1 MP102', 'A comment begins with'],
-    ['CONSTANT N = 3 # three nodes\nINVARIANT A', '1:16 MP102', 'A comment begins with'],
-    ['/* three\nnodes */ CONSTANT N = 3', '1:1 MP102', 'A comment begins with'],
-    ['INVARIANT Ok; CONSTANT N = 3', '1:13 MP101', 'Leave it out: nothing ends'],
+    ['// three\nCONSTANT N = 3', '1:1 MP102', 'Start a comment with'],
+    ['CONSTANT N = 3 # three nodes\nINVARIANT A', '1:16 MP102', 'Start a comment with'],
+    ['/* three\nnodes */ CONSTANT N = 3', '1:1 MP102', 'Start a comment with'],
+    ['INVARIANT Ok; CONSTANT N = 3', '1:13 MP101', 'Remove it. Statements'],
     ["CONSTANT N = 'one'", '1:14 MP101', '"one"'],
     ['CONSTANT N = 0.5', '1:14 MP101', 'smaller unit'],
     ['CONSTANT N == 3', '1:12 MP110', 'Write N = 3'],
     ['N = 3', '1:1 MP110', 'Write CONSTANT before it'],
-    ['CONSTANT N <- 3', '1:15 MP110', 'Write N = ... for a value'],
+    ['CONSTANT N <- 3', '1:15 MP110', 'Write N = ... to assign'],
     ['CONSTANT N = 1 + 2', '1:16 MP110', 'define it in the spec'],
     ['CONSTANT N = [1, 2]', '1:15 MP110', '<<1, 2>>'],
     ['CONSTANT N = true', '1:14 MP110', 'Write TRUE'],

@@ -61,7 +61,7 @@ describe('validation', () => {
     expect(early.result).toBe('conforms');
     const late = validated([{ ...send(a, 1), knows: { [box]: 1 } }, take(1, 0)]);
     expect(firstDifference(late)).toBe(
-      `${box}.log:1: AReceiver.net["box"] cannot be read now; the log has read 1`,
+      `${box}.log:1: AReceiver.net["box"] cannot be read now; the log read 1`,
     );
     expect(late.differences[0]?.reasons[0]?.condition).toMatchObject({
       text: '$variable # <<>>',

@@ -118,7 +118,7 @@ describe('a specification with user-defined actions', () => {
   test('an action that leaves a variable unassigned is an error', () => {
     const after = "Odd == x' = x - 1\nMyNext == Odd \\/ Next";
     expect(() => found(after, 'INIT Init\nNEXT MyNext')).toThrow(
-      /does not say what pc' is.\n.*\n {2}at x' = x - 1/,
+      /does not assign a value to pc'.\n.*\n {2}at x' = x - 1/,
     );
   });
 
@@ -171,14 +171,14 @@ Soon == Later(1)
 
   test('a recursive temporal formula is reported', () => {
     expect(problemsOf({ spec: spec(''), config: 'PROPERTY Soon' })).toEqual([
-      'MP211: Later is recursive, which a temporal formula cannot be.',
+      'MP211: Later is recursive, and recursive temporal formulas are not supported.',
     ]);
     const given = `Given == LET RECURSIVE Nth(_, _)
                        Nth(F(_), n) == IF n = 0 THEN F(n) ELSE Nth(F, n - 1)
                        Gone(n) == <>(full = n)
                    IN Nth(Gone, 2)\n====`;
     expect(problemsOf({ spec: spec('').replace(/====\s*$/, given), config: 'PROPERTY Given' })).toEqual([
-      'MP211: Nth is recursive, which a temporal formula cannot be.',
+      'MP211: Nth is recursive, and recursive temporal formulas are not supported.',
     ]);
   });
 });

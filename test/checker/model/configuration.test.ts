@@ -65,7 +65,7 @@ describe('constants', () => {
     expect(after('CONSTANTS Days <- [Plan] Ten Twice <- [Plan] Double')).toEqual(['<<20, 3>>']);
     expect(after('CONSTANTS Days = [Inner] 5 Days = [Inner] 6')).toEqual(['<<1, 6>>']);
     expect(problemsOf({ spec: text, modules, config: 'CONSTANT Days <- Ten' })[0]).toBe(
-      'MP201: Days is defined in module Plan, of which the spec has an instance.',
+      'MP201: Days is defined in module Plan, which the spec instantiates.',
     );
     expect(problemsOf({ spec: text, modules, config: 'CONSTANT Days <- [Plam] Ten' })[0]).toMatch(
       /no module Plam/,
@@ -196,10 +196,10 @@ describe('constraints, views and symmetry', () => {
 
   test('an invalid symmetry set is reported', () => {
     expect(problemsOf({ spec: processes, config: 'CONSTANT P = {a, b}\nSYMMETRY Bad' })[0]).toMatch(
-      /^MP110: .* no permutation/,
+      /^MP110: .* not a permutation/,
     );
     expect(problemsOf({ spec: processes, config: 'CONSTANT P = {a, b}\nSYMMETRY Numbers' })[0]).toMatch(
-      /^MP110: A symmetry exchanges/,
+      /^MP110: A symmetry can only permute/,
     );
   });
 });

@@ -134,10 +134,10 @@ describe('properties', () => {
 
 describe('formulas of the wrong kind are reported', () => {
   const cases: readonly (readonly [name: string, after: string, config: string, problem: RegExp])[] = [
-    ['an invariant with primes', "Inv == x' = x", 'INVARIANT Inv', /^MP211: Inv is about steps/],
+    ['an invariant with primes', "Inv == x' = x", 'INVARIANT Inv', /^MP211: Inv is an action/],
     ['a temporal invariant', 'Inv == <>(x = 0)', 'INVARIANT Inv', /^MP211: Inv is a temporal formula/],
     ['a temporal constraint', 'C == [](x = 0)', 'CONSTRAINT C', /^MP211: C is a temporal formula/],
-    ['a bare action as a property', "Prop == x' = x", 'PROPERTY Prop', /^MP211: Prop is about steps/],
+    ['a bare action as a property', "Prop == x' = x", 'PROPERTY Prop', /^MP211: Prop is an action/],
     [
       'a quantifier over states',
       'Prop == \\A v \\in {x} : <>(x = v)',
@@ -146,18 +146,18 @@ describe('formulas of the wrong kind are reported', () => {
     ],
     ['an unknown name', '', 'INVARIANT Nothing', /^MP201: Nothing is not defined/],
     ['an operator with parameters', 'Inv(a) == x = a', 'INVARIANT Inv', /^MP202/],
-    ['a view with primes', "V == x'", 'VIEW V', /^MP211: V is about steps/],
+    ['a view with primes', "V == x'", 'VIEW V', /^MP211: V is an action/],
     [
       'a specification without steps',
       'Only == Init',
       'SPECIFICATION Only',
-      /^MP211: Only does not say what the steps/,
+      /^MP211: Only has no next-state relation/,
     ],
     [
       'other initial states',
       'Other == x = 2 /\\ [][Next]_vars',
       'SPECIFICATION Other',
-      /^MP211: The initial states/,
+      /^MP211: The initial predicate/,
     ],
   ];
   test.each(cases)('%s', (_, after, config, problem) => {

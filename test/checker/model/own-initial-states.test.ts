@@ -124,16 +124,16 @@ Five == pc = "Done" => x = 5`;
 
   it('every variable must be assigned', async () => {
     await expect(from(`x = 1 /\\ ${ready}`)).rejects.toThrow(
-      /MP211: The initial states .* nothing says what y may be/,
+      /MP211: The initial predicate .* gives no value to y/,
     );
-    await expect(from('x = 1')).rejects.toThrow(/what y, pc may be/);
+    await expect(from('x = 1')).rejects.toThrow(/no value to y, pc/);
   });
 
   it('every variable must be assigned in each disjunct', async () => {
     const { result, message } = await from(`(x = 1 \\/ y = 1) /\\ ${ready}`);
     expect(result).toBe('error');
     expect(message).toMatch(
-      /^The evaluation failed in the initial states: The initial predicate does not say what y is.\n.*\n {2}at Mine /,
+      /^The evaluation failed in the initial states: The initial predicate does not assign a value to y.\n.*\n {2}at Mine /,
     );
   });
 

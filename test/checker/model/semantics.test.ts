@@ -302,7 +302,7 @@ describe('infinite values', () => {
     { value: '{k \\in Nat : k > 3}', message: 'Attempted to enumerate {x \\in Nat :' },
     {
       value: '[k \\in Nat |-> k]',
-      message: 'Attempted to tell the function [x \\in Nat |-> ...] from others',
+      message: 'Attempted to compare the function [x \\in Nat |-> ...]',
     },
     { value: '<<1, {k \\in Nat : k > 3}>>', message: 'Attempted to enumerate {x \\in Nat :' },
   ])('a variable cannot hold $value', ({ value, message }) => {

@@ -277,7 +277,7 @@ describe('an unassigned extra variable', () => {
 
   it('a variable that the initial predicate never mentions gets a diagnostic', () => {
     const expected =
-      'MP211: Nothing says what h may be in the initial states: VARIABLE declares it beside the algorithm, which says nothing of it.';
+      'MP211: No initial value is given for h. The algorithm does not initialise variables declared with VARIABLE.';
     expect(problemsOf({ spec: free })).toEqual([expected]);
     expect(problemsOf({ spec: free, config: '' })).toEqual([expected]);
     expect(problemsOf({ spec: free, config: 'INIT Init\nNEXT Next' })).toEqual([expected]);
@@ -287,7 +287,7 @@ describe('an unassigned extra variable', () => {
     const { result, message } = await checked(free, 'INIT Some\nNEXT Next');
     expect(result).toBe('error');
     expect(message).toContain(
-      'The initial predicate does not say what h is.\n  VARIABLE declares h beside the algorithm, which does not set it.\n  Write h = e',
+      'The initial predicate does not assign a value to h.\n  h is declared with VARIABLE outside the algorithm, so the algorithm does not set it.\n  Write h = e',
     );
   });
 
@@ -295,7 +295,7 @@ describe('an unassigned extra variable', () => {
     const { result, message } = await checked(free, 'INIT Mine\nNEXT Next');
     expect(result).toBe('error');
     expect(message).toContain(
-      "The action does not say what h' is.\n  VARIABLE declares h beside the algorithm, which does not set it.\n  Write h' = e or UNCHANGED h",
+      "The action does not assign a value to h'.\n  h is declared with VARIABLE outside the algorithm, so the algorithm does not set it.\n  Write h' = e or UNCHANGED h",
     );
   });
 
@@ -306,8 +306,8 @@ describe('an unassigned extra variable', () => {
       'VARIABLE h\nTwice == 2 * h',
     );
     expect(problemsOf({ spec, config: 'INIT Mine\nNEXT Next' })).toEqual([
-      'MP801: h is a VARIABLE of the module, so what the algorithm begins with cannot depend on it: Twice',
-      'MP801: h is a VARIABLE of the module, so what the algorithm begins with cannot depend on it: 1..h',
+      'MP801: h is a VARIABLE of the module, so the initial state of the algorithm cannot depend on it: `Twice`.',
+      'MP801: h is a VARIABLE of the module, so the initial state of the algorithm cannot depend on it: `1..h`.',
     ]);
   });
 
@@ -317,7 +317,7 @@ describe('an unassigned extra variable', () => {
       'VARIABLE h\n(*',
     );
     expect(problemsOf({ spec })).toEqual([
-      'MP604: h is a VARIABLE of the module, to which no algorithm can assign, so there is no reference to it.',
+      'MP604: h is a VARIABLE of the module, so the algorithm cannot assign to it or pass it by reference.',
     ]);
   });
 });

@@ -77,7 +77,7 @@ describe('a trace as text', () => {
 
   it('shows stuttering', () => {
     const text = renderTrace(traceOf(model, { ...path, end: { kind: 'stuttering' } }, violation));
-    expect(text).toContain('Stuttering: nothing happens any more');
+    expect(text).toContain('Stuttering: the behaviour stays in this state');
   });
 
   it('shows a failure', () => {

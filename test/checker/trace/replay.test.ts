@@ -63,14 +63,9 @@ describe('replaying a trace', () => {
       'a step that leads elsewhere',
       { ...path, states: [...path.states.slice(0, 3), [5, 1]] },
       3,
-      'step add of Adder(1) makes x 3 or 4, not 5',
+      'step add of Adder(1) sets x to 3 or 4, not 5',
     ],
-    [
-      'a disabled step',
-      { ...path, steps: [1, 1, 0] },
-      1,
-      'step follow of Follower("f") is not possible there',
-    ],
+    ['a disabled step', { ...path, steps: [1, 1, 0] }, 1, 'step follow of Follower("f") is not enabled'],
   ])('a trace with %s is rejected', (_, behaviour, state, reason) => {
     const outcome = replayed(counter({ invariants: small }), behaviour, 'invariant', 'Small');
     expect(outcome).toMatchObject({ kind: 'notABehaviour', state });
@@ -81,7 +76,7 @@ describe('replaying a trace', () => {
     const trace = traceOf(counter(), path, { result: 'deadlock', violated: undefined });
     const other = { ...counter(), variables: ['x', 'z'] };
     expect(replay(other, readTrace(JSON.stringify(traceToJson(trace))))).toMatchObject({
-      reason: 'the trace does not say what z is',
+      reason: 'the trace has no value for z',
     });
   });
 
@@ -93,7 +88,7 @@ describe('replaying a trace', () => {
     expect(replay(counter(), readTrace(JSON.stringify({ ...trace, states })))).toMatchObject({
       kind: 'notABehaviour',
       state: 2,
-      reason: 'the trace does not say what y is',
+      reason: 'the trace has no value for y',
     });
   });
 
@@ -203,7 +198,7 @@ describe('replaying a trace', () => {
     it('a lasso is harmless if it satisfies the property', () => {
       const holding: Formula = { kind: 'eventually', operand: leaf('x = 2', (state) => x(state) === 2) };
       expect(replayed(counter({ properties: { Ends: holding } }), round, 'property', 'Ends')).toMatchObject({
-        reason: 'Ends holds of the behaviour',
+        reason: 'the behaviour satisfies Ends',
       });
     });
 

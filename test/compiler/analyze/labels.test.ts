@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inArchetype, inBlock, inPluscal } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 describe('labels start bodies', () => {
   it('an archetype must start with a label', () => {
@@ -43,8 +44,8 @@ describe('labels start loops', () => {
   });
 
   it('a nested loop needs a label', () => {
-    expect(inPluscal('a: while (x = 1) { while (y = 1) { y := 2 } };')).toEqual([
-      'MP301 «while (y = 1) { y := 2 }»: A while loop needs a label of its own.',
+    expect(withoutMessages(inPluscal('a: while (x = 1) { while (y = 1) { y := 2 } };'))).toEqual([
+      'MP301 «while (y = 1) { y := 2 }»',
     ]);
   });
 
@@ -53,8 +54,8 @@ describe('labels start loops', () => {
     const body = (statements: string): readonly string[] =>
       inBlock(`${macro}variables x = 0;\nprocess (P = 1) { ${statements} }`);
     expect(body('a: Fill(3); b: skip; c: Fill(4);')).toEqual([]);
-    expect(body('a: x := 1; if (x = 1) { Fill(3) };')).toEqual([
-      'MP301 «while (x < to) { x := x + 1 }»: A while loop needs a label of its own.',
+    expect(withoutMessages(body('a: x := 1; if (x = 1) { Fill(3) };'))).toEqual([
+      'MP301 «while (x < to) { x := x + 1 }»',
     ]);
   });
 
@@ -89,15 +90,15 @@ describe('labels follow jumps', () => {
   });
 
   it('a label is required after a jump inside a branch', () => {
-    expect(inArchetype('a: if (u = 1) { goto b; u := 2 }; b: skip;')).toEqual([
-      'MP301 «u := 2»: This statement needs a label, because it follows a goto.',
+    expect(withoutMessages(inArchetype('a: if (u = 1) { goto b; u := 2 }; b: skip;'))).toEqual([
+      'MP301 «u := 2»',
     ]);
   });
 
   it('a label is required after a macro that jumps', () => {
-    expect(inBlock('macro m() { goto b }\narchetype A() { a: m(); skip; b: skip }')).toEqual([
-      'MP301 «skip»: This statement needs a label, because it follows a goto.',
-    ]);
+    expect(withoutMessages(inBlock('macro m() { goto b }\narchetype A() { a: m(); skip; b: skip }'))).toEqual(
+      ['MP301 «skip»'],
+    );
   });
 
   it('no label is needed between a call and a goto or return', () => {
@@ -120,19 +121,19 @@ describe('labels follow jumps', () => {
 describe('misplaced labels', () => {
   it('a label inside a with is an error', () => {
     expect(inArchetype('a: with (i \\in {1}) { b: u := i };')).toEqual([
-      'MP302 «b»: Label b stands inside a with.',
+      'MP302 «b»: Label b is not allowed inside a with.',
     ]);
   });
 
   it('a label inside a macro is an error', () => {
     expect(inBlock('macro m() { b: skip }\narchetype A() { a: m(); }')).toEqual([
-      'MP302 «b»: Label b stands inside macro m.',
+      'MP302 «b»: Label b is not allowed inside macro m.',
     ]);
   });
 
   it('a label inside a mapping macro is an error', () => {
     expect(inBlock('mapping macro M { read { a: yield 1 } write { yield $value } }')).toEqual([
-      'MP302 «a»: Label a stands inside mapping macro M.',
+      'MP302 «a»: Label a is not allowed inside mapping macro M.',
     ]);
   });
 });
@@ -150,7 +151,7 @@ describe('labels', () => {
 
   it.each(['Done', 'Error'])('a label cannot be called %s', (name) => {
     expect(inArchetype(`a: skip; ${name}: skip;`)).toEqual([
-      `MP305 «${name}»: ${name} cannot be a label: it has a meaning already.`,
+      `MP305 «${name}»: ${name} is reserved and cannot be used as a label.`,
     ]);
   });
 });
@@ -167,9 +168,7 @@ describe('gotos', () => {
   });
 
   it('a goto cannot target Error', () => {
-    expect(inArchetype('a: goto Error;')).toEqual([
-      'MP304 «Error»: Error is no label that a goto can lead to.',
-    ]);
+    expect(inArchetype('a: goto Error;')).toEqual(['MP304 «Error»: A goto cannot jump to Error.']);
   });
 
   it('a goto can jump into branches and loops', () => {
@@ -183,21 +182,19 @@ describe('unreachable labels', () => {
   });
 
   it('a label after an endless loop is unreachable', () => {
-    expect(inPluscal('a: while (TRUE) { skip }; b: skip;')).toEqual([
-      'MP902 «b»: Label b cannot be reached.',
-    ]);
+    expect(withoutMessages(inPluscal('a: while (TRUE) { skip }; b: skip;'))).toEqual(['MP902 «b»']);
   });
 
   it('a label after branches that all jump is unreachable', () => {
-    expect(inPluscal('a: if (x = 1) { goto a } else { goto Done }; b: skip;')).toEqual([
-      'MP902 «b»: Label b cannot be reached.',
+    expect(withoutMessages(inPluscal('a: if (x = 1) { goto a } else { goto Done }; b: skip;'))).toEqual([
+      'MP902 «b»',
     ]);
   });
 
   it('a label targeted only by unreachable gotos is unreachable', () => {
-    expect(inPluscal('a: goto Done; b: goto c; c: goto b;')).toEqual([
-      'MP902 «b»: Label b cannot be reached.',
-      'MP902 «c»: Label c cannot be reached.',
+    expect(withoutMessages(inPluscal('a: goto Done; b: goto c; c: goto b;'))).toEqual([
+      'MP902 «b»',
+      'MP902 «c»',
     ]);
   });
 

@@ -85,111 +85,91 @@ describe('level checking', () => {
   });
 
   it.each([
-    ["A == x'' = 1", "x'", "What is primed must be about one state, but x' is about a step."],
-    ["A == (x + y')'", "(x + y')", "What is primed must be about one state, but (x + y') is about a step."],
-    ["A == Next'", 'Next', 'What is primed must be about one state, but Next is about a step.'],
-    ["A == LET d == x' IN d'", 'd', 'What is primed must be about one state, but d is about a step.'],
-    [
-      "A == ([]Box)'",
-      '([]Box)',
-      'What is primed must be about one state, but ([]Box) is a temporal formula.',
-    ],
-    [
-      "A == UNCHANGED <<x'>>",
-      "<<x'>>",
-      "What stays UNCHANGED must be about one state, but <<x'>> is about a step.",
-    ],
-    [
-      "A == [](x' = 1)",
-      "(x' = 1)",
-      "[] stands before (x' = 1), which is about a step, but not of the form [A]_v.",
-    ],
-    ['A == []Next', 'Next', '[] stands before Next, which is about a step, but not of the form [A]_v.'],
-    [
-      'A == []<<Next>>_x',
-      '<<Next>>_x',
-      '[] stands before <<Next>>_x, which is about a step, but not of the form [A]_v.',
-    ],
-    [
-      'A == <>[Next]_x',
-      '[Next]_x',
-      '<> stands before [Next]_x, which is about a step, but not of the form <<A>>_v.',
-    ],
-    ['ASSUME x = 1', 'x = 1', 'What is assumed must be constant, but x = 1 is about one state.'],
-    ['ASSUME Named == Next', 'Next', 'What is assumed must be constant, but Next is about a step.'],
-    [
-      'A == ENABLED [][Next]_x',
-      '[][Next]_x',
-      'What is ENABLED must be about a step, but [][Next]_x is a temporal formula.',
-    ],
-    [
-      "A == \\EE z : z' = 1",
-      "z' = 1",
-      "z' = 1 is about a step, but \\EE is about behaviours, which have no single step.",
-    ],
-    [
-      "A == \\AA z : z' = 1",
-      "z' = 1",
-      "z' = 1 is about a step, but \\AA is about behaviours, which have no single step.",
-    ],
-    [
-      'A == Next ~> x = 1',
-      'Next',
-      'Next is about a step, but ~> is about behaviours, which have no single step.',
-    ],
-    [
-      'A == x = 1 /\\ Next /\\ []Box',
-      'x = 1 /\\ Next',
-      'x = 1 /\\ Next is about a step, but what it is joined with is a temporal formula.',
-    ],
-    [
-      "A == \\E i \\in {x'} : [](i = 1)",
-      "{x'}",
-      "{x'} is about a step, but what is quantified is a temporal formula.",
-    ],
+    ["A == x'' = 1", "x'", 'A primed expression', 'a state function', 'an action'],
+    ["A == (x + y')'", "(x + y')", 'A primed expression', 'a state function', 'an action'],
+    ["A == Next'", 'Next', 'A primed expression', 'a state function', 'an action'],
+    ["A == LET d == x' IN d'", 'd', 'A primed expression', 'a state function', 'an action'],
+    ["A == ([]Box)'", '([]Box)', 'A primed expression', 'a state function', 'a temporal formula'],
+    ["A == UNCHANGED <<x'>>", "<<x'>>", 'The operand of UNCHANGED', 'a state function', 'an action'],
+    ['ASSUME x = 1', 'x = 1', 'An assumption', 'constant', 'a state function'],
+    ['ASSUME Named == Next', 'Next', 'An assumption', 'constant', 'an action'],
+    ['A == ENABLED [][Next]_x', '[][Next]_x', 'The operand of ENABLED', 'an action', 'a temporal formula'],
     [
       'A == WF_vars(<>(x = 1))',
       '<>(x = 1)',
-      'The action of WF_v(A) and SF_v(A) must be about a step, but <>(x = 1) is a temporal formula.',
+      'The action of WF_v(A) and SF_v(A)',
+      'an action',
+      'a temporal formula',
     ],
-    [
-      "A == [][Next]_(x')",
-      "(x')",
-      "The v of [A]_v and <<A>>_v must be about one state, but (x') is about a step.",
-    ],
-    ["A == Prime(x')", "x'", "What Prime is given for a must be about one state, but x' is about a step."],
+    ["A == [][Next]_(x')", "(x')", 'The subscript of [A]_v and <<A>>_v', 'a state function', 'an action'],
+    ["A == Prime(x')", "x'", 'Argument a of Prime', 'a state function', 'an action'],
     [
       "A == PrimeOf(LAMBDA b : b + x', 1)",
       "LAMBDA b : b + x'",
-      "What PrimeOf is given for F must be about one state, but LAMBDA b : b + x' is about a step.",
+      'Argument F of PrimeOf',
+      'a state function',
+      'an action',
     ],
     [
       'I == INSTANCE Machine WITH C <- x, v <- y',
       'x',
-      'What stands for the constant C of the instance must be constant, but x is about one state.',
+      'The substitution for constant C',
+      'constant',
+      'a state function',
     ],
     [
       "I == INSTANCE Machine WITH C <- 1, v <- y'",
       "y'",
-      "What stands for the variable v of the instance must be about one state, but y' is about a step.",
+      'The substitution for variable v',
+      'a state function',
+      'an action',
     ],
     [
       'J(k) == INSTANCE Machine WITH C <- k, v <- y\nA == J(x)!Go',
       'x',
-      'What J!Go is given for k must be constant, but x is about one state.',
+      'Argument k of J!Go',
+      'constant',
+      'a state function',
     ],
     [
       "RECURSIVE R(_, _)\nR(a, n) == IF n = 0 THEN a' ELSE R(a, n - 1)\nA == R(x', 1)",
       "x'",
-      "What R is given for a must be about one state, but x' is about a step.",
+      'Argument a of R',
+      'a state function',
+      'an action',
     ],
-  ])('a level error is reported for %s', (units, place, message) => {
-    expect(listed(diagnosticsOf(units), ['MP9'])).toEqual([`MP213 «${place}»: ${message}`]);
+  ])('an expression whose level is too high is reported: %s', (units, place, subject, limit, level) => {
+    expect(listed(diagnosticsOf(units), ['MP9'])).toEqual([
+      `MP213 «${place}»: ${subject} must be ${limit}, but ${place} is ${level}.`,
+    ]);
+  });
+
+  it.each([
+    ["A == [](x' = 1)", "(x' = 1)", '[]', '[A]_v'],
+    ['A == []Next', 'Next', '[]', '[A]_v'],
+    ['A == []<<Next>>_x', '<<Next>>_x', '[]', '[A]_v'],
+    ['A == <>[Next]_x', '[Next]_x', '<>', '<<A>>_v'],
+  ])('an action under [] or <> needs the matching subscript form: %s', (units, place, operator, form) => {
+    expect(listed(diagnosticsOf(units), ['MP9'])).toEqual([
+      `MP213 «${place}»: ${operator} is applied to ${place}, which is an action but not of the form ${form}.`,
+    ]);
+  });
+
+  it.each([
+    ["A == \\EE z : z' = 1", "z' = 1", '\\EE needs a state predicate or a temporal formula'],
+    ["A == \\AA z : z' = 1", "z' = 1", '\\AA needs a state predicate or a temporal formula'],
+    ['A == Next ~> x = 1', 'Next', '~> needs a state predicate or a temporal formula'],
+    ['A == x = 1 /\\ Next /\\ []Box', 'x = 1 /\\ Next', 'it is combined with a temporal formula'],
+    ["A == \\E i \\in {x'} : [](i = 1)", "{x'}", 'the body of the quantifier is a temporal formula'],
+  ])('a bare action in a temporal formula is reported: %s', (units, place, reason) => {
+    expect(listed(diagnosticsOf(units), ['MP9'])).toEqual([
+      `MP213 «${place}»: ${place} is an action, but ${reason}.`,
+    ]);
   });
 
   it('a level error shows its cause and a fix', () => {
     const [problem] = diagnosticsOf('A == []Next');
-    expect(problem?.hint).toBe('Write [][A]_v, where v is what the action is about.');
+    expect(problem?.hint).toBe('Write [][A]_v, where v lists the variables of the action.');
     expect(problem?.related.map(({ span, message }) => [spanText(span), message])).toEqual([
       ["x'", 'because of this'],
     ]);
@@ -209,7 +189,7 @@ describe('level checking', () => {
 describe('CASE', () => {
   it('a CASE needs an arm besides OTHER', () => {
     expect(listed(diagnosticsOf('A == CASE OTHER -> 1'))).toEqual([
-      'MP103 «OTHER»: OTHER is what holds in no arm of the CASE, but there is none',
+      'MP103 «OTHER»: A CASE needs at least one arm before OTHER.',
     ]);
   });
 });

@@ -14,7 +14,7 @@ const inProcess = (body: string): readonly string[] =>
   );
 
 const warning = (name: string): string =>
-  `MP906 «${name}»: ${name} reads x as it was before this step, which has assigned it.`;
+  `MP906 «${name}»: ${name} reads the old value of x, although this step has already assigned to it.`;
 
 describe('an operator that reads a variable', () => {
   it('an operator that reads a variable assigned in the same step gets a warning', () => {

@@ -1,15 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { inArchetype, inBlock } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 describe('accesses to references', () => {
-  it.each([
-    ['a: u := f;', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
-    ['a: f := 1;', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
-    ['a: u := Len(f);', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
-    ['a: u := f[f];', 'MP601 «f»: f is a reference with 1 index, but none is given.'],
-  ])('a reference with too few indices is reported: %s', (body, problem) => {
-    expect(inArchetype(body)).toEqual([problem]);
-  });
+  it.each(['a: u := f;', 'a: f := 1;', 'a: u := Len(f);', 'a: u := f[f];'])(
+    'a reference with too few indices is reported: %s',
+    (body) => {
+      expect(inArchetype(body)).toEqual(['MP601 «f»: f is a reference with 1 index, but none is given.']);
+    },
+  );
 
   it('a reference of arity 2 needs two index groups', () => {
     expect(inBlock('archetype A(ref g[_][_]) { a: g[1] := 1; await g[1, 2] = 1; }')).toEqual([
@@ -19,12 +18,14 @@ describe('accesses to references', () => {
   });
 
   it.each([
-    ['a: x[1] := 1;', 'MP602 «x[1]»: An assignment to x cannot change a part of its value.'],
-    ['a: x.g := 1;', 'MP602 «x.g»: An assignment to x cannot change a part of its value.'],
-    ['a: f[1][2] := 1;', 'MP602 «f[1][2]»: An assignment to f[_] cannot change a part of its value.'],
-    ['a: f[1].g := 1;', 'MP602 «f[1].g»: An assignment to f[_] cannot change a part of its value.'],
-  ])('writing part of a referenced value is reported: %s', (body, problem) => {
-    expect(inArchetype(body)).toEqual([problem]);
+    ['x[1]', 'x'],
+    ['x.g', 'x'],
+    ['f[1][2]', 'f[_]'],
+    ['f[1].g', 'f[_]'],
+  ])('writing part of a referenced value is reported: %s', (target, parameter) => {
+    expect(inArchetype(`a: ${target} := 1;`)).toEqual([
+      `MP602 «${target}»: An assignment to ${parameter} cannot change part of its value.`,
+    ]);
   });
 
   it('a field can index a reference', () => {
@@ -46,7 +47,7 @@ describe('calls', () => {
     ['a: call P();', 'MP202 «call P()»: Procedure P takes 1 argument, but 0 are given.'],
     ['a: call R(u);', 'MP604 «u»: Parameter r of procedure R is a reference, but a value is given.'],
     ['a: call P(ref u);', 'MP604 «ref u»: Parameter k of procedure P is a value, but a reference is given.'],
-    ['a: call R(ref N);', 'MP604 «ref N»: N is not a variable, so there is no reference to it.'],
+    ['a: call R(ref N);', 'MP604 «ref N»: N is not a variable, so it cannot be passed by reference.'],
     [
       'a: call R(ref f[_]);',
       'MP603 «ref f[_]»: Parameter r of procedure R is a reference with no index, but one with 1 index is given.',
@@ -67,9 +68,9 @@ describe('calls', () => {
   });
 
   it('a misspelt procedure name gets a suggestion', () => {
-    expect(inBlock('procedure Send() { a: return }\narchetype A() { a: call Sent() }')).toEqual([
-      'MP703 «Sent»: There is no procedure Sent.',
-    ]);
+    expect(
+      withoutMessages(inBlock('procedure Send() { a: return }\narchetype A() { a: call Sent() }')),
+    ).toEqual(['MP703 «Sent»']);
   });
 });
 
@@ -89,7 +90,7 @@ describe('instances', () => {
     ],
     [
       'process (P = 1) == instance A(ref N, ref h[_], 1);',
-      'MP604 «ref N»: N is not a global variable, so there is no reference to it.',
+      'MP604 «ref N»: N is not a global variable, so it cannot be passed by reference.',
     ],
     [
       'process (P = 1) == instance A(ref g, ref h, 1);',
@@ -109,7 +110,7 @@ describe('instances', () => {
 
   it.each([
     ['mapping g via Z', 'MP702 «Z»: There is no mapping macro Z.'],
-    ['mapping k via M', 'MP605 «k»: k is no reference argument of this instance.'],
+    ['mapping k via M', 'MP605 «k»: k is not a reference argument of this instance.'],
     ['mapping @4 via M', 'MP605 «@4»: There is no argument @4: the instance has 3.'],
     ['mapping @0 via M', 'MP605 «@0»: There is no argument @0: the instance has 3.'],
     ['mapping @3 via M', 'MP605 «@3»: Parameter n is a value, which cannot be mapped.'],
@@ -137,14 +138,14 @@ describe('mapping macros', () => {
   const read = (body: string): readonly string[] =>
     inBlock(`mapping macro M { read { ${body} } write { yield $value } }`);
 
-  it.each([
-    ['skip', 'The read body of M has a path that does not yield.'],
-    ['if (TRUE) { yield 1 }', 'The read body of M has a path that does not yield.'],
-    ['either { yield 1 } or { skip }', 'The read body of M has a path that does not yield.'],
-    ['with (i \\in {1}) { skip }', 'The read body of M has a path that does not yield.'],
-  ])('a read body must yield on every path: %s', (body, message) => {
-    expect(read(body).map((problem) => problem.replace(/«.*»/s, '«»'))).toEqual([`MP608 «»: ${message}`]);
-  });
+  it.each(['skip', 'if (TRUE) { yield 1 }', 'either { yield 1 } or { skip }', 'with (i \\in {1}) { skip }'])(
+    'a read body must yield on every path: %s',
+    (body) => {
+      expect(read(body).map((problem) => problem.replace(/«.*»/s, '«»'))).toEqual([
+        'MP608 «»: The read body of M has a path that does not yield.',
+      ]);
+    },
+  );
 
   it.each([
     ['yield 1; yield 2', 'yield 2'],

@@ -48,7 +48,7 @@ describe('syntax that pcal.trans rejects', () => {
     ['no body', '{ variable n = 0; }', 'A'],
     ['either with one branch', 'begin a: either skip; end either; end algorithm', 'either skip; end either'],
     ['a macro above one that it uses', '{ macro M() { N() } macro N() { skip } { a: M() } }', 'N'],
-    ['a value for a parameter of a macro', '{ macro M(n = 1) { skip } { a: M(1) } }', 'n = 1'],
+    ['a value for a macro parameter', '{ macro M(n = 1) { skip } { a: M(1) } }', 'n = 1'],
     [
       'a local of a procedure from a set',
       '{ procedure P() variable n \\in {1}; { p: n := 1; r: return } { a: call P() } }',

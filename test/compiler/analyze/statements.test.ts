@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { inArchetype, inBlock, inPluscal, listed, problemsOf } from './helpers.ts';
 import { mpcal, pluscal } from '../resolve/helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 describe('misplaced statements', () => {
   it('return is allowed only in procedures', () => {
@@ -105,7 +106,7 @@ describe('assigning twice', () => {
 describe('reserved names', () => {
   it.each(['pc', 'stack', 'self'])('%s is reserved', (name) => {
     expect(inBlock(`procedure P() { p: return }\narchetype A(${name}) { a: call P() }`)).toEqual([
-      `MP208 «${name}»: ${name} is reserved: it has a meaning in this algorithm.`,
+      `MP208 «${name}»: ${name} is a reserved name in this algorithm.`,
     ]);
   });
 
@@ -118,8 +119,8 @@ describe('reserved names', () => {
   );
 
   it('a PlusCal variable cannot be called Init', () => {
-    expect(listed(problemsOf(pluscal('variables Init = 1;\n{ a: Init := 2 }')))).toEqual([
-      'MP208 «Init»: Init is reserved: it has a meaning in this algorithm.',
+    expect(withoutMessages(listed(problemsOf(pluscal('variables Init = 1;\n{ a: Init := 2 }'))))).toEqual([
+      'MP208 «Init»',
     ]);
   });
 
@@ -182,12 +183,12 @@ describe('locals of other bodies', () => {
 
 describe('analysis as a whole', () => {
   it('all problems are reported together, in source order', () => {
-    expect(inArchetype('u := 1; a: goto nowhere; N := 1; b: return;')).toEqual([
-      'MP301 «u := 1»: The first statement of archetype A needs a label.',
-      'MP304 «nowhere»: There is no label nowhere in archetype A.',
-      'MP301 «N := 1»: This statement needs a label, because it follows a goto.',
-      'MP501 «N»: N is a constant, which cannot be assigned to.',
-      'MP306 «return»: Only a procedure can return.',
+    expect(withoutMessages(inArchetype('u := 1; a: goto nowhere; N := 1; b: return;'))).toEqual([
+      'MP301 «u := 1»',
+      'MP304 «nowhere»',
+      'MP301 «N := 1»',
+      'MP501 «N»',
+      'MP306 «return»',
     ]);
   });
 

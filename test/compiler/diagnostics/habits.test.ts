@@ -37,13 +37,13 @@ describe('syntax from other languages gets a hint with the TLA+ equivalent', () 
       ['x=0 /\\ y!=1', '«!=» Write `#` or `/=` for "not equal".'],
       ['x < 3 && y < 3', '«&&» Write `/\\` for "and".'],
       ['x != 1', '«!=» Write `#` or `/=` for "not equal".'],
-      ['x == 1', '«==» `==` defines, `=` compares'],
+      ['x == 1', '«==» Write `=` to compare; `==` defines.'],
       ['b = true', '«true» Write TRUE, in capitals.'],
       ['b && x = 1', '«&&» Write `/\\` for "and".'],
       ['b || x = 1', expect.stringContaining('Write `\\/` for "or".')],
       ['x = null', expect.stringContaining('CONSTANT NULL')],
       ['x := 1', '«:=» Write `=` to compare; `:=` assigns.'],
-      ['!b', expect.stringContaining('`~` negates')],
+      ['!b', expect.stringContaining('Write `~`')],
       ['x = Len[q]', expect.stringContaining('Len(q)')],
     ])('%s', (condition, expected) => {
       expect(problems(around(condition))).toEqual([expected]);
@@ -53,17 +53,17 @@ describe('syntax from other languages gets a hint with the TLA+ equivalent', () 
   it.each([
     ['x++', '«++» Write `x := x + 1`.'],
     ['q[1] -= y', '«-=» Write `q[1] := q[1] - y`.'],
-    ['x := 1; // set x', '«//» A comment begins with `\\*`, or stands between `(*` and `*)`.'],
+    ['x := 1; // set x', '«//» Start a comment with `\\*`, or enclose it in `(*` and `*)`.'],
     ['x := if b then 1 else 2', '«if» Write IF condition THEN this ELSE that, in capitals.'],
-    ['x := q(1)', '«q» Write q[1] for an element of it.'],
+    ['x := q(1)', '«q» Write q[1] to select an element.'],
     ['if (b) { skip } elsif (~b) { skip }', '«elsif» Write `else if (condition) { ... }`.'],
-    ['x := 1\n   y := 2', '«1» statements are separated by semicolons'],
+    ['x := 1\n   y := 2', '«1» Separate statements with semicolons.'],
   ])('in the statement %s', (statement, expected) => {
     expect(problems(module(`(* --algorithm A { ${variables} { a: ${statement} } } *)`))).toEqual([expected]);
   });
 
   it('a comparison on the line below a definition head is not parsed as a definition', () => {
-    expect(problems(module('Test(x) ==\n  x == 1'))).toEqual(['«==» `==` defines, `=` compares']);
+    expect(problems(module('Test(x) ==\n  x == 1'))).toEqual(['«==» Write `=` to compare; `==` defines.']);
   });
 });
 

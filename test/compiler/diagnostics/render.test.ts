@@ -33,12 +33,12 @@ describe('a rendered diagnostic', () => {
   });
 
   it('the hint comes last', () => {
-    const hint = 'did you mean `count`?';
+    const hint = 'Did you mean `count`?';
     expect(plain(errorAt('MP201', excerpt(counter, 'missing'), 'unknown', { hint }))).toEqual([
       'counter.tla:3:11: error MP201: unknown',
       '3 |   count + missing',
       '  |           ^^^^^^^',
-      '  hint: did you mean `count`?',
+      '  hint: Did you mean `count`?',
       '',
     ]);
   });

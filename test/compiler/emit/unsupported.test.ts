@@ -29,7 +29,7 @@ describe('unsupported constructs in an archetype are reported at their position'
       spec('archetype A() { l: await Even; }', { before: 'VARIABLE v\nEven == v % 2 = 0' }),
     );
     expect(found.map(({ code, message }) => `${code} ${message}`)).toEqual([
-      'MP801 an archetype or procedure cannot use Even, which depends on the variable v: Even',
+      'MP801 An archetype or procedure cannot use Even, which depends on the variable v: `Even`.',
     ]);
   });
 
@@ -48,7 +48,7 @@ describe('unsupported constructs in an archetype are reported at their position'
     const text =
       '---- MODULE P ----\n(* --algorithm P { variables out = 0; procedure Q() { p: out := 1; return; } } *)\n====\n';
     expect(errorsOf(text).map(({ code, message }) => `${code} ${message}`)).toEqual([
-      'MP801 procedure Q uses the variable out of all processes: only archetypes are compiled',
+      'MP801 Procedure Q uses the global variable out, so it cannot be compiled.',
     ]);
   });
 

@@ -108,13 +108,13 @@ describe('units after the algorithm', () => {
 
   test('mentioning a variable that is split in the PlusCal form gets a warning', () => {
     expect(warningsOf(twice, 'Inv == a[1] < 3 /\\ a[2] < 3')).toEqual([
-      'a: In the PlusCal form the variable a of P is called a_.',
+      'a: The PlusCal form renames the variable a of P to a_.',
     ]);
   });
 
   test('mentioning a label that is renamed in the PlusCal form gets a warning', () => {
     expect(warningsOf(twice, 'Inv == pc[1] # "l"')).toEqual([
-      '"l": In the PlusCal form the label l of P is called l_.',
+      '"l": The PlusCal form renames the label l of P to l_.',
     ]);
   });
 

@@ -224,7 +224,7 @@ describe('algorithms without a PlusCal form', () => {
     process (P = 1) == instance A(ref x) mapping x via Spend;
 }`),
     ).toEqual([
-      'MP801 The PlusCal form cannot say an initial value whose reading does more than to choose and to wait.',
+      'MP801 This initial value has no PlusCal equivalent: reading it does more than choose a value or wait.',
     ]);
   });
 
@@ -236,7 +236,7 @@ describe('algorithms without a PlusCal form', () => {
     variables x = 0;
     process (P = 1) == instance A(ref x);
 }`),
-    ).toEqual(['MP801 The call leaves the activation that has k.']);
+    ).toEqual(['MP801 This tail call discards the stack frame that holds k.']);
   });
 
   test('later units cannot mention a variable kept in activation records', () => {
@@ -250,13 +250,13 @@ describe('algorithms without a PlusCal form', () => {
         'Small == n[1] < 4',
       ),
     ).toEqual([
-      'MP801 The PlusCal form has n in records of activations, so units after the algorithm cannot speak of it.',
+      'MP801 The PlusCal form stores n in activation records, so definitions after the algorithm cannot refer to it.',
     ]);
   });
 
   test('an algorithm that is already PlusCal is rejected', () => {
     expect(problemsOf('--algorithm Test { { l: skip; } }')).toEqual([
-      'MP801 there is no Modular PlusCal in this module',
+      'MP801 There is no Modular PlusCal in this module.',
     ]);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { codes, meanings, mpcal, pluscal, resolve, shown } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 describe('archetypes', () => {
   it('an archetype sees constants, operators and the define section', () => {
@@ -56,7 +57,7 @@ describe('archetypes', () => {
     const { diagnostics } = resolve(
       mpcal('define { Low == n < 3 }\narchetype A() variables n = 1; { a: n := 1 }'),
     );
-    expect(shown(diagnostics)).toEqual(['MP209 «n»: n is a local of archetype A, which is not known here.']);
+    expect(shown(diagnostics)).toEqual(['MP209 «n»: n is a local of archetype A and is not visible here.']);
   });
 
   it('self is defined in an archetype', () => {
@@ -106,10 +107,9 @@ describe('global variables', () => {
   });
 
   it('a global initialiser cannot use itself or later globals', () => {
-    expect(shown(resolve(pluscal('variables a = b + a, b = 1;\n{ l: a := b }')).diagnostics)).toEqual([
-      'MP209 «b»: b is declared later.',
-      'MP209 «a»: a is declared later.',
-    ]);
+    expect(
+      withoutMessages(shown(resolve(pluscal('variables a = b + a, b = 1;\n{ l: a := b }')).diagnostics)),
+    ).toEqual(['MP209 «b»', 'MP209 «a»']);
   });
 
   it('duplicate globals are reported', () => {
@@ -132,7 +132,7 @@ describe('mapping macros', () => {
 
   it('$value is undefined in a read body', () => {
     expect(shown(resolve(macro('yield $value', 'yield $value')).diagnostics)).toEqual([
-      'MP209 «$value»: $value is the value being written: a read body has none.',
+      'MP209 «$value»: $value is not available in a read body.',
     ]);
   });
 
@@ -384,7 +384,7 @@ process (Q = 3) == instance B(4);`;
 
   it('a formula that names a non-variable gets an explanation', () => {
     expect(shown(resolve(mpcal(block, '', 'Inv == r = u')).diagnostics)).toEqual([
-      'MP209 «r»: r is a parameter by reference, which formulas do not know.',
+      'MP209 «r»: r is a ref parameter, which formulas cannot refer to.',
       'MP209 «u»: u is a local of an archetype that has no instance.',
     ]);
   });

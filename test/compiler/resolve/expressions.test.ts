@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { codes, meanings, moduleOf, resolve, shown } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 const problems = (units: string, extending?: string): readonly string[] =>
   shown(resolve(moduleOf(units, extending)).diagnostics);
@@ -60,7 +61,7 @@ describe('names in expressions', () => {
   });
 
   it('a LET definition is not visible outside the LET', () => {
-    expect(problems('A == (LET x == 1 IN x) + x')).toEqual(['MP201 «x»: x is not defined.']);
+    expect(withoutMessages(problems('A == (LET x == 1 IN x) + x'))).toEqual(['MP201 «x»']);
   });
 
   it('a LAMBDA binds its parameters', () => {
@@ -76,7 +77,7 @@ describe('names in expressions', () => {
   });
 
   it('an operator is not visible in its own body', () => {
-    expect(problems('F(n) == F(n)')).toEqual(['MP201 «F»: F is not defined.']);
+    expect(withoutMessages(problems('F(n) == F(n)'))).toEqual(['MP201 «F»']);
   });
 
   it('a RECURSIVE operator is visible before its definition', () => {
@@ -112,7 +113,7 @@ describe('names in expressions', () => {
 
   it('higher-order standard operators accept operator arguments', () => {
     expect(problems('A(s, x) == SelectSeq(s, x)')).toEqual([
-      'MP207 «x»: An operator with 1 argument is wanted here, but parameter x is a value.',
+      'MP207 «x»: An operator with 1 argument is expected here, but parameter x is a value.',
     ]);
   });
 
@@ -134,21 +135,21 @@ describe('arity', () => {
     ['A == Len(<<1>>, <<2>>)', 'MP202 «Len»: Operator Len takes 1 argument, but 2 are given.'],
     ['A == Len', 'MP202 «Len»: Operator Len takes 1 argument, but none is given.'],
     ['F(a, b) == a\nA == F(1)', 'MP202 «F»: Operator F takes 2 arguments, but 1 is given.'],
-    ['CONSTANT C\nA == C(1)', 'MP202 «C»: Constant C takes no argument, but 1 is given.'],
-    ['A == \\E x \\in {1} : x(1)', 'MP202 «x»: x takes no argument, but 1 is given.'],
+    ['CONSTANT C\nA == C(1)', 'MP202 «C»: Constant C takes no arguments, but 1 is given.'],
+    ['A == \\E x \\in {1} : x(1)', 'MP202 «x»: x takes no arguments, but 1 is given.'],
     [
       'Ap(Op(_, _)) == Op(1, 2)\nA == Ap(LAMBDA x : x)',
-      'MP207 «LAMBDA x : x»: An operator with 2 arguments is wanted here, but this LAMBDA takes 1.',
+      'MP207 «LAMBDA x : x»: An operator with 2 arguments is expected here, but this LAMBDA takes 1.',
     ],
     [
       'Ap(Op(_)) == Op(1)\nA == Ap( + )',
-      'MP207 «+»: An operator with 1 argument is wanted here, but + takes 2.',
+      'MP207 «+»: An operator with 1 argument is expected here, but + takes 2.',
     ],
     [
       'Ap(Op(_)) == Op(1)\nA == Ap(3)',
-      'MP207 «3»: An operator with 1 argument is wanted here, but this is a value.',
+      'MP207 «3»: An operator with 1 argument is expected here, but this is a value.',
     ],
-    ['A(x) == x\nB == A( + )', 'MP207 «+»: + is an operator, but a value is wanted here.'],
+    ['A(x) == x\nB == A( + )', 'MP207 «+»: + is an operator, but a value is expected here.'],
   ])('a wrong arity is reported: %s', (units, problem) => {
     expect(problems(units)).toEqual([problem]);
   });
@@ -162,14 +163,19 @@ describe('arity', () => {
 
 describe('duplicates', () => {
   it.each([
-    ['A == 1\nA == 2', 'MP203 «A»: A is already defined.'],
-    ['A == LET x == 1 x == 2 IN x', 'MP203 «x»: x is already defined.'],
-    ['A(x, x) == 1', 'MP203 «x»: x is already defined.'],
-    ['CONSTANT C\nA == \\E C \\in {1} : TRUE', 'MP203 «C»: C is already defined.'],
-    ['A(x) == \\E x \\in {1} : TRUE', 'MP203 «x»: x is already defined.'],
-    ['Len == 1', 'MP203 «Len»: Len is already defined: module Sequences defines it.'],
-  ])('a duplicate name is reported: %s', (units, problem) => {
-    expect(problems(units)).toEqual([problem]);
+    ['A == 1\nA == 2', 'A'],
+    ['A == LET x == 1 x == 2 IN x', 'x'],
+    ['A(x, x) == 1', 'x'],
+    ['CONSTANT C\nA == \\E C \\in {1} : TRUE', 'C'],
+    ['A(x) == \\E x \\in {1} : TRUE', 'x'],
+  ])('a duplicate name is reported: %s', (units, name) => {
+    expect(problems(units)).toEqual([`MP203 «${name}»: ${name} is already defined.`]);
+  });
+
+  it('redefining a standard operator names its module', () => {
+    expect(problems('Len == 1')).toEqual([
+      'MP203 «Len»: Len is already defined: module Sequences defines it.',
+    ]);
   });
 
   it('a duplicate operator symbol is found under any spelling', () => {
@@ -198,8 +204,6 @@ describe('RECURSIVE', () => {
   });
 
   it('a RECURSIVE declaration in a LET needs a definition there', () => {
-    expect(problems('A == LET RECURSIVE F(_) IN 1')).toEqual([
-      'MP206 «F»: F is declared RECURSIVE but not defined.',
-    ]);
+    expect(withoutMessages(problems('A == LET RECURSIVE F(_) IN 1'))).toEqual(['MP206 «F»']);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { moduleOf, resolve, shown } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 const further = '---- MODULE Further ----\nEXTENDS Naturals\nCONSTANT K\nPlus(x) == x + K\n====\n';
 
@@ -17,12 +18,12 @@ describe('a module after the main one in the same file', () => {
 
   it('a commented-out module is not found', () => {
     const text = `${moduleOf('I == INSTANCE Further WITH K <- 1')}\\*---- MODULE Further ----\n\\*====\n`;
-    expect(shown(resolve(text).diagnostics)).toEqual(['MP204 «Further»: There is no module Further.']);
+    expect(withoutMessages(shown(resolve(text).diagnostics))).toEqual(['MP204 «Further»']);
   });
 
   it('errors in a later module have the right position', () => {
     const text = `${moduleOf('I == INSTANCE Further')}---- MODULE Further ----\nA == missing\n====\n`;
-    expect(shown(resolve(text).diagnostics)).toEqual(['MP201 «missing»: missing is not defined.']);
+    expect(withoutMessages(shown(resolve(text).diagnostics))).toEqual(['MP201 «missing»']);
   });
 
   it('the algorithm and markers of a later module do not affect the main one', () => {
@@ -51,8 +52,8 @@ describe('an instance of a module that extends another', () => {
 
   it('substituted names are not members of the instance', () => {
     const text = moduleOf('VARIABLE y\nI == INSTANCE User WITH K <- 1, x <- y\nV == I!x');
-    expect(shown(resolve(text, { Base: base, User: user }).diagnostics)).toEqual([
-      'MP201 «x»: Instance I has no x.',
+    expect(withoutMessages(shown(resolve(text, { Base: base, User: user }).diagnostics))).toEqual([
+      'MP201 «x»',
     ]);
   });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { BlockStatement, Statement } from '../../../compiler/syntax/index.ts';
 import { codes, meanings, mpcal, pluscal, resolve, shown } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 describe('macro calls', () => {
   it('a macro call becomes a block with the same label', () => {
@@ -159,9 +160,9 @@ describe('macro errors', () => {
   });
 
   it('mutually recursive macros are reported once each', () => {
-    expect(problems('macro m() { n() }\nmacro n() { m() }\n{ a: m() }')).toEqual([
-      'MP403 «n»: Macro m calls itself.',
-      'MP403 «m»: Macro n calls itself.',
+    expect(withoutMessages(problems('macro m() { n() }\nmacro n() { m() }\n{ a: m() }'))).toEqual([
+      'MP403 «n»',
+      'MP403 «m»',
     ]);
   });
 

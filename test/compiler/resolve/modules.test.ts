@@ -57,7 +57,7 @@ describe('EXTENDS', () => {
     });
     expect(codes(diagnostics)).toEqual(['MP205 «One»']);
     expect(diagnostics[0]?.span.source.name).toBe('Two.tla');
-    expect(diagnostics[0]?.hint).toBe('The way round is One -> Two -> One.');
+    expect(diagnostics[0]?.hint).toBe('Break the cycle One -> Two -> One.');
   });
 
   it('a module that extends itself is reported', () => {
@@ -74,7 +74,7 @@ describe('EXTENDS', () => {
     const deeper = `---- MODULE Test ----\n---- MODULE B ----\n${inner('C', 'B')}K == INSTANCE C\n====\nJ == INSTANCE B\n====\n`;
     const { diagnostics } = resolve(deeper);
     expect(codes(diagnostics)).toEqual(['MP205 «B»']);
-    expect(diagnostics[0]?.hint).toBe('The way round is B -> C -> B.');
+    expect(diagnostics[0]?.hint).toBe('Break the cycle B -> C -> B.');
   });
 
   it('a module that depends on itself through its file name is reported', () => {
@@ -184,9 +184,9 @@ describe('INSTANCE', () => {
   it('a constant without a substitute is reported', () => {
     const { diagnostics } = resolve(moduleOf('I == INSTANCE Lib\nA == I!Add(0)'), { Lib: library });
     expect(shown(diagnostics)).toEqual([
-      'MP201 «Lib»: Module Lib needs a meaning for Base, which is not defined here.',
+      'MP201 «Lib»: Module Lib needs a substitution for Base, which is not defined here.',
     ]);
-    expect(diagnostics[0]?.hint).toBe('Say WITH Base <- ... .');
+    expect(diagnostics[0]?.hint).toBe('Add `WITH Base <- ...`.');
   });
 
   it('a substitution for an undeclared name is reported', () => {

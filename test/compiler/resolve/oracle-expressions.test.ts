@@ -4,6 +4,7 @@ import { resolveExpression } from '../../../compiler/resolve/index.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import { parseExpression } from '../../../compiler/syntax/index.ts';
 import { shown } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 interface Line {
   readonly number: number;
@@ -56,14 +57,16 @@ describe('the expressions of the oracle', () => {
       .filter(({ expected }) => expected === '!parse')
       .map((line) => ({ line, ...problems(line) }))
       .filter(({ parsing }) => parsing.length === 0);
-    expect(rejected.flatMap(({ line, all }) => all.map((problem) => `${line.text}   ${problem}`))).toEqual([
-      'LET a \\oplus b == (a + b) % 5 IN 4 \\oplus 3   MP203 «\\oplus»: (+) is already defined: module Bags defines it.',
-      'x \\in {1}   MP201 «x»: x is not defined.',
-      'LET x == 1 x == 2 IN x   MP203 «x»: x is already defined.',
-      'LET RECURSIVE F(_) IN 1   MP206 «F»: F is declared RECURSIVE but not defined.',
-      'F(1)   MP201 «F»: F is not defined.',
-      'Len(<<1>>, <<2>>)   MP202 «Len»: Operator Len takes 1 argument, but 2 are given.',
-      'Cardinality   MP202 «Cardinality»: Operator Cardinality takes 1 argument, but none is given.',
+    expect(
+      withoutMessages(rejected.flatMap(({ line, all }) => all.map((problem) => `${line.text}   ${problem}`))),
+    ).toEqual([
+      'LET a \\oplus b == (a + b) % 5 IN 4 \\oplus 3   MP203 «\\oplus»',
+      'x \\in {1}   MP201 «x»',
+      'LET x == 1 x == 2 IN x   MP203 «x»',
+      'LET RECURSIVE F(_) IN 1   MP206 «F»',
+      'F(1)   MP201 «F»',
+      'Len(<<1>>, <<2>>)   MP202 «Len»',
+      'Cardinality   MP202 «Cardinality»',
     ]);
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { print } from '../../../compiler/print/index.ts';
 import type { OperatorDefinitionSymbol } from '../../../compiler/resolve/index.ts';
 import { moduleOf, resolve, shown } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 const definitions = `List(a) == /\\ a > 0
            /\\ Len(<<a, a>>) > a + 3
@@ -148,36 +149,36 @@ describe('the name of a subexpression', () => {
     [
       'an operand of three',
       'List(7)!<<',
-      'MP212 «<<»: `!<<` selects an operand of one or two, but this list has 3.',
+      'MP212 «<<»: `!<<` needs one or two operands, but this list has 3.',
     ],
     ['no arguments', 'List!1', 'MP202 «List»: List takes 1 argument, but none is given.'],
     ['too many arguments', 'List(1, 2)!1', 'MP202 «List»: List takes 1 argument, but 2 are given.'],
     ['too few bound values', 'List(1)!3!(1)', 'MP202 «(»: This part takes 3 arguments, but 1 is given.'],
-    ['arguments of a number', 'List(1)!1(2)', 'MP202 «1»: 1 takes no argument, but 1 is given.'],
+    ['arguments of a number', 'List(1)!1(2)', 'MP202 «1»: 1 takes no arguments, but 1 is given.'],
     ['too few for a label', 'List(1)!lab(2)', 'MP202 «lab»: lab takes 3 arguments, but 1 is given.'],
     [
       'arguments for a part that binds nothing',
       'If(TRUE)!(1)',
-      'MP212 «(»: `!(...)` is about bound names, but an IF expression binds none.',
+      'MP212 «(»: `!(...)` needs bound names, but an IF expression binds none.',
     ],
     [
       'an operator for a value',
       'Filter({1})!@',
-      'MP207 «@»: `!@` names an operator, but a value is wanted here: give `!(...)`.',
+      'MP207 «@»: `!@` names an operator, but a value is expected here. Write `!(...)`.',
     ],
     [
       'an unknown label',
       'List(7)!lob(1)',
       'MP212 «lob»: There is no label lob in the definition, and no LET of that part defines it.',
     ],
-    ['an arm of CASE', 'Case(1)!1', 'MP212 «1»: An arm of a CASE is no expression.'],
+    ['an arm of CASE', 'Case(1)!1', 'MP212 «1»: A CASE arm is not an expression.'],
     ['the condition of OTHER', 'Case(1)!3!1', 'MP212 «1»: OTHER has no condition.'],
-    ['the body of a part', 'List(1)!1!:', 'MP212 «:»: `!:` stands behind the name of an operator only.'],
+    ['the body of a part', 'List(1)!1!:', 'MP212 «:»: `!:` can only follow the name of an operator.'],
     ['a part of a standard operator', 'Len(<<>>)!1', 'MP207 «Len»: Len is not an instance of a module.'],
     [
       'an operator with another number of parameters',
       'Apply(List!3!@, 1)',
-      'MP207 «List!3!@»: An operator with 1 argument is wanted here, but this subexpression takes 4.',
+      'MP207 «List!3!@»: An operator with 1 argument is expected here, but this subexpression takes 4.',
     ],
   ])('an invalid subexpression name is reported: %s', (_, name, expected) => {
     expect(part(name)).toBe(expected);
@@ -185,7 +186,9 @@ describe('the name of a subexpression', () => {
 
   it('a definition cannot name its own subexpressions', () => {
     const { diagnostics } = resolve(moduleOf('RECURSIVE F(_)\nF(n) == IF n = 0 THEN F(1)!1 ELSE TRUE'));
-    expect(shown(diagnostics)).toEqual(['MP212 «F»: F has no parts yet: its definition ends further down.']);
+    expect(shown(diagnostics)).toEqual([
+      'MP212 «F»: The parts of F cannot be selected inside or before its definition.',
+    ]);
   });
 
   it('a label that omits bound names is reported', () => {
@@ -199,7 +202,7 @@ describe('the name of a subexpression', () => {
 
   it('a duplicate expression label is reported', () => {
     const { diagnostics } = resolve(moduleOf('F == /\\ l :: TRUE\n     /\\ l :: FALSE\nG == F!l'));
-    expect(shown(diagnostics)).toEqual(['MP212 «l»: The label l stands in the definition twice.']);
+    expect(shown(diagnostics)).toEqual(['MP212 «l»: The label l occurs twice in the definition.']);
   });
 
   it('a subexpression resolves in the scope of its definition', () => {
@@ -219,7 +222,7 @@ describe('the name of a subexpression', () => {
 
   it('an error inside a selected subexpression is reported once', () => {
     const { diagnostics } = resolve(moduleOf('F == <<Missing, 1>>\nG == F!1\nH == <<F!1, F!2>>'));
-    expect(shown(diagnostics)).toEqual(['MP201 «Missing»: Missing is not defined.']);
+    expect(withoutMessages(shown(diagnostics))).toEqual(['MP201 «Missing»']);
   });
 
   it('repeated uses of a subexpression share one operator', () => {

@@ -100,7 +100,7 @@ describe('the text of a file', () => {
 
   it('an unsupported encoding is rejected, not guessed', () => {
     expect(decodeText(Uint8Array.of(0x41, 0x0a, 0x54, 0xfc, 0x72))).toEqual({
-      problem: 'it is no text in UTF-8 (line 2 has the byte FC); save it as UTF-8',
+      problem: 'it is not valid UTF-8 (line 2 has the byte FC); save it as UTF-8',
     });
     expect(decodeText(Uint8Array.of(0x41, 0x42, 0))).toHaveProperty('problem');
   });

@@ -71,7 +71,7 @@ describe('expressions in brackets', () => {
   });
 
   it('a duplicate record field is named in the error', () => {
-    expect(problems('[a |-> 1, a |-> 2]')).toEqual(['1:11 MP203 the field `a` is given twice']);
+    expect(problems('[a |-> 1, a |-> 2]')).toEqual(['1:11 MP203 The field `a` is given twice.']);
   });
 
   it('PlusCal keywords can be record fields', () => {
@@ -160,32 +160,35 @@ describe('spans', () => {
 
 describe('errors in expressions', () => {
   it.each([
-    ['', '1:1 MP103 expected an expression, but the text ends here'],
-    ['{1, 2', '1:5 MP103 expected `}`, but the text ends here'],
+    ['', '1:1 MP103 Expected an expression, but the text ends here.'],
+    ['{1, 2', '1:5 MP103 Expected `}`, but the text ends here.'],
     [
       'IF a THEN b',
-      '1:11 MP103 expected `ELSE` (an IF expression has both branches), but the text ends here',
+      '1:11 MP103 Expected `ELSE` (an IF expression needs both branches), but the text ends here.',
     ],
-    ['(a', '1:2 MP103 expected `)`, but the text ends here'],
-    ['a b', '1:3 MP103 expected the end of the expression, found `b`'],
-    ['f(1)(2)', '1:5 MP103 expected the end of the expression, found `(`'],
-    ['@ + 1', '1:1 MP103 `@` has a meaning only in the new value of an EXCEPT or of an element'],
+    ['(a', '1:2 MP103 Expected `)`, but the text ends here.'],
+    ['a b', '1:3 MP103 Expected the end of the expression, but found `b`.'],
+    ['f(1)(2)', '1:5 MP103 Expected the end of the expression, but found `(`.'],
+    ['@ + 1', '1:1 MP103 `@` can only be used in the new value of an EXCEPT or of an element assignment.'],
     [
       'LAMBDA x : x',
-      '1:1 MP103 expected an expression (a LAMBDA is only allowed as an argument of an operator), found `LAMBDA`',
+      '1:1 MP103 Expected an expression (a LAMBDA is only allowed as an argument of an operator), but found `LAMBDA`.',
     ],
-    ['LET a == 1 b', '1:12 MP103 expected `IN` after the definitions of LET, found `b`'],
-    ['[x |-> 1, y : 2]', '1:13 MP103 expected `|->`, found `:`'],
-    ['[1 |-> 2]', '1:4 MP103 expected `\\in` and a set before `|->`, as in `[x \\in S |-> e]`, found `|->`'],
-    ['\\E x \\in S x', '1:12 MP103 expected `:` after the bound names, found `x`'],
-    ['a ? b', '1:3 MP101 `?` is not a symbol of TLA+ or PlusCal'],
-    ['a \\substeq b', '1:3 MP101 `\\substeq` is not an operator of TLA+'],
-    ['x.1', '1:3 MP103 expected the name of a field, found `1`'],
-    ['"abc', '1:1 MP102 this string is never closed'],
-    ['1 + (* open', '1:5 MP102 this comment is never closed'],
-    ['Op!', '1:3 MP103 expected the name of an operator after `!`, but the text ends here'],
-    ['Op!{1}', '1:4 MP103 expected the name of an operator after `!`, found `{`'],
-    ['a __ b', '1:3 MP101 `__` is not a name: a name has a letter'],
+    ['LET a == 1 b', '1:12 MP103 Expected `IN` after the definitions of LET, but found `b`.'],
+    ['[x |-> 1, y : 2]', '1:13 MP103 Expected `|->`, but found `:`.'],
+    [
+      '[1 |-> 2]',
+      '1:4 MP103 Expected `\\in` and a set before `|->`, as in `[x \\in S |-> e]`, but found `|->`.',
+    ],
+    ['\\E x \\in S x', '1:12 MP103 Expected `:` after the bound names, but found `x`.'],
+    ['a ? b', '1:3 MP101 `?` is not a symbol of TLA+ or PlusCal.'],
+    ['a \\substeq b', '1:3 MP101 `\\substeq` is not a TLA+ operator.'],
+    ['x.1', '1:3 MP103 Expected the name of a field, but found `1`.'],
+    ['"abc', '1:1 MP102 This string is never closed.'],
+    ['1 + (* open', '1:5 MP102 This comment is never closed.'],
+    ['Op!', '1:3 MP103 Expected the name of an operator after `!`, but the text ends here.'],
+    ['Op!{1}', '1:4 MP103 Expected the name of an operator after `!`, but found `{`.'],
+    ['a __ b', '1:3 MP101 `__` is not a valid name.'],
   ])('%s', (text, expected) => {
     expect(problems(text)).toContain(expected);
   });

@@ -28,10 +28,10 @@ describe('junction lists', () => {
 
   it('the column rule still applies inside brackets', () => {
     expect(problems('/\\ (1 +\n2) = 3\n/\\ TRUE')).toEqual([
-      '2:1 MP105 expected an expression, but `2` stands left of or below the bullet of its list',
+      '2:1 MP105 Expected an expression, but `2` is not indented past the bullet of its list.',
     ]);
     expect(problems('/\\ (TRUE\n/\\ FALSE)\n/\\ TRUE')).toEqual([
-      '2:1 MP105 expected `)`, but `/\\` stands left of or below the bullet of its list',
+      '2:1 MP105 Expected `)`, but `/\\` is not indented past the bullet of its list.',
     ]);
   });
 });

@@ -95,8 +95,8 @@ describe('invalid text', () => {
       'Identifier',
     ]);
     expect(diagnostics.map((one) => one.message)).toEqual([
-      '`?` is not a symbol of TLA+ or PlusCal',
-      '`ß` is not a symbol of TLA+ or PlusCal',
+      '`?` is not a symbol of TLA+ or PlusCal.',
+      '`ß` is not a symbol of TLA+ or PlusCal.',
     ]);
   });
 });

@@ -58,13 +58,13 @@ describe('modules', () => {
 
   it('a file without a module is reported', () => {
     const { diagnostics } = parseModule(new Source('empty.tla', ''));
-    expect(diagnostics.map(brief)).toEqual(['1:1 MP106 there is no module in empty.tla']);
+    expect(diagnostics.map(brief)).toEqual(['1:1 MP106 There is no module in empty.tla.']);
   });
 
   it('a module must end with equals signs', () => {
     const { diagnostics } = parseModule(new Source('open.tla', '---- MODULE M ----\nA == 1\n'));
     expect(diagnostics.map(brief)).toEqual([
-      '2:6 MP103 expected `====` at the end of the module, but the text ends here',
+      '2:6 MP103 Expected `====` at the end of the module, but the text ends here.',
     ]);
   });
 });
@@ -208,17 +208,20 @@ A == 1`);
   it.each([
     [
       '\\* END TRANSLATION\n\\* BEGIN TRANSLATION',
-      '2:1 MP107 END TRANSLATION stands before any BEGIN TRANSLATION',
+      '2:1 MP107 END TRANSLATION has no BEGIN TRANSLATION before it.',
     ],
-    ['\\* BEGIN TRANSLATION', '2:1 MP107 BEGIN TRANSLATION without END TRANSLATION'],
+    ['\\* BEGIN TRANSLATION', '2:1 MP107 BEGIN TRANSLATION has no matching END TRANSLATION.'],
     [
       '\\* BEGIN TRANSLATION\n\\* BEGIN TRANSLATION\n\\* END TRANSLATION',
-      '2:1 MP107 BEGIN TRANSLATION without END TRANSLATION',
+      '2:1 MP107 BEGIN TRANSLATION has no matching END TRANSLATION.',
     ],
-    ['\\* BEGIN PLUSCAL TRANSLATION', '2:1 MP107 BEGIN PLUSCAL TRANSLATION without END PLUSCAL TRANSLATION'],
+    [
+      '\\* BEGIN PLUSCAL TRANSLATION',
+      '2:1 MP107 BEGIN PLUSCAL TRANSLATION has no matching END PLUSCAL TRANSLATION.',
+    ],
     [
       '\\* BEGIN TRANSLATION\n\\* END TRANSLATION\n\\* BEGIN TRANSLATION\n\\* END TRANSLATION',
-      '4:1 MP107 there is a second pair of markers for the TLA+ translation',
+      '4:1 MP107 There is a second pair of markers for the TLA+ translation.',
     ],
   ])('misordered markers are an error: %j', (text, expected) => {
     expect(moduleProblems(text)).toEqual([expected]);
@@ -241,16 +244,16 @@ M == /\\ (1 +
 2) = 3
 N == LET a == 1 b == 2 a + b`;
     expect(moduleProblems(text)).toEqual([
-      '2:17 MP103 expected the name of a module after this',
-      '4:11 MP103 expected an expression after this',
-      '5:10 MP103 expected `}` after this',
-      '6:16 MP103 expected `ELSE` (an IF expression has both branches) after this',
-      '7:12 MP104 `=` does not associate: what a chain of it means is not defined',
-      '8:6 MP102 this string is never closed',
-      '10:3 MP103 expected `==`, found `=`',
-      '11:1 MP103 expected the name of a variable after this',
-      '13:1 MP105 expected an expression, but `2` stands left of or below the bullet of its list',
-      '14:24 MP103 expected `IN` after the definitions of LET, found `a`',
+      '2:17 MP103 Expected the name of a module after this.',
+      '4:11 MP103 Expected an expression after this.',
+      '5:10 MP103 Expected `}` after this.',
+      '6:16 MP103 Expected `ELSE` (an IF expression needs both branches) after this.',
+      '7:12 MP104 `=` is not associative, so this chain is ambiguous.',
+      '8:6 MP102 This string is never closed.',
+      '10:3 MP103 Expected `==`, but found `=`.',
+      '11:1 MP103 Expected the name of a variable after this.',
+      '13:1 MP105 Expected an expression, but `2` is not indented past the bullet of its list.',
+      '14:24 MP103 Expected `IN` after the definitions of LET, but found `a`.',
     ]);
     const { value } = parseModule(new Source('Test.tla', `---- MODULE Test ----\n${text}\n====`));
     const names = value.units.flatMap((one) => (one.kind === 'operatorDefinition' ? [one.name.text] : []));
@@ -259,7 +262,7 @@ N == LET a == 1 b == 2 a + b`;
 
   it('a second algorithm is reported', () => {
     const two = '(* --algorithm A { { skip } } *)\n(* --algorithm B { { skip } } *)';
-    expect(moduleProblems(two)).toEqual(['3:4 MP103 a module holds one algorithm']);
+    expect(moduleProblems(two)).toEqual(['3:4 MP103 A module can contain only one algorithm.']);
   });
 
   it('a comment that mentions algorithms causes no error', () => {

@@ -105,26 +105,26 @@ describe('errors in Modular PlusCal', () => {
   variables z = ;
   process (Q = 3) = instance X(ref a);`;
     expect(problems(text)).toEqual([
-      '5:20 MP103 expected an expression, found `,`',
-      '7:14 MP103 expected `;` after this, before `y`',
-      '9:12 MP103 expected `(`, found `x`',
-      '10:19 MP103 expected an expression, found `;`',
-      '11:20 MP103 expected an expression, found `)`',
-      '11:37 MP103 expected `)`, found `;`',
-      '13:9 MP103 expected a statement, found `else`',
-      '14:12 MP103 expected `:=`, found `;`',
-      '15:17 MP103 expected `]`, found `;`',
-      '16:19 MP103 expected an argument, found `)`',
-      '17:14 MP103 expected a name, found `;`',
-      '18:16 MP103 expected a statement, found `;`',
-      '19:15 MP103 expected `:=`, found `3`',
-      '20:11 MP103 expected `:=`, found `=`',
-      '22:47 MP103 expected `write`, found `}`',
-      '23:13 MP103 expected `)`, found `{`',
-      '24:18 MP103 expected an expression, found `)`',
-      '25:16 MP103 expected `via`, found `vai`',
-      '26:17 MP103 expected an expression, found `;`',
-      '27:19 MP103 expected `== instance`, variables or the body of the process, found `=`',
+      '5:20 MP103 Expected an expression, but found `,`.',
+      '7:14 MP103 Expected `;` after this, before `y`.',
+      '9:12 MP103 Expected `(`, but found `x`.',
+      '10:19 MP103 Expected an expression, but found `;`.',
+      '11:20 MP103 Expected an expression, but found `)`.',
+      '11:37 MP103 Expected `)`, but found `;`.',
+      '13:9 MP103 Expected a statement, but found `else`.',
+      '14:12 MP103 Expected `:=`, but found `;`.',
+      '15:17 MP103 Expected `]`, but found `;`.',
+      '16:19 MP103 Expected an argument, but found `)`.',
+      '17:14 MP103 Expected a name, but found `;`.',
+      '18:16 MP103 Expected a statement, but found `;`.',
+      '19:15 MP103 Expected `:=`, but found `3`.',
+      '20:11 MP103 Expected `:=`, but found `=`.',
+      '22:47 MP103 Expected `write`, but found `}`.',
+      '23:13 MP103 Expected `)`, but found `{`.',
+      '24:18 MP103 Expected an expression, but found `)`.',
+      '25:16 MP103 Expected `via`, but found `vai`.',
+      '26:17 MP103 Expected an expression, but found `;`.',
+      '27:19 MP103 Expected `== instance`, variables or the body of the process, but found `=`.',
     ]);
   });
 
@@ -132,21 +132,21 @@ describe('errors in Modular PlusCal', () => {
     const text = 'varables z;\narchetype X() { l: yeild 3; awiat TRUE; }';
     const { diagnostics } = parseModule(new Source('Test.tla', moduleText(`(* --mpcal A {\n${text}\n} *)`)));
     expect(diagnostics.map((one) => one.hint)).toEqual([
-      ...['variables', 'yield', 'await'].map((word) => `did you mean \`${word}\`?`),
+      ...['variables', 'yield', 'await'].map((word) => `Did you mean \`${word}\`?`),
     ]);
   });
 
   it('a missing brace points to its opener', () => {
     expect(problems('archetype X() { l: while (TRUE) { skip; }\narchetype Y() { l: skip; }')).toEqual([
-      '5:1 MP103 expected `}`, found `archetype`',
+      '5:1 MP103 Expected `}`, but found `archetype`.',
     ]);
   });
 
   it('an error in a define section does not affect its other definitions', () => {
     const text = 'define { F(x) == x +\n G == 1\n H == (1\n K == 2 }\nvariables y;';
     expect(problems(text)).toEqual([
-      '4:20 MP103 expected an expression after this',
-      '6:8 MP103 expected `)` after this',
+      '4:20 MP103 Expected an expression after this.',
+      '6:8 MP103 Expected `)` after this.',
     ]);
   });
 });

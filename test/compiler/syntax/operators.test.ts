@@ -26,9 +26,7 @@ describe('an operator of an instance', () => {
   });
 
   it('an instance operator has the precedence of its symbol', () => {
-    expect(problems('a I!+ b % c')).toEqual([
-      '1:9 MP104 `+` and `%` have no order of precedence between them',
-    ]);
+    expect(problems('a I!+ b % c')).toEqual(['1:9 MP104 `+` and `%` have conflicting precedence.']);
   });
 
   it('a following label, macro call or definition is not taken for an instance operator', () => {
@@ -101,11 +99,7 @@ describe('operator precedence', () => {
     ['a # b /= c = d', '#', '/='],
   ])('%s has a precedence conflict', (text, left, right) => {
     expect(problems(text)[0]).toMatch(/MP104/);
-    expect(problems(text)[0]).toContain(
-      left === right
-        ? `\`${left}\``
-        : `\`${left}\` and \`${right}\` have no order of precedence between them`,
-    );
+    expect(problems(text)[0]).toContain(`\`${left}\` and \`${right}\` have conflicting precedence`);
   });
 
   it.each([
@@ -118,7 +112,7 @@ describe('operator precedence', () => {
     'a ~> b ~> c',
   ])('%s is not associative', (text) => {
     expect(problems(text)).toHaveLength(1);
-    expect(problems(text)[0]).toMatch(/MP104 `.*` does not associate/);
+    expect(problems(text)[0]).toMatch(/MP104 `.*` is not associative/);
   });
 
   it('parsing continues after a conflict, and reports every one', () => {

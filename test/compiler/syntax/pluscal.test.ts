@@ -222,12 +222,12 @@ begin
      print (1 + ;
 end algorithm`;
     expect(algorithmProblems(text)).toEqual([
-      '7:10 MP103 expected `if`, found `while`',
-      '8:11 MP103 expected `;` after this, before `m`',
-      '11:8 MP103 expected `do`, found `x`',
-      '14:8 MP103 expected `do`, found `skip`',
-      '16:32 MP103 expected `either`, found `if`',
-      '17:17 MP103 expected an expression, found `;`',
+      '7:10 MP103 Expected `if`, but found `while`.',
+      '8:11 MP103 Expected `;` after this, before `m`.',
+      '11:8 MP103 Expected `do`, but found `x`.',
+      '14:8 MP103 Expected `do`, but found `skip`.',
+      '16:32 MP103 Expected `either`, but found `if`.',
+      '17:17 MP103 Expected an expression, but found `;`.',
     ]);
   });
 });
@@ -235,13 +235,13 @@ end algorithm`;
 describe('an algorithm has either a body or processes', () => {
   it('a body beside a process is reported at the process', () => {
     expect(algorithmProblems('--algorithm A {\n process (p = 1) { a: skip }\n { b: skip } }')).toEqual([
-      '4:11 MP103 an algorithm has either a body or processes',
+      '4:11 MP103 An algorithm cannot have both a body and processes.',
     ]);
   });
 
   it('a second body is reported', () => {
     expect(algorithmProblems('--algorithm A {\n { a: skip }\n { b: skip } }')).toEqual([
-      '5:2 MP103 an algorithm has one body',
+      '5:2 MP103 An algorithm can have only one body.',
     ]);
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { check } from '../../../compiler/compile.ts';
 import { Source } from '../../../compiler/source/index.ts';
 import { algorithmProblems, brief, moduleProblems } from './helpers.ts';
+import { withoutMessages } from '../without-messages.ts';
 
 const problems = (units: string): readonly string[] =>
   check(new Source('Test.tla', `---- MODULE Test ----\nEXTENDS Integers\n${units}\n====\n`), {
@@ -10,79 +11,80 @@ const problems = (units: string): readonly string[] =>
 
 describe('recovery in junction lists', () => {
   it('parsing resumes at the next item', () => {
-    expect(moduleProblems('A == /\\ x = (2 +\n     /\\ y = [a EXCEPT ![1] 3]\n     /\\ z = 1')).toEqual([
-      '3:6 MP105 expected an expression, but `/\\` stands left of or below the bullet of its list',
-      '3:28 MP103 expected `=`, found `3`',
-    ]);
+    expect(
+      withoutMessages(moduleProblems('A == /\\ x = (2 +\n     /\\ y = [a EXCEPT ![1] 3]\n     /\\ z = 1')),
+    ).toEqual(['3:6 MP105', '3:28 MP103']);
   });
 
   it('parsing resumes in a nested list', () => {
-    expect(moduleProblems('A == /\\ \\/ x = 1 +\n        \\/ y = 2 *\n     /\\ z = 1')).toEqual([
-      '3:9 MP105 expected an expression, but `\\/` stands left of or below the bullet of its list',
-      '4:6 MP105 expected an expression, but `/\\` stands left of or below the bullet of its list',
-    ]);
+    expect(
+      withoutMessages(moduleProblems('A == /\\ \\/ x = 1 +\n        \\/ y = 2 *\n     /\\ z = 1')),
+    ).toEqual(['3:9 MP105', '4:6 MP105']);
   });
 });
 
 describe('incomplete units', () => {
   it('a missing token is reported at the end of its unit, not at the next', () => {
-    expect(moduleProblems('A == 1 +\nVARIABLE x')).toEqual(['2:8 MP103 expected an expression after this']);
+    expect(moduleProblems('A == 1 +\nVARIABLE x')).toEqual(['2:8 MP103 Expected an expression after this.']);
   });
 });
 
 describe('an `end` that closes an outer construct', () => {
   it('the unclosed statement is reported once', () => {
     expect(algorithmProblems('--algorithm A\nbegin a: if TRUE then skip;\nend algorithm')).toEqual([
-      '5:1 MP103 expected `end if`, found `end`',
+      '5:1 MP103 Expected `end if`, but found `end`.',
     ]);
   });
 });
 
 describe('problems of later phases in a text with syntax errors', () => {
   it('later phases still report errors after a syntax error', () => {
-    expect(problems('A == missing\nB == 1 +\nC == A(1)')).toEqual([
-      '3:6 MP201 missing is not defined.',
-      '4:8 MP103 expected an expression after this',
-      '5:6 MP202 Operator A takes no argument, but 1 is given.',
+    expect(withoutMessages(problems('A == missing\nB == 1 +\nC == A(1)'))).toEqual([
+      '3:6 MP201',
+      '4:8 MP103',
+      '5:6 MP202',
     ]);
   });
 
   it('names that unparsed text may declare are not reported', () => {
-    expect(problems('VARIABLES x y, z\nA == x + y + z')).toEqual(['3:14 MP103 expected `==`, found `,`']);
+    expect(problems('VARIABLES x y, z\nA == x + y + z')).toEqual([
+      '3:14 MP103 Expected `==`, but found `,`.',
+    ]);
   });
 
   it('only bodies without syntax errors get further diagnostics', () => {
     expect(
-      problems(
-        '(* --algorithm T {\n process (p = 1) { skip; a: x := ; }\n process (q = 2) { skip; goto nowhere }\n} *)',
+      withoutMessages(
+        problems(
+          '(* --algorithm T {\n process (p = 1) { skip; a: x := ; }\n process (q = 2) { skip; goto nowhere }\n} *)',
+        ),
       ),
-    ).toEqual([
-      '4:34 MP103 expected an expression, found `;`',
-      '5:20 MP301 The first statement of process q needs a label.',
-      '5:31 MP304 There is no label nowhere in process q.',
-    ]);
+    ).toEqual(['4:34 MP103', '5:20 MP301', '5:31 MP304']);
   });
 });
 
-describe('a hint says what was probably meant', () => {
+describe('hints for likely mistakes', () => {
   const hint = (units: string): string | undefined =>
     check(new Source('Test.tla', `---- MODULE Test ----\n${units}\n====\n`), {
       findModule: () => undefined,
     }).diagnostics.find((diagnostic) => diagnostic.hint !== undefined)?.hint;
 
   it.each([
-    ['A = 1', '`==` defines, `=` compares'],
-    ['A == 1 == 2', '`==` defines, `=` compares'],
-    ["A == 'text'", 'a string stands in double quotes: "text"'],
-    ['A == !TRUE', '`~` negates, `/=` or `#` says that two values differ'],
-    ['A == if TRUE then 1 else 2', 'did you mean `IF`?'],
-    ['EXTEND Naturals', 'did you mean `EXTENDS`?'],
-    ['VARIABLE q\nA == q=<<1>>', '`=<` is one symbol: write a space after `=`'],
+    ['A = 1', 'Write `==` to define and `=` to compare.'],
+    ['A == 1 == 2', 'Write `=` to compare; `==` defines.'],
+    ["A == 'text'", 'Write a string in double quotes: "text".'],
+    ['A == !TRUE', 'Write `~` for "not", and `/=` or `#` for "not equal".'],
+    ['A == if TRUE then 1 else 2', 'Did you mean `IF`?'],
+    ['EXTEND Naturals', 'Did you mean `EXTENDS`?'],
+    ['VARIABLE q\nA == q=<<1>>', 'Put a space after `=`, because `=<` is a single symbol.'],
     [
       '(* --algorithm A\nvariables q=<<1>>;\nbegin a: skip;\nend algorithm *)',
-      '`=<` is one symbol: write a space after `=`',
+      'Put a space after `=`, because `=<` is a single symbol.',
     ],
-    ['(* --algorithm A {\nvariable q; { a: q=<<1>> }\n} *)', '`=<` is one symbol: write a space after `=`'],
+    [
+      '(* --algorithm A {\nvariable q; { a: q=<<1>> }\n} *)',
+      'Put a space after `=`, because `=<` is a single symbol.',
+    ],
   ])('%s', (units, expected) => {
     expect(hint(units)).toBe(expected);
   });

@@ -36,7 +36,7 @@ describe('deep nesting', () => {
   it('expressions nested beyond the limit are reported', () => {
     const depth = expressionDepthLimit + 1;
     expect(problems(nested(depth, '(', '1', ')'))).toEqual([
-      `1:${depth} MP109 expressions are nested more than ${expressionDepthLimit} deep`,
+      `1:${depth} MP109 Expressions are nested more than ${expressionDepthLimit} deep.`,
     ]);
   });
 
@@ -50,7 +50,7 @@ describe('deep nesting', () => {
 
   it('deeply nested unclosed brackets are reported', () => {
     expect(problems('('.repeat(3000))).toEqual([
-      '1:3000 MP103 expected an expression, but the text ends here',
+      '1:3000 MP103 Expected an expression, but the text ends here.',
     ]);
   });
 
@@ -68,7 +68,7 @@ describe('deep nesting', () => {
 
   it('statements nested beyond the limit are reported once', () => {
     expect(algorithmProblems(`--algorithm A { { ${nested(5000, '{ ', 'skip', ' }')} } }`)).toEqual([
-      `3:219 MP109 statements are nested more than ${statementDepthLimit} deep`,
+      `3:219 MP109 Statements are nested more than ${statementDepthLimit} deep.`,
     ]);
   });
 

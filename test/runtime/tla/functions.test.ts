@@ -150,7 +150,7 @@ describe('EXCEPT agrees with the oracle', () => {
     const warnings: unknown[] = [];
     setWarningHook((message, at) => warnings.push([message, at?.line]));
     except(t(1, 2), 3, 9, { file: 'A.tla', line: 7, column: 1, text: '[s EXCEPT ![3] = 9]' });
-    expect(warnings).toEqual([['nothing is changed at 3, which is not in the domain of <<1, 2>>', 7]]);
+    expect(warnings).toEqual([['the update has no effect at 3, which is not in the domain of <<1, 2>>', 7]]);
   });
 
   it('does not modify the original function', () => {
@@ -224,7 +224,7 @@ describe('recursive functions', () => {
     expect(() => applyFunction(f, 1)).toThrow(expect.objectContaining({ code: 'recursive-function' }));
   });
 
-  it('on infinite domains can be applied and updated, not compared', () => {
+  it('a recursive function on an infinite domain can be applied and updated, but not compared', () => {
     const double = makeFunction(Nat, (n) => multiply(n, 2));
     expect(applyFunction(double, 21)).toBe(42);
     const updated = except(double, 3, 0);

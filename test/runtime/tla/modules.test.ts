@@ -48,7 +48,7 @@ describe('the catalogue of modules', () => {
   );
   const exported = tla as Readonly<Record<string, unknown>>;
 
-  it.each(rows)('$name is exported with the parameters it says', ({ entry }) => {
+  it.each(rows)('$name is exported with its declared parameters', ({ entry }) => {
     const implementation = exported[entry.tsName];
     if (entry.isConstant) {
       expect(implementation).toBeInstanceOf(tla.TlaObject);

@@ -160,7 +160,7 @@ describe('equality', () => {
 });
 
 describe('hashes', () => {
-  it('of equal values are equal', () => {
+  it('equal values have equal hashes', () => {
     fc.assert(
       fc.property(anyValue, anyValue, (a, b) => {
         if (!sameValue(a, b)) return;
@@ -171,7 +171,7 @@ describe('hashes', () => {
     );
   });
 
-  it('of small values rarely collide, and never in both lanes', () => {
+  it('hashes of small values rarely collide, and never in both lanes', () => {
     const values = Array.from({ length: 100 }, (_, i) => i).flatMap((i) =>
       Array.from({ length: 100 }, (_, j) => [
         makeTuple(i, j),
@@ -189,7 +189,7 @@ describe('hashes', () => {
     expect(both.size).toBe(values.length);
   });
 
-  it('of a large interval agree with those of the same set, enumerated', () => {
+  it('a large interval hashes like its enumeration', () => {
     const size = 70_000;
     const items = Array.from({ length: size }, (_, i) => i);
     expect(hashOf(interval(0, size - 1))).toBe(hashOf(makeSet(items)));

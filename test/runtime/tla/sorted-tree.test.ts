@@ -72,7 +72,7 @@ describe('a persistent tree', () => {
     );
   });
 
-  it('built from 100,000 keys has logarithmic depth and shares all but a path', () => {
+  it('a tree of 100,000 keys has logarithmic depth, and an update copies only one path', () => {
     const keys = Array.from({ length: 100_000 }, (_, i) => 2 * i);
     const tree = treeFromSorted(keys, keys);
     expect(depth(tree)).toBe(17);
@@ -80,7 +80,7 @@ describe('a persistent tree', () => {
     expect(newNodes(removeNode(tree, 77_778), tree)).toBeLessThan(40);
   });
 
-  it('grown in ascending order stays shallow', () => {
+  it('a tree grown in ascending order stays shallow', () => {
     let tree: Tree = null;
     for (let i = 0; i < 10_000; i++) tree = insertNode(tree, i, i);
     expect(depth(tree)).toBeLessThan(32);

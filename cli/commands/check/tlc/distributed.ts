@@ -165,7 +165,7 @@ function forOtherMachines(run: Run, host: string): string {
   const sets =
     fingerprintSets === 0
       ? ''
-      : `TLC waits for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints. Start each on another machine with\n  ${command(fingerprintSetClass)}\n`;
+      : `TLC is waiting for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints. Start each on another machine with\n  ${command(fingerprintSetClass)}\n`;
   return (
     `${sets}To add a machine, run this there with the same tla2tools.jar. Replace THAT_MACHINE with its host name:\n` +
     `  ${command(workerClass)}\n`

@@ -55,7 +55,7 @@ export class Javas {
       });
       child.on('close', (code, signal) => {
         this.running.delete(child);
-        const end = signal === null ? `ended with code ${String(code)}` : `was ended by ${signal}`;
+        const end = signal === null ? `exited with code ${String(code)}` : `was killed by ${signal}`;
         resolve({
           out: out.join(''),
           errors: errors.join(''),

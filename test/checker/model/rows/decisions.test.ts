@@ -3,7 +3,7 @@ import { Decisions, UNKNOWN } from '../../../../checker/model/rows/decisions.ts'
 import { seededRandom } from '../../../seeded-random.ts';
 
 describe('decisions', () => {
-  it('know nothing at first, and what they learned afterwards', () => {
+  it('a decision diagram returns only results that it has learned', () => {
     const decisions = new Decisions(3);
     const root = decisions.add();
     expect(decisions.find(root, [5, 6, 7], [])).toBe(UNKNOWN);
@@ -12,14 +12,14 @@ describe('decisions', () => {
     expect(decisions.find(root, [6, 6, 7], [])).toBe(UNKNOWN);
   });
 
-  it('need not look at anything', () => {
+  it('a decision diagram caches a result that reads nothing', () => {
     const decisions = new Decisions(1);
     const root = decisions.add();
     expect(decisions.learn(root, [], [], 0)).toBe(true);
     expect(decisions.find(root, [1], [])).toBe(0);
   });
 
-  it('look at a second row behind the first', () => {
+  it('a decision diagram can read a second row', () => {
     const decisions = new Decisions(2);
     const root = decisions.add();
     decisions.learn(root, [1, 2], [8, 9], 3);
@@ -28,18 +28,18 @@ describe('decisions', () => {
   });
 
   it.each([
-    { what: 'looks elsewhere after it found the same', parts: [0, 2], found: [1, 3], answer: 1 },
-    { what: 'comes to something else', parts: [0, 1], found: [1, 2], answer: 2 },
-    { what: 'stops looking earlier', parts: [0], found: [1], answer: 1 },
-    { what: 'goes on looking', parts: [0, 1, 2], found: [1, 2, 3], answer: 1 },
-  ])('tell a computation that is no function of rows: it $what', ({ parts, found, answer }) => {
+    { what: 'reads another part after the same values', parts: [0, 2], found: [1, 3], answer: 1 },
+    { what: 'returns a different result', parts: [0, 1], found: [1, 2], answer: 2 },
+    { what: 'reads fewer parts', parts: [0], found: [1], answer: 1 },
+    { what: 'reads more parts', parts: [0, 1, 2], found: [1, 2, 3], answer: 1 },
+  ])('a decision diagram detects an inconsistent computation that $what', ({ parts, found, answer }) => {
     const decisions = new Decisions(3);
     const root = decisions.add();
     expect(decisions.learn(root, [0, 1], [1, 2], 1)).toBe(true);
     expect(decisions.learn(root, parts, found, answer)).toBe(false);
   });
 
-  it('forget one root without the others', () => {
+  it('forgetting one root keeps the others', () => {
     const decisions = new Decisions(1);
     const [first, second] = [decisions.add(), decisions.add()];
     decisions.learn(first, [0], [4], 1);
@@ -49,7 +49,7 @@ describe('decisions', () => {
     expect(decisions.find(second, [4], [])).toBe(2);
   });
 
-  it('agree with the function they learn, however much it is', () => {
+  it('a large decision diagram agrees with the function it learned', () => {
     const random = seededRandom(5);
     const number = (): number => Math.floor(random() * 40);
     // Looks at part 1, or at parts 0 and 2, as part 3 says.

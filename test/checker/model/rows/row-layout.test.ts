@@ -51,7 +51,7 @@ describe('a row', () => {
     );
   });
 
-  it('keeps the elements of a function apart, and something else whole', () => {
+  it('a row splits a function into elements and keeps other values whole', () => {
     const rows = new RowLayout(1, new Map([[0, keys]]));
     const f = functionOn(keys, ['x', 'y', 'z']);
     const [row, next] = [rows.rowOf([f]), rows.rowOf([except(f, 4, 'other')])];

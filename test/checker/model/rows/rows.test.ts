@@ -41,7 +41,7 @@ function unremembered(spec: string): Model {
   return modelOf({ spec, tuning: { packs: false, remembers: false } });
 }
 
-describe('steps that are remembered', () => {
+describe('cached steps', () => {
   it.each([
     {
       what: 'variables of all and of processes',
@@ -157,13 +157,13 @@ c: n := IF Head(s) > s[2] THEN Len(mine) ELSE Cardinality(DOMAIN s);
 d: s := [s EXCEPT ![3 - self] = n, ![7] = 1];
 end process`),
     },
-  ])('are the steps that the sections take: $what', ({ spec }) => {
+  ])('cached steps match the steps that sections take: $what', ({ spec }) => {
     const walked = reached(modelOf({ spec, tuning: { packs: false } }));
     expect(walked).toEqual(reached(unremembered(spec)));
     expect(walked.states).toBeGreaterThan(10);
   });
 
-  it('fail as code does that is not observed', () => {
+  it('cached steps report the same errors as unobserved code', () => {
     const model = modelOf({
       spec: pluscal(
         `
@@ -197,7 +197,7 @@ end process`,
     );
   });
 
-  it('depend on those elements of a variable that they look at', () => {
+  it('a cached step depends only on the elements that it reads', () => {
     const spec = mpcal(`
 archetype A(ref x[_]) {
 a: x[self] := (x[self] + 1) % 3;

@@ -13,22 +13,22 @@ function tried(worth: Worth, runs: number, period: number): number {
   return count;
 }
 
-describe('remembering', () => {
-  it('goes on where nearly everything is found again', () => {
+describe('the caching policy', () => {
+  it('caching continues while nearly every lookup hits', () => {
     expect(tried(new Worth(observationPrices), 100_000, 50)).toBe(100_000);
   });
 
-  it('is given up where nothing is, and tried again seldom', () => {
+  it('caching stops when no lookup hits, and is rarely retried', () => {
     expect(tried(new Worth(observationPrices), 100_000, 1)).toBeLessThan(2_000);
   });
 
-  it('begins again where a computation comes to the same later', () => {
+  it('caching resumes when results start to repeat', () => {
     const worth = new Worth(observationPrices);
     tried(worth, 1_000, 1);
     expect(tried(worth, 100_000, 50)).toBeGreaterThan(80_000);
   });
 
-  it('is never tried again when it is given up for good', () => {
+  it('caching is never retried once it is disabled permanently', () => {
     const worth = new Worth(observationPrices);
     worth.giveUp();
     expect(tried(worth, 10_000, 50)).toBe(0);
