@@ -177,9 +177,9 @@ async function explored(model: Model, options: ExploreOptions): Promise<Explorat
           errorAt(
             'MP801',
             span,
-            `Something wrong was found, but the way there is another each time: ${operator} gives other values.`,
+            `A violation was found, but its trace cannot be reproduced: ${operator} returns different values each time.`,
             {
-              hint: 'Keep what steps depend on in variables.',
+              hint: 'Keep everything that steps depend on in variables.',
             },
           ),
         ),

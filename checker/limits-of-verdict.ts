@@ -13,8 +13,8 @@ import { placeOf } from './trace/index.ts';
 export function drawsWhereAllCount({ impurities }: Model): readonly Diagnostic[] {
   if (impurities === undefined) return [];
   return [...impurities.steps, ...impurities.formulas].filter(isDraw).map(({ operator, span }) =>
-    errorAt('MP801', span, `${operator} draws at random, so no search goes through all that may happen.`, {
-      hint: 'Let the spec choose any element (with x \\in S, \\E, \\A), or simulate it.',
+    errorAt('MP801', span, `${operator} draws at random, so the search cannot be exhaustive.`, {
+      hint: 'Choose the element with `with x \\in S`, \\E or \\A, or simulate the spec.',
     }),
   );
 }
@@ -37,7 +37,7 @@ export function established(
   const notes = [...registerNotes(model), ...stepNotes(model, statistics), ...claimNotes(model)];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];
   if (draws.length === 0) return { finding, notes };
-  const message = `Nothing wrong was found from those initial states that happened to be drawn: ${placesOf(draws)}`;
+  const message = `Nothing wrong was found from the randomly drawn initial states: ${placesOf(draws)}`;
   return { finding: { ...finding, result: 'incomplete', message }, notes };
 }
 
@@ -53,7 +53,7 @@ function registerNotes(model: Model): readonly string[] {
   const reads = readsOfRegisters(model);
   if (reads.length === 0) return [];
   return [
-    `What steps do depends on the order in which states are explored, so others may have been missed: ${placesOf(reads)}`,
+    `Steps depend on the order in which states are explored, so some states may have been missed: ${placesOf(reads)}`,
   ];
 }
 

@@ -16,7 +16,7 @@ export function replayReport(
   expressions: readonly TraceExpression[],
 ): Replayed {
   if (outcome.kind === 'notABehaviour') {
-    const message = `The trace is no behaviour of the spec: at state ${outcome.state + 1}, ${outcome.reason}`;
+    const message = `The trace is not a behaviour of the spec: at state ${outcome.state + 1}, ${outcome.reason}`;
     return { kind: 'refuted', message };
   }
   if (outcome.kind === 'harmless') {
@@ -34,7 +34,7 @@ export function replayReport(
       result,
       violated,
       isLiveness: result === 'property' && path.end !== undefined,
-      message: `The trace is a behaviour of the spec and shows what it says: ${what}`,
+      message: `The trace is a behaviour of the spec and reproduces the violation: ${what}`,
       place: undefined,
       trace: traceOf(model, path, { result, violated }, expressions),
       path,

@@ -289,12 +289,12 @@ function behaviourPath(graph: StateGraph, { kind, states, loop }: Counterexample
 
 const warnings: Readonly<Record<LivenessWarning, string>> = {
   constraint:
-    'The constraints cut behaviours off: a violation of a liveness property that needs states beyond them is not found',
+    'The constraints truncate behaviours, so liveness violations that need excluded states are missed',
   symmetry:
-    'With SYMMETRY the verdict on liveness properties may be wrong: states stand for others, so cycles need not be real',
-  view: 'With VIEW the verdict on liveness properties may be wrong: states stand for others, so cycles need not be real',
-  incomplete: 'Not all states were explored: liveness properties may be violated beyond',
-  'no-behaviour': 'Nothing was checked: no behaviour satisfies the fairness that the specification asks for',
+    'With SYMMETRY the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious',
+  view: 'With VIEW the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious',
+  incomplete: 'Not all states were explored, so liveness violations may have been missed',
+  'no-behaviour': 'Nothing was checked: no behaviour satisfies the fairness conditions of the specification',
 };
 
 /** Caveats on the verdicts for temporal properties. */
@@ -303,7 +303,7 @@ export function livenessNotes({ verdicts, warnings: given }: LivenessResult): re
     verdict.kind === 'holds'
       ? verdict.notes.map(
           ({ operator, never }) =>
-            `Property ${verdict.property.name} holds, but asks for nothing: the left side of ${operator} is never true: ${never}`,
+            `Property ${verdict.property.name} holds vacuously: the left side of ${operator} is never true: ${never}`,
         )
       : [],
   );

@@ -76,7 +76,7 @@ export async function simulateModel(prepared: PreparedModel, options: SimulateOp
     coverage: coverageOfSteps(model, statistics.coverage),
     notes: [
       ...(options.minimize === true ? minimizeNotes(model, judged) : []),
-      ...(liveness ? ['Walks check invariants and what steps may do, not what must happen some time'] : []),
+      ...(liveness ? ['Walks check only safety, not liveness'] : []),
       ...neverReached(model, statistics.reached).map(
         ({ name }) => `No walk reached a state that satisfies ${name}`,
       ),

@@ -188,7 +188,7 @@ class ModelBuilder {
       if (error instanceof SymmetryProblem) {
         this.diagnostics.push(
           errorAt('MP110', error.span, error.message, {
-            hint: 'A symmetry is written as Permutations(S), of a set S of model values.',
+            hint: 'Write Permutations(S), where S is a set of model values.',
           }),
         );
         return undefined;

@@ -54,7 +54,7 @@ export function compileExpression(
     const span = { source, start: 0, end: text.length };
     throw new ExpressionProblem(text, [
       errorAt('MP211', span, 'A temporal formula has no value in a state.', {
-        hint: 'Ask for a state function, or for one about a step with primes.',
+        hint: 'Use a state function or an action.',
       }),
     ]);
   }

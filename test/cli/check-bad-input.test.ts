@@ -192,7 +192,7 @@ describe('an impure specification', () => {
     const { code, out, error } = await check(parts);
     expect([code, out]).toEqual([1, '']);
     expect(error).toContain(message);
-    expect(error).toContain('or simulate it');
+    expect(error).toContain('or simulate');
   });
 
   it('may use randomness in a simulation, reproducibly by seed', async () => {
@@ -221,7 +221,7 @@ describe('an impure specification', () => {
   it('is flagged when steps read registers', async () => {
     const report = await reportOf({ step: 'x := x + 1 + TLCGetOrDefault(1, 0);' });
     expect(report['notes']).toContainEqual(
-      expect.stringContaining('depends on the order in which states are explored'),
+      expect.stringContaining('depend on the order in which states are explored'),
     );
     expect(report['notes']).toContainEqual(expect.stringContaining('TLCGetOrDefault (Bad.tla:7:19)'));
   });
@@ -231,7 +231,7 @@ describe('an impure specification', () => {
     const { code, error } = await check({ step, config: 'INVARIANT C', definitions: 'C == x < 3' });
     expect(code).toBe(1);
     expect(error).toContain(
-      'Bad.tla:7:9: error MP801: Something wrong was found, but the way there is another',
+      'Bad.tla:7:9: error MP801: A violation was found, but its trace cannot be reproduced',
     );
   });
 
@@ -271,7 +271,7 @@ describe('check gives no unqualified ok', () => {
   it('for a property whose premise never holds', async () => {
     const report = await reportOf({ config: 'PROPERTY P', definitions: 'P == (x = 9) ~> (x = 0)' });
     expect(report['result']).toBe('ok');
-    expect(report['notes']).toContainEqual(expect.stringContaining('P holds, but asks for nothing'));
+    expect(report['notes']).toContainEqual(expect.stringContaining('P holds vacuously'));
   });
 });
 

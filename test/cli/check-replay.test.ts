@@ -18,7 +18,9 @@ describe('mpcal-ts check --replay', () => {
     const args = ['check', 'Counter.tla', '--const', 'Broken=TRUE', '--replay', file];
     const { code, out } = await runIn(folder, ...args);
     expect(code).toBe(12);
-    expect(out).toContain('The trace is a behaviour of the spec and shows what it says: invariant InRange');
+    expect(out).toContain(
+      'The trace is a behaviour of the spec and reproduces the violation: invariant InRange',
+    );
     expect((await jsonOf(folder, ...args)).report).toMatchObject({ result: 'invariant', traceLength: 9 });
   });
 
@@ -28,7 +30,7 @@ describe('mpcal-ts check --replay', () => {
     const { code, out } = await runIn(folder, 'check', 'Counter.tla', '--replay', 'trace.json');
     expect([code, out]).toEqual([
       0,
-      'The trace is no behaviour of the spec: at state 9, step put of raiser(2) sets x to 3, not 4\n',
+      'The trace is not a behaviour of the spec: at state 9, step put of raiser(2) sets x to 3, not 4\n',
     ]);
   });
 

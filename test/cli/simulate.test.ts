@@ -70,9 +70,7 @@ describe('mpcal-ts simulate', () => {
 
   it('notes that it does not check liveness', async () => {
     const { out } = await runIn(folderWith(counter), 'simulate', 'Counter.tla', '--num', '2');
-    expect(out).toContain(
-      'Note: Walks check invariants and what steps may do, not what must happen some time',
-    );
+    expect(out).toContain('Note: Walks check only safety, not liveness');
   });
 
   it.each([

@@ -16,7 +16,7 @@ const hole = '…';
 
 /** The first words of hints. Add a verb here when a new hint needs it. */
 const imperatives = new Set(
-  `Access Add Apply Assign Begin Bind Break Check Choose Close Complete Declare Define End Give Include Indent
+  `Access Add Apply Assign Begin Bind Break Check Choose Close Complete Declare Define End Evaluate Give Include Indent
   Initialise Instantiate Keep Make Merge Move Name Pass Put Read Refer Remove Rename Reorder Rewrite Run Select
   Separate Shorten Split Start Store Translate Use Write Yield`.split(/\s+/),
 );
@@ -122,10 +122,7 @@ function wordingsOf({ message, hint, related, span }: Diagnostic): readonly Word
 describe('the voice of diagnostics', () => {
   it.each([
     ['compiler', 250],
-    ['checker/config', 5],
-    ['checker/conformance', 1],
-    ['checker/model/plan', 10],
-    ['checker/model/machine', 5],
+    ['checker', 30],
   ])('messages in %s are sentences, and hints are imperative', (folder, atLeast) => {
     const wordings = sourcesIn(folder).flatMap(wordingsIn);
     expect(faultsOf(wordings)).toEqual([]);
