@@ -1,5 +1,10 @@
 import type { StandardOperator } from '../../../catalogue/index.ts';
-import type { CoreLambda, CoreOperatorReference, DefinitionSymbol, OperatorSymbol } from '../../lower/index.ts';
+import type {
+  CoreLambda,
+  CoreOperatorReference,
+  DefinitionSymbol,
+  OperatorSymbol,
+} from '../../lower/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Definitions } from '../definitions.ts';
 import type { Strictness } from '../strictness.ts';
