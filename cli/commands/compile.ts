@@ -54,23 +54,19 @@ export const compileCommand: Command<CompileArguments> = {
   run,
 };
 
-/** A smaller spec compiles too quickly to gain from a second thread. */
-const largeSpecCharacters = 30_000;
-
 async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): Promise<ExitCode> {
   // The compiler is slow to load, so import it on demand, and only the parts that compiling needs.
-  const [{ compile }, { Source }, { prepareSyntaxCheck }] = await Promise.all([
+  const [{ compile }, { Source }] = await Promise.all([
     import('../../compiler/compile.ts'),
     import('../../compiler/source/index.ts'),
-    import('../../compiler/emit/morph.ts'),
   ]);
   const specPath = pathOf(args.spec, terminal);
   const output = outputOf(args.output, specPath, terminal);
   const makeSource = (name: string, text: string): SourceText => new Source(name, text);
   const source = makeSource(shownPath(specPath, terminal), readText(specPath));
-  const assertSyntax = source.text.length >= largeSpecCharacters ? prepareSyntaxCheck() : undefined;
   const { value, diagnostics } = compile(source, {
-    checksSyntax: assertSyntax === undefined,
+    // The user's build parses the file anyway, and loading a parser would double the time.
+    checksSyntax: false,
     fileName: basename(output),
     pathFromMap: (name) => urlPath(relative(dirname(output), pathOf(name, terminal))),
     multipleWrites: args.multipleWrites,
@@ -78,7 +74,6 @@ async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Termina
   });
   const wanted = wantedOf(diagnostics, args.warnings);
   if (value !== undefined) {
-    await assertSyntax?.(basename(output), value.typescript);
     await refuseToOverwrite(output, specPath, args.force);
     const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
     const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;

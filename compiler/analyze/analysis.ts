@@ -94,8 +94,17 @@ export interface Step {
   readonly label: Label | undefined;
 }
 
+/** Most rules walk the same sequences. */
+const flattened = new WeakMap<readonly Statement[], readonly Step[]>();
+
 /** Flattens the blocks in a sequence. A block's label moves to its first statement. */
 export function stepsOf(statements: readonly Statement[]): readonly Step[] {
+  let steps = flattened.get(statements);
+  if (steps === undefined) flattened.set(statements, (steps = flatten(statements)));
+  return steps;
+}
+
+function flatten(statements: readonly Statement[]): readonly Step[] {
   return statements.flatMap((statement): readonly Step[] => {
     if (statement.kind !== 'block') return [{ statement, label: statement.label }];
     const [first, ...rest] = stepsOf(statement.body);
@@ -123,12 +132,17 @@ export function branchesOf(statement: Statement): readonly (readonly Statement[]
   }
 }
 
-/** Yields every statement, including nested ones, in source order. */
-export function* allSteps(statements: readonly Statement[]): Generator<Step> {
-  for (const step of stepsOf(statements)) {
-    yield step;
-    for (const branch of branchesOf(step.statement)) yield* allSteps(branch);
-  }
+/** Every statement, including nested ones, in source order. */
+export function allSteps(statements: readonly Statement[]): readonly Step[] {
+  const steps: Step[] = [];
+  const add = (sequence: readonly Statement[]): void => {
+    stepsOf(sequence).forEach((step) => {
+      steps.push(step);
+      branchesOf(step.statement).forEach(add);
+    });
+  };
+  add(statements);
+  return steps;
 }
 
 /** The first line of a statement, without its label. Diagnostics underline this when the whole statement is too long. */

@@ -38,15 +38,22 @@ export function joined(levels: readonly Level[]): Level {
   let result = constantLevel;
   for (const level of levels) {
     if (level.params.size === 0 && level.base <= result.base) continue;
-    const params = new Map(result.params);
-    for (const [param, effect] of level.params) {
-      const other = params.get(param);
-      params.set(param, other === undefined ? effect : (effect.map((n, i) => greater(n, other[i])) as never));
-    }
     const { base, cause } = level.base > result.base ? level : result;
-    result = { base, cause, params };
+    result = { base, cause, params: joinedParams(result.params, level.params) };
   }
   return result;
+}
+
+function joinedParams(left: Level['params'], right: Level['params']): Level['params'] {
+  if (left.size === 0) return right;
+  let copy: Map<OperatorParameterSymbol, Effect> | undefined;
+  right.forEach((effect, param) => {
+    const other = left.get(param);
+    if (other === effect) return;
+    copy ??= new Map(left);
+    copy.set(param, other === undefined ? effect : (effect.map((n, i) => greater(n, other[i])) as never));
+  });
+  return copy ?? left;
 }
 
 function greater(a: FormulaLevel, b: FormulaLevel | undefined): FormulaLevel {
@@ -78,6 +85,7 @@ function nowhere(param: OperatorParameterSymbol): Span {
 }
 
 function composed(outer: Effect, inner: Effect): Effect {
+  if (outer === same) return inner;
   return [outer[inner[0]], outer[inner[1]], outer[inner[2]], outer[inner[3]]];
 }
 

@@ -55,7 +55,7 @@ export function refTargetsOf(
   body: Body,
   symbolOf: Analysis['symbolOf'],
 ): readonly { readonly param: ArchetypeParameterSymbol; readonly target: AssignmentTarget }[] {
-  return [...allSteps(body.statements)].flatMap(({ statement }) =>
+  return allSteps(body.statements).flatMap(({ statement }) =>
     statement.kind !== 'assign'
       ? []
       : statement.assignments.flatMap(({ target }) => {
@@ -67,9 +67,7 @@ export function refTargetsOf(
 
 /** The procedure calls of a body. */
 export function callsIn(body: Body): readonly CallStatement[] {
-  return [...allSteps(body.statements)].flatMap(({ statement }) =>
-    statement.kind === 'call' ? [statement] : [],
-  );
+  return allSteps(body.statements).flatMap(({ statement }) => (statement.kind === 'call' ? [statement] : []));
 }
 
 /** `x` of arity 2 is written `x[_][_]`. */

@@ -18,7 +18,10 @@ export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefine
       return;
     }
   }
-  for (const key in tree) if (!isLeafKey(key)) walk((tree as Readonly<Record<string, unknown>>)[key], visit);
+  for (const key in tree) {
+    const child = (tree as Readonly<Record<string, unknown>>)[key];
+    if (typeof child === 'object' && !isLeafKey(key)) walk(child, visit);
+  }
 }
 
 /** Long chains such as `1 + 2 + ...` nest to the left, so this iterates over the operands from left to right. */

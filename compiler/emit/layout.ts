@@ -41,7 +41,10 @@ export function mark(span: Span, doc: Doc): Mark {
 }
 
 export function join(docs: readonly Doc[], separator: Doc): Doc {
-  return docs.flatMap((doc, position) => (position === 0 ? [doc] : [separator, doc]));
+  const joined: Doc[] = [];
+  for (const doc of docs) joined.push(doc, separator);
+  joined.pop();
+  return joined;
 }
 
 /** `open` item, item, ... `close`, on one line or one item per line. */
@@ -144,12 +147,12 @@ function isSequence(doc: Exclude<Doc, string>): doc is readonly Doc[] {
 
 /** All words and names in the documents, including comments. */
 export function wordsIn(docs: readonly Doc[]): Set<string> {
-  const words = new Set<string>();
+  const texts = new Set<string>();
   const pending: Doc[] = [...docs];
   for (let doc = pending.pop(); doc !== undefined; doc = pending.pop()) {
-    if (typeof doc === 'string') for (const word of doc.match(/[\w$]+/g) ?? []) words.add(word);
+    if (typeof doc === 'string') texts.add(doc);
     else if (isSequence(doc)) for (const part of doc) pending.push(part);
     else if (doc.kind !== 'line') pending.push(doc.doc);
   }
-  return words;
+  return new Set([...texts].join(' ').match(/[\w$]+/g));
 }

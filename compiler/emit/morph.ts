@@ -1,5 +1,4 @@
 import { createRequire } from 'node:module';
-import type * as Threads from 'node:worker_threads';
 import type * as TsMorph from 'ts-morph';
 import type { Span } from '../source/index.ts';
 import type { LayoutSink } from './layout.ts';
@@ -21,7 +20,10 @@ export interface WrittenMark {
 export class MarkingWriter implements LayoutSink {
   readonly marks: WrittenMark[] = [];
   private readonly writer: TsMorph.CodeBlockWriter;
-  private pending: Span[] = [];
+  /** The innermost mark before the next text, which is the most precise. */
+  private pending: Span | undefined;
+  /** The writer is much faster with whole lines than with words. */
+  private unwritten = '';
   private line = 1;
   private column = 0;
   private level = 0;
@@ -41,36 +43,41 @@ export class MarkingWriter implements LayoutSink {
   write(text: string): void {
     if (text === '') return;
     if (this.column === 0) this.column = this.level * 2;
-    // The innermost mark that starts here is the most precise.
-    const span = this.pending.at(-1);
+    const span = this.pending;
     if (span !== undefined) this.marks.push({ line: this.line, column: this.column, span });
-    this.pending = [];
-    this.writer.write(text);
+    this.pending = undefined;
+    this.unwritten += text;
     this.column += text.length;
   }
 
   newLine(): void {
-    this.writer.newLine();
+    this.flushed().newLine();
     this.line += 1;
     this.column = 0;
   }
 
   indent(): void {
     this.level += 1;
-    this.writer.setIndentationLevel(this.level);
+    this.flushed().setIndentationLevel(this.level);
   }
 
   outdent(): void {
     this.level -= 1;
-    this.writer.setIndentationLevel(this.level);
+    this.flushed().setIndentationLevel(this.level);
   }
 
   mark(span: Span): void {
-    this.pending.push(span);
+    this.pending = span;
   }
 
   toString(): string {
-    return this.writer.toString();
+    return this.flushed().toString();
+  }
+
+  private flushed(): TsMorph.CodeBlockWriter {
+    if (this.unwritten !== '') this.writer.write(this.unwritten);
+    this.unwritten = '';
+    return this.writer;
   }
 }
 
@@ -85,25 +92,4 @@ export function assertSyntax(fileName: string, text: string): void {
   const { line } = file.getLineAndCharacterOfPosition(first.start ?? 0);
   const message = ts.flattenDiagnosticMessageText(first.messageText, ' ');
   throw new Error(`emitting: ${fileName} is not valid TypeScript: line ${line + 1}: ${message}`);
-}
-
-const countErrors = `
-const { parentPort, workerData } = require('node:worker_threads');
-const { ts } = require(workerData);
-parentPort.once('message', ([fileName, text]) =>
-  parentPort.postMessage(ts.createSourceFile(fileName, text, ts.ScriptTarget.ES2023).parseDiagnostics.length));
-`;
-
-/** Loads ts-morph in another thread while the caller compiles. Returns an `assertSyntax` for at most one call. */
-export function prepareSyntaxCheck(): (fileName: string, text: string) => Promise<void> {
-  const { Worker } = load('node:worker_threads') as typeof Threads;
-  const thread = new Worker(countErrors, { eval: true, execArgv: [], workerData: tsMorphPath() });
-  const errors = new Promise((resolve) => thread.once('message', resolve).once('error', resolve));
-  thread.unref();
-  return async (fileName, text) => {
-    thread.ref();
-    thread.postMessage([fileName, text]);
-    // Repeating the check here gives the message, even if the thread failed.
-    if ((await errors) !== 0) assertSyntax(fileName, text);
-  };
 }

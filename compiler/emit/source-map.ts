@@ -5,7 +5,7 @@ import type { Source, Span } from '../source/index.ts';
 export class SourceMapBuilder {
   private readonly map: GenMapping;
   private readonly pathOf: (source: Source) => string;
-  private readonly sources = new Set<Source>();
+  private readonly paths = new Map<Source, string>();
 
   /** `file` is the name of the generated file, `pathOf` the path from the map to a spec. */
   constructor(file: string, pathOf: (source: Source) => string) {
@@ -15,17 +15,18 @@ export class SourceMapBuilder {
 
   add(generatedLine: number, generatedColumn: number, span: Span): void {
     const { line, column } = span.source.positionAt(span.start);
-    this.sources.add(span.source);
+    const path = this.paths.get(span.source) ?? this.pathOf(span.source);
+    this.paths.set(span.source, path);
     maybeAddMapping(this.map, {
       generated: { line: generatedLine, column: generatedColumn },
       original: { line, column: column - 1 },
-      source: this.pathOf(span.source),
+      source: path,
     });
   }
 
   /** The map as JSON, with the text of the specs embedded. */
   toJson(): string {
-    for (const source of this.sources) setSourceContent(this.map, this.pathOf(source), source.text);
+    for (const [source, path] of this.paths) setSourceContent(this.map, path, source.text);
     return JSON.stringify(toEncodedMap(this.map));
   }
 }

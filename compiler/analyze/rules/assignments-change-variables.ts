@@ -25,7 +25,7 @@ export const assignmentsChangeVariables: Rule = ({ algorithm, bodies, symbolOf }
   );
 
 function targetsIn(statements: readonly Statement[]): readonly AssignmentTarget[] {
-  return [...allSteps(statements)].flatMap(({ statement }) =>
+  return allSteps(statements).flatMap(({ statement }) =>
     statement.kind === 'assign' ? statement.assignments.map((assignment) => assignment.target) : [],
   );
 }

@@ -13,7 +13,7 @@ export const choicesHaveAlternatives: Rule = ({ algorithm, bodies }) => {
     ...bodies.map((body) => body.statements),
     ...algorithm.mappingMacros.flatMap((macro) => [macro.read, macro.write]),
   ].flatMap((statements) =>
-    [...allSteps(statements)].flatMap(({ statement }) => {
+    allSteps(statements).flatMap(({ statement }) => {
       if (statement.kind === 'either' && statement.branches.length < 2) {
         return [
           warningAt(isPlain ? 'MP908' : 'MP903', headOf(statement), 'This `either` has only one branch.', {

@@ -6,7 +6,7 @@ import type { Rule } from '../analysis.ts';
 export const gotosHaveTargets: Rule = ({ bodies }) => {
   const closest = fewSearches();
   return bodies.flatMap((body) => {
-    const steps = [...allSteps(body.statements)];
+    const steps = allSteps(body.statements);
     const labels = new Set(steps.flatMap(({ label }) => (label === undefined ? [] : [label.name.text])));
     return steps.flatMap(({ statement }) => {
       if (statement.kind !== 'goto') return [];

@@ -8,7 +8,7 @@ export const impliedLabels: readonly string[] = ['Done', 'Error'];
 /** No label is called `Done` or `Error`. */
 export const labelsAreNotReserved: Rule = ({ bodies }) =>
   bodies.flatMap((body) =>
-    [...allSteps(body.statements)].flatMap(({ label }) =>
+    allSteps(body.statements).flatMap(({ label }) =>
       label === undefined || !impliedLabels.includes(label.name.text)
         ? []
         : [

@@ -13,7 +13,7 @@ export const labelsAreReachable: Rule = ({ bodies }) =>
       size = reached.size + targets.size;
       follow(body.statements, true, reached, targets);
     }
-    return [...allSteps(body.statements)].flatMap(({ label }) =>
+    return allSteps(body.statements).flatMap(({ label }) =>
       label === undefined || reached.has(label.name.text)
         ? []
         : [

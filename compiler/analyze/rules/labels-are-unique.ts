@@ -7,7 +7,7 @@ import type { Rule } from '../analysis.ts';
 export const labelsAreUnique: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
     const seen = new Map<string, Name>();
-    return [...allSteps(body.statements)].flatMap(({ label }) => {
+    return allSteps(body.statements).flatMap(({ label }) => {
       if (label === undefined) return [];
       const earlier = seen.get(label.name.text);
       if (earlier === undefined) {

@@ -44,7 +44,7 @@ function reasonForLabel(statement: Statement, next: Step): string | undefined {
     case 'if':
     case 'either':
     case 'with': {
-      const culprit = [...branchesOf(statement).flatMap((branch) => [...allSteps(branch)])].find(
+      const culprit = [...branchesOf(statement).flatMap((branch) => allSteps(branch))].find(
         (step) => step.label !== undefined || ['goto', 'return', 'call'].includes(step.statement.kind),
       );
       if (culprit === undefined) return undefined;

@@ -11,14 +11,14 @@ export const labelsInTheirPlace: Rule = ({ algorithm, bodies }) => [
     labelsIn([...macro.read, ...macro.write], `mapping macro ${macro.name.text}`),
   ),
   ...bodies.flatMap((body) =>
-    [...allSteps(body.statements)].flatMap(({ statement }) =>
+    allSteps(body.statements).flatMap(({ statement }) =>
       statement.kind === 'with' ? labelsIn(statement.body, 'a with') : [],
     ),
   ),
 ];
 
 function labelsIn(statements: readonly Statement[], place: string): readonly Diagnostic[] {
-  return [...allSteps(statements)].flatMap(({ label }) =>
+  return allSteps(statements).flatMap(({ label }) =>
     label === undefined
       ? []
       : [

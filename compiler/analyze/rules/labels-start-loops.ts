@@ -7,7 +7,7 @@ import type { Rule } from '../analysis.ts';
 export const labelsStartLoops: Rule = ({ bodies }) =>
   bodies.flatMap((body) => {
     const [first] = stepsOf(body.statements);
-    return [...allSteps(body.statements)]
+    return allSteps(body.statements)
       .filter((step) => step.statement.kind === 'while' && step.label === undefined)
       .filter((step) => step.statement !== first?.statement)
       .map(({ statement }) => {

@@ -11,7 +11,7 @@ export const parallelAssignmentsDiffer: Rule = ({ algorithm, bodies }) =>
     ...bodies.map((body) => body.statements),
     ...algorithm.mappingMacros.flatMap((macro) => [macro.read, macro.write]),
   ].flatMap((statements) =>
-    [...allSteps(statements)].flatMap(({ statement }) =>
+    allSteps(statements).flatMap(({ statement }) =>
       statement.kind === 'assign' ? clashes(statement.assignments.map(({ target }) => target)) : [],
     ),
   );

@@ -40,7 +40,7 @@ function misplaced(
   statements: readonly Statement[],
   messages: Readonly<Partial<Record<Statement['kind'], readonly [message: string, hint: string]>>>,
 ): readonly Diagnostic[] {
-  return [...allSteps(statements)].flatMap(({ statement }) => {
+  return allSteps(statements).flatMap(({ statement }) => {
     const found = messages[statement.kind];
     if (found === undefined) return [];
     const [message, hint] = found;
