@@ -27,6 +27,17 @@ const flatten: Plugin = {
   },
 };
 
+/** Loading a module of the compiler or the checker has no effect. Knowing this, esbuild leaves the parser out of workers. */
+const dropUnused: Plugin = {
+  name: 'drop-unused',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ resolveDir, path: name }) => {
+      const path = resolve(resolveDir, name);
+      return { path, sideEffects: !/^(?:compiler|checker)\b/u.test(relative('.', path)) };
+    });
+  },
+};
+
 /** yargs needs string-width only to lay out the help, and its Unicode tables take 30 ms to set up. */
 const deferStringWidth: Plugin = {
   name: 'defer-string-width',
@@ -81,7 +92,7 @@ export async function bundleProgram(entry: string): Promise<void> {
     target: 'es2023',
     mainFields: ['module', 'main'],
     define: { 'import.meta': 'importMeta' },
-    plugins: [flatten, deferStringWidth],
+    plugins: [flatten, dropUnused, deferStringWidth],
     logLevel: 'warning',
     metafile: true,
     write: false,

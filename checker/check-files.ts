@@ -3,24 +3,16 @@ import { basename, dirname, join } from 'node:path';
 import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions, SpecTexts } from './check.ts';
-import { SpecProblem, checkModel, overridesOf, prepareModel } from './check.ts';
-import { Crew, hasSpareProcessors, modulesNamed, specRecipe } from './parallel/index.ts';
+import { SpecProblem, checkModel, prepareModel } from './check.ts';
+import { Crew, hasSpareProcessors } from './parallel/index.ts';
 import type { CheckReport } from './report.ts';
 
 /**
  * Starts the worker threads while this thread prepares the spec. Pass the crew to `checkModel`, and always end it.
- * Returns undefined for one worker, or if a module cannot be read; preparing the spec reports that.
+ * Returns undefined if only one thread can search.
  */
 export function startCrew(texts: SpecTexts, workers: number): Crew | undefined {
-  if (workers < 2 || texts.surroundings !== undefined) return undefined;
-  const { source, config, deadlock } = texts;
-  let modules: ReadonlyMap<string, Source>;
-  try {
-    modules = modulesNamed(source, texts.findModule);
-  } catch {
-    return undefined;
-  }
-  return new Crew(specRecipe({ source, modules, config, deadlock, overrides: overridesOf(texts) }), workers);
+  return workers < 2 || texts.surroundings !== undefined ? undefined : new Crew(workers);
 }
 
 export interface CheckFilesOptions extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config'> {

@@ -73,12 +73,12 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   const all = [...parsed.diagnostics, ...diagnostics];
   if (model === undefined) return { value: undefined, diagnostics: all };
   const modules = recorder.found;
-  const recipe = specRecipe({ source, modules, config: texts.config, deadlock, overrides });
+  const recipe = specRecipe({ lowered: model.lowered, modules, config: texts.config, deadlock, overrides });
   const identity = identityOf(JSON.stringify(recipe.spec));
   return { value: { model, config, identity, recipe, surroundings }, diagnostics: all };
 }
 
-export function overridesOf({ invariants, properties, constants, bigIntegers }: SpecTexts): ModelOverrides {
+function overridesOf({ invariants, properties, constants, bigIntegers }: SpecTexts): ModelOverrides {
   return {
     invariants: invariants ?? [],
     properties: properties ?? [],

@@ -25,7 +25,7 @@ export interface ExploreOptions {
   readonly workers: number;
   readonly recipe: ModelRecipe;
   readonly workerSpill: ParallelOptions['spill'];
-  /** Threads that are already building their models. */
+  /** Threads that are already running. */
   readonly crew: Crew | undefined;
   /** Returns the state graph to the caller. */
   readonly keepGraph: boolean;

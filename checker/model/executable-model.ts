@@ -11,7 +11,7 @@ import { ownersAmong } from './machine/machine.ts';
 import type { SlotValuesSink } from './machine/section-runner.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
-import type { ModelParts } from './model-parts.ts';
+import type { LoweredModel, ModelParts } from './model-parts.ts';
 import type {
   ActionPredicate,
   ChoiceTaken,
@@ -59,6 +59,7 @@ export class ExecutableModel implements Model {
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
   readonly impurities: ModelImpurities;
+  readonly lowered: LoweredModel;
   readonly engine: Engine;
   private readonly parts: ModelParts;
   private readonly predicates: Predicates;
@@ -77,9 +78,10 @@ export class ExecutableModel implements Model {
     const engine = engineOf(parts);
     this.parts = parts;
     this.engine = engine;
-    this.name = parts.name;
+    this.lowered = parts.lowered;
+    this.name = parts.lowered.bound.spec.moduleName;
     this.impurities = parts.impurities;
-    this.checksDeadlock = parts.checksDeadlock;
+    this.checksDeadlock = parts.lowered.checksDeadlock;
     this.variables = layout.variables.map(({ name }) => name);
     this.slots = slotsOf(layout, population.places);
     this.processes = population.places.map(({ declaration, self }) => ({

@@ -33,4 +33,6 @@ export type { Requirements } from './plan/initial-config.ts';
 export { listenToWarnings } from './plan/warnings.ts';
 export type { WarningSink } from './plan/warnings.ts';
 export { collectorOf } from './model.ts';
-export type { Tuning } from './model-parts.ts';
+export { fromPortable, toPortable } from './handover.ts';
+export type { PortableModel } from './handover.ts';
+export type { LoweredModel, Tuning } from './model-parts.ts';

@@ -5,6 +5,8 @@ import type {
   ModelLayout,
   ModelSection,
   NotedChoice,
+  BoundSpec,
+  Source,
   Span,
   Transition,
 } from '../../compiler/internals.ts';
@@ -12,7 +14,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';
 import type { SlotValues } from './model.ts';
-import type { Plan } from './plan/plan.ts';
+import type { NamedRole, Plan } from './plan/plan.ts';
 import type { Purity } from './plan/purity.ts';
 import type { ReadVariables } from './plan/reads.ts';
 import type { HeapLimits } from './words/heap.ts';
@@ -26,9 +28,19 @@ export interface Tuning {
   readonly heap?: HeapLimits;
 }
 
+/** The result of the front end for a spec and its configuration. `V` represents the values of constants. */
+export interface LoweredModel<V = Value> {
+  readonly source: Source;
+  readonly bound: BoundSpec<V>;
+  /** The role of each definition in `bound.added`. */
+  readonly roles: readonly NamedRole[];
+  readonly checksDeadlock: boolean;
+  readonly bigIntegers: boolean;
+}
+
 /** A compiled spec and configuration, from which a model is assembled. */
 export interface ModelParts {
-  readonly name: string;
+  readonly lowered: LoweredModel;
   readonly layout: ModelLayout;
   readonly sections: readonly ModelSection[];
   readonly expressions: readonly ModelExpression[];
@@ -39,7 +51,6 @@ export interface ModelParts {
   readonly constants: readonly Value[];
   readonly population: Population;
   readonly plan: Plan;
-  readonly checksDeadlock: boolean;
   readonly impurities: ModelImpurities;
   readonly purity: Purity;
   readonly tuning: Tuning;

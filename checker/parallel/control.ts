@@ -264,7 +264,6 @@ export class Control implements Exclusion {
   /** Declares that this worker has no states left on the current level. */
   waitingForWork(statesOfNextLevel: number): Awaited {
     this.#lock();
-    const level = this.#words[LEVEL];
     const mine = this.#stateOf(this.#worker);
     this.#words[mine] = WAITING;
     this.#words[mine + 1] = statesOfNextLevel;
@@ -279,16 +278,32 @@ export class Control implements Exclusion {
         this.#words[GROWER] === 0 &&
         // Promised states arrive even after a stop, and must not be lost.
         this.#words[mine] !== PROMISED &&
-        (this.#isOver() || this.#words[LEVEL] !== level || this.#words[mine] === GIVEN),
+        (this.#isOver() || this.#words[mine] !== WAITING),
       finish: () => {
-        const wasGiven = this.#words[mine] === GIVEN;
+        const state = this.#words[mine];
         this.#words[mine] = BUSY;
         this.#change(ACTIVE, 1);
-        if (wasGiven) return 'take';
+        if (state === GIVEN) return 'take';
         // If the level ended before the stop, every worker must still move to the next one.
-        return this.#words[LEVEL] === level ? 'end' : 'level';
+        return state === WAITING || this.#words[FINISHED] !== 0 ? 'end' : 'level';
       },
     };
+  }
+
+  /**
+   * Starts the next level without waking anyone, if all other workers wait and have no states on it. The caller must have
+   * finished its level. Returns false otherwise, or if the next level is the last.
+   */
+  descendAlone(lastLevel: number): boolean {
+    const words = this.#words;
+    this.#lock();
+    const next = (words[LEVEL] as number) + 1;
+    let isAlone = next < lastLevel && words[HUNGRY] === (words[JOINED] as number) - 1;
+    for (let worker = 0; worker < this.workers; worker++)
+      if (worker !== this.#worker && words[this.#stateOf(worker) + 1] !== 0) isAlone = false;
+    if (isAlone) words[LEVEL] = next;
+    this.#unlock();
+    return isAlone;
   }
 
   #isOver(): boolean {

@@ -2,15 +2,16 @@
  * Search and simulation on several threads.
  *
  * parallel-search.ts runs on the main thread and worker.ts on the others. Each drives a `Searcher`, and control.ts
- * synchronises them. Add data that crosses threads to messages.ts, and anything that changes the model to recipe.ts.
+ * synchronises them. Add data that crosses threads to messages.ts, and anything that changes the model to `LoweredModel`.
  */
 export type { ModelRecipe, SpecRecipe } from './recipe.ts';
 export type { ParallelOptions } from './parallel-search.ts';
 export type { SpillPlan } from './messages.ts';
 export { Crew } from './crew.ts';
 export { BlockStoreFailure, FileBlockStore } from './file-block-store.ts';
-export { automaticWorkers, hasSpareProcessors, parallelSearch } from './parallel-search.ts';
+export { parallelSearch } from './parallel-search.ts';
+export { automaticWorkers, hasSpareProcessors } from './starting.ts';
 export { parallelSimulation } from './parallel-simulation.ts';
-export { ModuleRecorder, modulesNamed, specRecipe } from './recipe.ts';
+export { ModuleRecorder, specRecipe } from './recipe.ts';
 export { WorkerFailure } from './thread.ts';
 export { processSurroundings } from './process-surroundings.ts';

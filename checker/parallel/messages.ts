@@ -3,7 +3,6 @@ import type { Site } from '../../runtime/tla/index.ts';
 import type { StateMessage } from '../model/index.ts';
 import type { CounterData, FingerprintMemory } from '../search/index.ts';
 import type { ControlMemory } from './control.ts';
-import type { ModelRecipe } from './recipe.ts';
 import type { SharePart } from './saving.ts';
 
 /** The parameters of one worker's search. */
@@ -18,11 +17,6 @@ export interface WorkerTask {
   readonly spill: SpillPlan | undefined;
   /** A port to each worker, for donating states. The worker's own entry is undefined. */
   readonly channels: readonly (MessagePort | undefined)[];
-}
-
-/** The start-up data of a worker thread. Its task arrives later. */
-export interface ThreadStart {
-  readonly recipe: ModelRecipe;
 }
 
 /** A worker spills its frontier to `directory` once its heap exceeds `heapBytesPerWorker`. */
@@ -84,6 +78,8 @@ export type WorkerMessage =
 export interface TaskMessage {
   readonly kind: 'task';
   readonly task: WorkerTask;
+  /** A `SentRecipe`, serialised once for all workers. */
+  readonly recipe: Uint8Array;
 }
 
 /** A request to a finished worker: look up an index in its ancestry, send its next checkpoint piece, or exit. */

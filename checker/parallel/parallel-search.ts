@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import type { Model, State } from '../model/index.ts';
 import {
   Ancestry,
@@ -27,6 +26,7 @@ import type { ModelRecipe } from './recipe.ts';
 import type { Member } from './saving.ts';
 import { savedByMany } from './saving.ts';
 import { Searcher } from './searcher.ts';
+import { startPolicy } from './starting.ts';
 import { Team } from './team.ts';
 
 export interface ParallelOptions {
@@ -42,22 +42,13 @@ export interface ParallelOptions {
   readonly heapMegabytesPerWorker?: number;
   /** The delay before the other threads start, so that small searches finish without them. */
   readonly aloneMilliseconds?: number;
-  /** Threads that are already building their models. They are used if their model and number match. */
+  /** Threads that are already running. They are used if their number matches. */
   readonly crew?: Crew;
   /** Delays the search until all threads are ready. */
   readonly waitsForAll?: boolean;
   /** Saves the search when it is stopped, or resumes a saved search. */
   readonly checkpoint?: Checkpoint;
 }
-
-/** The value of `--workers auto`: one worker per available processor. */
-export const automaticWorkers = (): number => availableParallelism();
-
-/**
- * With two processors, V8 needs the second to optimise this thread's code at first. Starting a worker then would slow
- * short searches down.
- */
-export const hasSpareProcessors = (): boolean => availableParallelism() > 2;
 
 /** As in `supervise`. */
 const SLICE_STATES = 64;
@@ -93,7 +84,7 @@ export async function parallelSearch(
   const head = checkpoint && restoreFirst(checkpoint, mode, visited, earlier);
   const controlMemory = newControlMemory(options.workers, head?.depth);
   const control = new Control(controlMemory, 0);
-  const hands = options.crew?.take(recipe, options.workers);
+  const hands = options.crew?.take(options.workers);
   const team = new Team({
     recipe,
     control: controlMemory,
@@ -183,11 +174,12 @@ async function searchHere(
     readonly control: Control;
     readonly visited: FingerprintSet;
   },
-  { aloneMilliseconds = hasSpareProcessors() ? 50 : 400 }: ParallelOptions,
+  { aloneMilliseconds }: ParallelOptions,
   supervision: Supervision,
 ): Promise<void> {
   const { searcher, begin, team, control, visited } = search;
   const interval = supervision.progressIntervalMilliseconds ?? 1000;
+  const needsHelp = startPolicy(aloneMilliseconds);
   const start = supervision.now();
   // The first slice ends with a pause, so that a search stops even if it was interrupted before it began.
   let pausedAt = Number.NEGATIVE_INFINITY;
@@ -198,7 +190,7 @@ async function searchHere(
   while (!searcher.advance(SLICE_STATES, SLICE_GENERATED, PATIENCE_MILLISECONDS)) {
     const now = supervision.now();
     if (now - pausedAt < SLICE_MILLISECONDS) continue;
-    if (!team.isStarted && now - start >= aloneMilliseconds) team.start();
+    if (!team.isStarted && needsHelp(now - start, control.published().queued)) team.start();
     if (now - reportedAt >= interval) {
       searcher.publish();
       const { generated, queued } = control.published();

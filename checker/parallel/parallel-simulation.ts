@@ -4,7 +4,8 @@ import type { Model } from '../model/index.ts';
 import type { Supervision, Verdict } from '../search/index.ts';
 import type { SimulationOptions, SimulationOutcome, SimulationStatistics } from '../simulate/index.ts';
 import { simulate } from '../simulate/index.ts';
-import type { ModelRecipe } from './recipe.ts';
+import type { ModelRecipe, SentRecipe } from './recipe.ts';
+import { toSend } from './recipe.ts';
 import { WorkerFailure, newThread } from './thread.ts';
 
 /** Indices into `SimulationTask.shared`. */
@@ -15,7 +16,7 @@ const NO_WALK = 0x7fffffff;
 /** The parameters of a simulation worker. */
 export interface SimulationTask {
   readonly worker: number;
-  readonly recipe: ModelRecipe;
+  readonly recipe: SentRecipe;
   readonly options: SimulationOptions;
   readonly shared: SharedArrayBuffer;
   /** The number of states that each worker has visited. */
@@ -89,7 +90,7 @@ export async function parallelSimulation(
     Array.from({ length: workers }, (_, worker) =>
       run({
         worker,
-        recipe,
+        recipe: toSend(recipe),
         shared,
         progress,
         options: { ...simulation, share: { remainder: worker, divisor: workers } },

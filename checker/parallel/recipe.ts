@@ -1,16 +1,18 @@
-import type { FindModule } from '../../compiler/internals.ts';
-import { Source } from '../../compiler/internals.ts';
-import { emptyConfig, parseConfig } from '../config/index.ts';
-import type { Model, ModelOverrides } from '../model/index.ts';
-import { buildModel } from '../model/index.ts';
+import type { FindModule, Source } from '../../compiler/internals.ts';
+import type { LoweredModel, Model, ModelOverrides, PortableModel } from '../model/index.ts';
+import { fromPortable, toPortable } from '../model/index.ts';
 
-/** Instructions for building a model in a worker, sent by structured cloning. Equal recipes must give equal models. */
+/** Instructions for building a model in a worker. Equal recipes must give equal models. */
 export type ModelRecipe = SpecRecipe | ExportRecipe;
 
-/** Builds the model by compiling a spec. */
+/** A recipe as it crosses threads. */
+export type SentRecipe = { readonly kind: 'lowered'; readonly model: PortableModel } | ExportRecipe;
+
+/** The model of a spec. Workers get `lowered`. The texts identify a saved search, and explain violations. */
 export interface SpecRecipe {
   readonly kind: 'spec';
   readonly spec: SpecData;
+  readonly lowered: LoweredModel;
 }
 
 /** Builds the model by calling the export `name` of `module` (a URL) with `argument`. */
@@ -36,7 +38,7 @@ export interface SpecData {
   readonly overrides: ModelOverrides;
 }
 
-/** Records the modules that were loaded, so that they can be sent to workers. */
+/** Records the modules that were loaded. */
 export class ModuleRecorder {
   readonly found = new Map<string, Source>();
   readonly findModule: FindModule;
@@ -50,27 +52,9 @@ export class ModuleRecorder {
   }
 }
 
-/**
- * Finds every module that `root` may use, transitively, without parsing. It follows each name after EXTENDS or
- * INSTANCE, even in comments, and skips missing modules.
- */
-export function modulesNamed(root: Source, findModule: FindModule): ReadonlyMap<string, Source> {
-  const found = new Map<string, Source>();
-  const pending = [root];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop())
-    for (const [, names = ''] of next.text.matchAll(/\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g))
-      for (const name of names.split(/\s*,\s*/)) {
-        const source = found.has(name) ? undefined : findModule(name);
-        if (source === undefined) continue;
-        found.set(name, source);
-        pending.push(source);
-      }
-  return found;
-}
-
 /** The recipe for a spec and its configuration. `modules` must include every module that the spec loads. */
 export function specRecipe(spec: {
-  readonly source: Source;
+  readonly lowered: LoweredModel;
   readonly modules: ReadonlyMap<string, Source>;
   readonly config: Source | undefined;
   /** `false` has the effect of `CHECK_DEADLOCK FALSE` in the configuration. */
@@ -79,35 +63,24 @@ export function specRecipe(spec: {
 }): SpecRecipe {
   const textOf = ({ name, text }: Source): Text => ({ name, text });
   const data: SpecData = {
-    source: textOf(spec.source),
+    source: textOf(spec.lowered.source),
     modules: [...spec.modules].map(([name, source]) => [name, textOf(source)] as const),
     config: spec.config && textOf(spec.config),
     checksDeadlock: spec.deadlock ?? true,
     overrides: spec.overrides ?? {},
   };
-  return { kind: 'spec', spec: data };
+  return { kind: 'spec', spec: data, lowered: spec.lowered };
+}
+
+export function toSend(recipe: ModelRecipe): SentRecipe {
+  return recipe.kind === 'spec' ? { kind: 'lowered', model: toPortable(recipe.lowered) } : recipe;
 }
 
 /** Builds a worker's model from its recipe. */
-export async function modelOf(recipe: ModelRecipe): Promise<Model> {
-  if (recipe.kind === 'spec') return modelOfSpec(recipe.spec);
+export async function modelOf(recipe: SentRecipe): Promise<Model> {
+  if (recipe.kind === 'lowered') return fromPortable(recipe.model);
   const made = (await import(recipe.module)) as Record<string, (argument: unknown) => Model>;
   const make = made[recipe.name];
   if (make === undefined) throw new Error(`${recipe.module} has no export ${recipe.name}`);
   return make(recipe.argument);
-}
-
-function modelOfSpec({ source, modules, config, checksDeadlock, overrides }: SpecData): Model {
-  const sourceOf = ({ name, text }: Text): Source => new Source(name, text);
-  const sources = new Map(modules.map(([name, text]) => [name, sourceOf(text)]));
-  const parsed = config === undefined ? emptyConfig : parseConfig(sourceOf(config)).value;
-  const { value, diagnostics } = buildModel({
-    source: sourceOf(source),
-    findModule: (name) => sources.get(name),
-    config: checksDeadlock ? parsed : { ...parsed, checkDeadlock: false },
-    overrides,
-  });
-  if (value === undefined)
-    throw new Error(`a worker could not build the model: ${diagnostics[0]?.message ?? 'no reason given'}`);
-  return value;
 }

@@ -19,11 +19,9 @@ import { GraphShare } from './graph-share.ts';
 import { Numbering } from './numbering.ts';
 import type { SharePart } from './saving.ts';
 
-/** A worker donates only if it has twice this many states. Moving fewer costs more than expanding them. */
-const LEAST_GIVEN = 16;
+/** A worker shares its level only if expanding it would take this long. Less is not worth a message. */
+const LEAST_SHARED_MILLISECONDS = 0.4;
 const MOST_GIVEN = 4096;
-/** The number of expansions between progress updates. */
-const PUBLISH_EVERY = 64;
 
 /**
  * One worker's share of a search. It expands its states level by level, in step with the other workers. New states stay
@@ -44,7 +42,8 @@ export class Searcher {
   /** Set while the worker is waiting. */
   #awaited: Awaited | undefined;
   #isEnded = false;
-  #expanded = 0;
+  /** The recent cost of an expansion. */
+  #millisecondsPerState = LEAST_SHARED_MILLISECONDS;
   #findingAt: number | undefined;
   #hasInitial = false;
   #wasCut = false;
@@ -116,19 +115,21 @@ export class Searcher {
   }
 
   /**
-   * Expands up to `count` states, stopping early after `generated` successors. Also returns early if a wait for other
-   * workers exceeds `patienceMilliseconds`, which may be Infinity. Returns true when the search is finished or stopped.
+   * Expands up to `count` states, stopping early after `generated` successors. Or else waits for other workers, for at
+   * most `patienceMilliseconds`, which may be Infinity. Returns true when the search is finished or stopped.
    */
   advance(count: number, generated: number, patienceMilliseconds: number): boolean {
     return this.#collecting(() => this.#slice(count, generated, patienceMilliseconds));
   }
 
   #slice(count: number, generated: number, patienceMilliseconds: number): boolean {
-    const { counters } = this.#explorer;
-    const most = counters.generated + generated;
-    for (let i = 0; i < count && counters.generated < most && !this.#isEnded; i++) {
-      if (this.#awaited === undefined) this.#expandNext();
-      else if (!this.#await(this.#awaited, patienceMilliseconds)) break;
+    if (this.#awaited !== undefined) this.#await(this.#awaited, patienceMilliseconds);
+    else if (!this.#isEnded && this.#prepare()) {
+      const start = performance.now();
+      const expanded = this.#expand(count, generated);
+      this.#millisecondsPerState = (this.#millisecondsPerState + (performance.now() - start) / expanded) / 2;
+      if (this.#explorer.finding !== undefined) this.#report(this.#level.id);
+      this.publish();
     }
     return this.#isEnded;
   }
@@ -160,16 +161,14 @@ export class Searcher {
     this.#isEnded = true;
   }
 
-  /** Returns false if the wait is not over yet. */
-  #await(awaited: Awaited, patienceMilliseconds: number): boolean {
+  #await(awaited: Awaited, patienceMilliseconds: number): void {
     const move = this.#control.waitFor(awaited, patienceMilliseconds);
-    if (move === undefined) return false;
+    if (move === undefined) return;
     this.#awaited = undefined;
     this.#visited.refresh();
     if (move === 'end') this.#end();
     else if (move === 'level') this.#swapLevels();
     else if (move === 'take') this.#take();
-    return true;
   }
 
   #report(id: number): void {
@@ -178,52 +177,69 @@ export class Searcher {
   }
 
   #swapLevels(): void {
-    [this.#level, this.#nextLevel] = [this.#nextLevel, this.#level];
+    const level = this.#level;
+    this.#level = this.#nextLevel;
+    this.#nextLevel = level;
   }
 
-  #expandNext(): void {
-    if (this.#control.wantsAttention && !this.#attend()) return;
-    if (this.#visited.isCrowded) {
-      this.#awaited = this.#control.haveSetAlone(() => {
-        this.#visited.relieve();
-      });
-      return;
-    }
-    const state = this.#level.shift();
-    if (state === undefined) {
-      this.publish();
-      this.#awaited = this.#control.waitingForWork(this.#nextLevel.length);
-      return;
-    }
-    if (this.#task.maximumDepth < Infinity && this.#control.level >= this.#task.maximumDepth) {
-      this.#wasCut = true;
-      return;
-    }
-    const { id } = this.#level;
-    this.#explorer.expand(state, id);
-    if (this.#explorer.finding !== undefined) this.#report(id);
-    if (++this.#expanded % PUBLISH_EVERY === 0) this.publish();
+  /**
+   * Expands at least one state, and returns how many. Rare events are left to `#prepare`, because V8 compiles a function
+   * again whenever it takes a new branch.
+   */
+  #expand(count: number, generated: number): number {
+    const explorer = this.#explorer;
+    const control = this.#control;
+    const { wantsAttention } = control;
+    const most = explorer.counters.generated + generated;
+    let expanded = 0;
+    do explorer.expand(this.#level.shift() as State, this.#level.id);
+    while (
+      ++expanded < count &&
+      explorer.counters.generated < most &&
+      explorer.finding === undefined &&
+      control.wantsAttention === wantsAttention &&
+      !this.#visited.isCrowded &&
+      (this.#level.length > 0 || this.#descendAlone())
+    );
+    return expanded;
   }
 
-  /** Handles requests from other workers. Returns false if this worker must wait or end. */
-  #attend(): boolean {
-    if (this.#control.isStopped) {
-      this.#end();
+  /** Starts a level that is too small to share, if no other worker has states. A deep search may have millions of these. */
+  #descendAlone(): boolean {
+    const { length } = this.#nextLevel;
+    if (length === 0 || this.#isWorthSharing(length) || !this.#control.descendAlone(this.#task.maximumDepth))
       return false;
-    }
-    if (this.#control.isSetWanted) {
-      this.#awaited = this.#control.standingAside();
-      return false;
-    }
-    const { hungry } = this.#control;
-    if (hungry > 0 && this.#level.length >= 2 * LEAST_GIVEN) this.#give(hungry);
+    this.#swapLevels();
     return true;
+  }
+
+  #isWorthSharing(states: number): boolean {
+    return states > 1 && states * this.#millisecondsPerState >= LEAST_SHARED_MILLISECONDS;
+  }
+
+  /** Serves the other workers and the visited set. Returns true if this worker can then expand a state. */
+  #prepare(): boolean {
+    const control = this.#control;
+    if (control.isStopped) this.#end();
+    else if (control.isSetWanted) this.#awaited = control.standingAside();
+    else if (this.#visited.isCrowded) this.#awaited = control.haveSetAlone(() => this.#visited.relieve());
+    else if (this.#level.length === 0 && !this.#descendAlone())
+      this.#awaited = control.waitingForWork(this.#nextLevel.length);
+    else if (control.level >= this.#task.maximumDepth) {
+      this.#wasCut = true;
+      while (this.#level.length > 0) this.#level.shift();
+    } else {
+      const { hungry } = control;
+      if (hungry > 0 && this.#isWorthSharing(this.#level.length)) this.#give(hungry);
+      return true;
+    }
+    return false;
   }
 
   #give(hungry: number): void {
     const receiver = this.#control.promise();
     if (receiver < 0) return;
-    const count = Math.min(MOST_GIVEN, Math.floor(this.#level.length / (hungry + 1)));
+    const count = Math.min(MOST_GIVEN, Math.floor(this.#level.length / (hungry + 1)) || 1);
     const ids = new Uint32Array(count);
     const sender = this.#model.newSender();
     for (let place = 0; place < count; place++) {

@@ -1,3 +1,4 @@
+import { serialize } from 'node:v8';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { warn } from '../../runtime/tla/hooks.ts';
@@ -9,13 +10,13 @@ import type {
   Origin,
   SpillPlan,
   TaskMessage,
-  ThreadStart,
   WorkerAnswer,
   WorkerMessage,
   WorkerQuestion,
   WorkerTask,
 } from './messages.ts';
 import type { ModelRecipe } from './recipe.ts';
+import { toSend } from './recipe.ts';
 import type { SharePart } from './saving.ts';
 import { WorkerFailure, newThread } from './thread.ts';
 
@@ -39,10 +40,7 @@ function isHeapFull(error: Error): boolean {
   return 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
 }
 
-/**
- * The main thread's handle on a worker thread. The thread builds its model at once, and searches when it receives a
- * task.
- */
+/** The main thread's handle on a worker thread. */
 export class Hand {
   readonly worker: number;
   readonly done: Promise<DoneMessage>;
@@ -52,10 +50,9 @@ export class Hand {
     | { readonly resolve: (answer: WorkerAnswer) => void; readonly reject: (failure: WorkerFailure) => void }
     | undefined;
 
-  constructor(worker: number, recipe: ModelRecipe, heapMegabytes?: number) {
+  constructor(worker: number, heapMegabytes?: number) {
     this.worker = worker;
     this.thread = newThread('worker', {
-      workerData: { recipe } satisfies ThreadStart,
       resourceLimits: {
         maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES,
         ...(heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes }),
@@ -82,9 +79,9 @@ export class Hand {
     this.done.catch(() => undefined);
   }
 
-  begin(task: WorkerTask): void {
+  begin(task: WorkerTask, recipe: Uint8Array): void {
     const ports = task.channels.filter((port) => port !== undefined);
-    this.thread.postMessage({ kind: 'task', task } satisfies TaskMessage, ports);
+    this.thread.postMessage({ kind: 'task', task, recipe } satisfies TaskMessage, ports);
   }
 
   /** Only one question may be pending at a time. Rejects with a WorkerFailure. */
@@ -141,8 +138,9 @@ export class Team {
   start(): void {
     const { recipe, heapMegabytesPerWorker, hands } = this.#plan;
     const others = Array.from({ length: this.#channels.length - 1 }, (_, before) => before + 1);
-    this.#hands = hands ?? others.map((worker) => new Hand(worker, recipe, heapMegabytesPerWorker));
-    for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker));
+    this.#hands = hands ?? others.map((worker) => new Hand(worker, heapMegabytesPerWorker));
+    const sent = serialize(toSend(recipe));
+    for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker), sent);
   }
 
   /** @throws WorkerFailure if a thread has reported a failure */

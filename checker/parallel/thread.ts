@@ -22,7 +22,7 @@ export class WorkerFailure extends Error {
 export function newThread(name: 'worker' | 'simulation-worker', options: WorkerOptions): Worker {
   if (!import.meta.url.endsWith('.ts')) {
     const entry = new URL(import.meta.resolve(`#checker/${name}`));
-    return new Worker(entry, { execArgv: ownArguments(), ...options });
+    return new Worker(entry, { ...nodeOptions(), ...options });
   }
   const entry = new URL(`./${name}.ts`, import.meta.url);
   const loader = createRequire(import.meta.url)
@@ -34,9 +34,9 @@ export function newThread(name: 'worker' | 'simulation-worker', options: WorkerO
 }
 
 /**
- * The Node options to pass to threads. `--input-type` applies only to `--eval`, and a thread that runs a file rejects
- * it.
+ * A thread inherits Node's options, but one that runs a file rejects `--input-type`. It then gets none, because Node
+ * also rejects a list with options for the whole process, such as `--max-old-space-size`.
  */
-function ownArguments(): string[] {
-  return process.execArgv.filter((argument) => !argument.startsWith('--input-type'));
+function nodeOptions(): WorkerOptions {
+  return process.execArgv.some((argument) => argument.startsWith('--input-type')) ? { execArgv: [] } : {};
 }

@@ -1,12 +1,13 @@
-import { getHeapStatistics } from 'node:v8';
-import { parentPort, workerData } from 'node:worker_threads';
+import { deserialize, getHeapStatistics } from 'node:v8';
+import { parentPort } from 'node:worker_threads';
 import { setHeapLimit, setOutputHook } from '../../runtime/tla/index.ts';
 import type { Model } from '../model/index.ts';
 import { listenToWarnings } from '../model/index.ts';
 import { OutOfMemory, isAllocationFailure } from '../search/index.ts';
 import { Control } from './control.ts';
 import { BlockStoreFailure, spillOf } from './file-block-store.ts';
-import type { TaskMessage, ThreadStart, WorkerMessage, WorkerQuestion, WorkerTask } from './messages.ts';
+import type { TaskMessage, WorkerMessage, WorkerQuestion, WorkerTask } from './messages.ts';
+import type { SentRecipe } from './recipe.ts';
 import { modelOf } from './recipe.ts';
 import type { SharePart } from './saving.ts';
 import { Searcher } from './searcher.ts';
@@ -14,7 +15,7 @@ import { setSurroundings } from '../../runtime/tla/index.ts';
 import { processSurroundings } from './process-surroundings.ts';
 
 /**
- * Entry point of a search thread. It builds its model, waits for its task and searches. Then it serves requests for its
+ * Entry point of a search thread. It waits for its task, builds its model and searches. Then it serves requests for its
  * ancestry and frontier until it is ended.
  */
 
@@ -69,24 +70,19 @@ function work(model: Model, task: WorkerTask, control: Control): void {
   say(searcher.result());
 }
 
-async function main({ recipe }: ThreadStart): Promise<void> {
+async function main({ task, recipe }: TaskMessage): Promise<void> {
   setOutputHook((line) => {
     say({ kind: 'printed', line });
   });
   listenToWarnings((message, at) => {
     say({ kind: 'warned', message, at });
   });
-  let task: WorkerTask | undefined;
-  let control: Control | undefined;
+  const control = new Control(task.control, task.worker);
   try {
-    const told = new Promise<TaskMessage>((resolve) => parentPort?.once('message', resolve));
-    const model = await modelOf(recipe);
-    ({ task } = await told);
-    control = new Control(task.control, task.worker);
-    work(model, task, control);
+    work(await modelOf(deserialize(recipe) as SentRecipe), task, control);
   } catch (error) {
     // No other worker waits for one that never joined, so the failure message is enough in that case.
-    if (task !== undefined && control?.hasJoined(task.worker) === true) {
+    if (control.hasJoined(task.worker)) {
       control.stop();
       control.leave();
     }
@@ -94,4 +90,4 @@ async function main({ recipe }: ThreadStart): Promise<void> {
   }
 }
 
-void main(workerData as ThreadStart);
+parentPort?.once('message', (message: TaskMessage) => void main(message));

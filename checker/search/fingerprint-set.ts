@@ -42,7 +42,12 @@ type GrowableConstructor = new (bytes: number, options: { maxByteLength: number 
 
 const HEADER_COUNT = 0;
 const HEADER_HOMES = 1;
-const HEADER_WORDS = 2;
+/** The least difference between fingerprints with the same high word, up to NEAR. */
+const HEADER_GAP = 2;
+const HEADER_WORDS = 3;
+
+/** Of pairs that are this near, 99 % have the same high word. A million fingerprints usually include one. */
+const NEAR = 1 << 26;
 
 const FIRST_HOMES = 1 << 14;
 /** Extra slots after the last home, for probes that run past it. */
@@ -57,6 +62,7 @@ const GROWTH = 1.4;
 const MOST_HOMES_DOUBLED = 1 << 22;
 /** Threads that counted every insertion would contend for the counter. */
 const PUBLISHED_AT_ONCE = 64;
+const PAGE_WORDS = 1 << 10;
 const WORD_BYTES = 4;
 const TWO_TO_32 = 2 ** 32;
 const PIECE_BYTES = 1 << 22;
@@ -109,6 +115,7 @@ export function newFingerprintMemory(
   const table = reserve((homes + overflowPlaces) * wordsPerPlace(numbered) * WORD_BYTES);
   const header = new Memory(HEADER_WORDS * WORD_BYTES);
   new Int32Array(header)[HEADER_HOMES] = homes;
+  new Int32Array(header)[HEADER_GAP] = NEAR;
   return { table, header };
 }
 
@@ -131,6 +138,8 @@ export class FingerprintSet {
   #at = 0;
   #first = 0;
   #second = 0;
+  /** The distance from that fingerprint to the nearest one with its high word, up to NEAR. */
+  #gap = NEAR;
 
   /** With an `exclusion` the memory is shared with other threads. */
   constructor(
@@ -197,6 +206,7 @@ export class FingerprintSet {
     const first = this.#first;
     const second = this.#second;
     const end = words.length;
+    this.#gap = NEAR;
     let at = homeOf(first, this.#homesPerHash) * stride;
     for (; at < end; at += stride) {
       const word = words[at];
@@ -208,6 +218,7 @@ export class FingerprintSet {
           this.#at = at;
           return true;
         }
+        this.#gap = Math.min(this.#gap, Math.abs(((other as number) >>> 0) - (second >>> 0))) | 0;
       }
     }
     this.#at = at;
@@ -245,7 +256,13 @@ export class FingerprintSet {
     words[this.#at + 1] = this.#second;
     if (this.#stride === 3) words[this.#at + 2] = number | 0;
     this.#header[HEADER_COUNT] = ++this.#count;
+    this.#noteGap();
     return true;
+  }
+
+  #noteGap(): void {
+    for (let least = NEAR; this.#gap < least;)
+      least = Atomics.compareExchange(this.#header, HEADER_GAP, least, this.#gap);
   }
 
   #insertShared(number: number): boolean {
@@ -260,6 +277,7 @@ export class FingerprintSet {
       Atomics.store(this.#words, this.#at + 1, this.#second);
     }
     this.#count++;
+    this.#noteGap();
     if (++this.#unpublished === PUBLISHED_AT_ONCE) this.publish();
     return true;
   }
@@ -315,6 +333,8 @@ export class FingerprintSet {
     const homes = Math.ceil(this.#homes * (doubles ? 2 : GROWTH));
     const bytes = (homes + overflowPlaces) * stride * WORD_BYTES;
     let words = this.#extend(bytes - this.#table.byteLength);
+    // A page that is read before it is written faults twice.
+    for (let at = oldEnd; at < words.length; at += PAGE_WORDS) words[at] = 0;
     const homesPerHash = homes / TWO_TO_32;
     // Entries move towards the end, into places that were cleared already. The few that would not are added last.
     const postponed: number[] = [];
@@ -335,8 +355,13 @@ export class FingerprintSet {
     Atomics.store(this.#header, HEADER_HOMES, homes);
   }
 
-  /** The least difference between two fingerprints, as 64-bit numbers. No other thread may add meanwhile. */
+  /**
+   * The least difference between two fingerprints, as 64-bit numbers. If insertions met a near pair, the table is not
+   * scanned for a nearer one with different high words. No other thread may add meanwhile.
+   */
   smallestGap(): number {
+    const met = Atomics.load(this.#header, HEADER_GAP);
+    if (met < NEAR) return met;
     const words = this.#words;
     const stride = this.#stride;
     let smallest = Infinity;
@@ -366,20 +391,24 @@ export class FingerprintSet {
 
   /** Serialises the table for `restore`. No other thread may insert meanwhile. */
   *pieces(): Generator<Uint8Array> {
-    yield new Uint8Array(Float64Array.of(this.#homes, this.size, this.#words.byteLength).buffer);
+    yield new Uint8Array(
+      Float64Array.of(this.#homes, this.size, this.#words.byteLength, Atomics.load(this.#header, HEADER_GAP))
+        .buffer,
+    );
     for (let start = 0; start < this.#words.byteLength; start += PIECE_BYTES)
       yield new Uint8Array(this.#table, start, Math.min(PIECE_BYTES, this.#words.byteLength - start)).slice();
   }
 
   /** Replaces the contents with the output of `pieces`. Both sets must agree on `numbered`. */
   restore(pieces: Iterator<Uint8Array>): void {
-    const [homes = 0, count = 0, bytes = 0] = numbersOf(nextPiece(pieces));
+    const [homes = 0, count = 0, bytes = 0, gap = NEAR] = numbersOf(nextPiece(pieces));
     if (bytes > this.#table.byteLength) this.#extend(bytes - this.#table.byteLength);
     this.#recent.fill(0);
     const table = new Uint8Array(this.#table, 0, this.#table.byteLength).fill(0);
     for (let start = 0; start < bytes; start += PIECE_BYTES) table.set(nextPiece(pieces), start);
     Atomics.store(this.#header, HEADER_HOMES, homes);
     Atomics.store(this.#header, HEADER_COUNT, count);
+    Atomics.store(this.#header, HEADER_GAP, gap);
     this.refresh();
   }
 }

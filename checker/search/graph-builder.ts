@@ -59,7 +59,8 @@ export class GraphBuilder {
   /** Stores a copy of the state. States are numbered consecutively from 0. */
   addState(state: State, isInitial: boolean): void {
     if (isInitial) this.#initial.push(this.#stateCount);
-    if (this.#stateCount % STATES_PER_BLOCK === 0) this.#blocks.push(new PackedStates(STATES_PER_BLOCK));
+    if (this.#stateCount % STATES_PER_BLOCK === 0)
+      this.#blocks.push(new PackedStates(STATES_PER_BLOCK, 'random'));
     this.#blocks[this.#blocks.length - 1]?.push(state);
     this.#stateCount++;
     this.#firstEdge.push(0);

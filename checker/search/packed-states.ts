@@ -1,20 +1,26 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import type { State } from '../model/index.ts';
+import type { WordStore } from './word-stores.ts';
+import { DifferenceStore, FlatStore } from './word-stores.ts';
+
+/** Neighbours in a frontier differ in about ten parts. Storing differences does not pay for narrower states than this. */
+const WIDE = 40;
 
 /**
- * A fixed-capacity list of states. Most states consist only of small integers. These are packed into one typed array,
- * four bytes per part, which the garbage collector need not scan. Other states are stored as ordinary arrays.
+ * A fixed-capacity list of states. Most states consist only of small integers. These go into a `WordStore`, which
+ * the garbage collector need not scan. Other states are stored as ordinary arrays.
  */
 export class PackedStates {
   readonly capacity: number;
-  #words = new Int32Array(0);
-  /** The number of parts in each packed state. */
-  #width = 0;
+  readonly #access: 'random' | 'sequential';
+  /** Made for the width of the first state. */
+  #store: WordStore | undefined;
   #length = 0;
   /** States that cannot be packed, by index. */
   readonly #others = new Map<number, State>();
 
-  constructor(capacity: number) {
+  constructor(capacity: number, access: 'random' | 'sequential') {
+    this.#access = access;
     this.capacity = capacity;
   }
 
@@ -28,20 +34,16 @@ export class PackedStates {
 
   /** Appends a copy of the state. The list must not be full. */
   push(state: State): void {
-    if (this.#width !== state.length && this.#others.size === this.#length) this.#setWidth(state.length);
+    const store = (this.#store ??= this.#newStore(state.length));
     const place = this.#length++;
-    if (state.length !== this.#width || !this.#pack(state, place * this.#width))
-      this.#others.set(place, state.slice());
+    if (!store.write(place, state) || state.length !== store.width) this.#others.set(place, state.slice());
   }
 
   /** Returns the state at an index. A packed state is unpacked into `into`. */
   at(place: number, into: Value[] = []): State {
     const other = this.#others.size === 0 ? undefined : this.#others.get(place);
     if (other !== undefined) return other;
-    const width = this.#width;
-    const words = this.#words;
-    const start = place * width;
-    for (let part = 0; part < width; part++) into[part] = words[start + part] as number;
+    this.#store?.read(place, into);
     return into;
   }
 
@@ -62,19 +64,8 @@ export class PackedStates {
     this.#others.clear();
   }
 
-  #setWidth(width: number): void {
-    this.#width = width;
-    if (this.#words.length < width * this.capacity) this.#words = new Int32Array(width * this.capacity);
-  }
-
-  /** Returns false if some part is not a 32-bit integer. */
-  #pack(state: State, start: number): boolean {
-    const words = this.#words;
-    for (let part = 0; part < state.length; part++) {
-      const value = state[part];
-      if (typeof value !== 'number' || (value | 0) !== value) return false;
-      words[start + part] = value;
-    }
-    return true;
+  #newStore(width: number): WordStore {
+    const Store = this.#access === 'sequential' && width >= WIDE ? DifferenceStore : FlatStore;
+    return new Store(width, this.capacity);
   }
 }

@@ -136,7 +136,7 @@ export class StateDeque {
   }
 
   #newBlock(): Block {
-    const states = this.#spare ?? new PackedStates(this.#blockLength);
+    const states = this.#spare ?? new PackedStates(this.#blockLength, 'sequential');
     this.#spare = undefined;
     return { states, ids: new Uint32Array(this.#blockLength), first: 0, handle: 0 };
   }
@@ -149,7 +149,7 @@ export class StateDeque {
   #load(block: Block): PackedStates {
     const store = this.#spill?.store;
     if (store === undefined) throw new Error('a block was stored without a store');
-    const states = new PackedStates(this.#blockLength);
+    const states = new PackedStates(this.#blockLength, 'sequential');
     this.#codec.decode(store.take(block.handle), (state) => states.push(state));
     block.states = states;
     return states;

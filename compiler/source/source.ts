@@ -2,7 +2,7 @@
 export class Source {
   readonly name: string;
   readonly text: string;
-  private lineStarts: readonly number[] | undefined;
+  private lineStarts: readonly number[] | undefined = undefined;
 
   constructor(name: string, text: string) {
     this.name = name;

@@ -50,7 +50,7 @@ export function modelOfEntry({ spec, cfg }: OracleEntry): {
     config: parseConfig(config).value,
   });
   if (model === undefined) throw new Error(`${cfg}: ${diagnostics[0]?.message ?? 'no model'}`);
-  return { model, recipe: specRecipe({ source, modules: recorder.found, config }) };
+  return { model, recipe: specRecipe({ lowered: model.lowered, modules: recorder.found, config }) };
 }
 
 /** Prepares an entry through the checker's public interface. */
