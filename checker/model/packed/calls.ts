@@ -10,7 +10,7 @@ import type {
 import { anyCore } from '../../../compiler/internals.ts';
 import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
-import { inputsOf } from './inputs.ts';
+import { LOOP_COST, RECURSION_COST, inputsOf } from './inputs.ts';
 import { bindKey, domainOf } from './loops.ts';
 import { isMember } from './membership.ts';
 import { bail, fromWord, lazy, lazyOf, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
@@ -89,12 +89,16 @@ export function application({ operator, args }: Application, scope: Scope): Oper
     );
   const bindings = args.map((argument, position) => {
     if (isOperator(argument)) return closureOf(argument, scope);
-    const isNeeded =
+    const isEager =
       operator.kind === 'operator' &&
-      (operator.recursive || subject.analysis.strictness.isStrict(operator, position));
-    return isNeeded ? scope.compile(argument, scope) : delay(argument, scope);
+      (subject.analysis.strictness.isStrict(operator, position) || (operator.recursive && costOf(argument, scope) < LOOP_COST));
+    return isEager ? scope.compile(argument, scope) : delay(argument, scope);
   });
   return invoke(binding, bindings, scope);
+}
+
+function costOf(core: Core, scope: Scope): number {
+ return inputsOf(core, scope)?.cost ?? 0;
 }
 
 const arithmetic: ReadonlySet<string> = new Set(['+', '-', '-.', '*', '..']);
@@ -153,17 +157,26 @@ function withArguments(params: readonly object[], args: readonly Binding[], scop
   return { ...scope, names };
 }
 
-/** Arguments are evaluated eagerly. If one fails although it was not needed, the generated code takes over. */
+/**
+ * Operators and postponed arguments are compiled into the function, and the others are passed as words. If one of those
+ * fails although it was not needed, the generated code takes over.
+ */
 function recursiveCall(definition: CoreOperatorDefinition, args: readonly Binding[], scope: Scope): Scalar {
-  const operators = args.filter(({ type }) => type === 'closure');
-  const words = args.flatMap((argument) =>
-    argument.type === 'closure' ? [] : [toWord(force(argument, scope), scope)],
-  );
-  return callLocal([definition, ...operators], words, scope, (params, outer) => {
+  const enclosing = scope.recursions.flatMap(({ identity }) => (identity[0] === definition ? identity : []));
+  const words: string[] = [];
+  const fixed = args.map((argument) => {
+    if (argument.type === 'closure') return argument;
+    if (argument.type === 'thunk') {
+      if (enclosing.length === 0 || enclosing.includes(argument)) return argument;
+      // This argument is new at each level of the recursion, so only the generated code can postpone it.
+      if (costOf(argument.core, argument.scope) >= RECURSION_COST) bail(scope);
+    }
+    words.push(toWord(force(argument, scope), scope));
+    return undefined;
+  });
+  return callLocal([definition, ...fixed], words, scope, (params, outer) => {
     const remaining = [...params];
-    const bindings = args.map((argument) =>
-      argument.type === 'closure' ? argument : (remaining.shift() as Scalar),
-    );
+    const bindings = fixed.map((argument) => argument ?? (remaining.shift() as Scalar));
     const inner = withArguments(definition.params, bindings, outer);
     return cached(definition.body, inner, () => inner.compile(definition.body, inner));
   });

@@ -19,7 +19,9 @@ export interface Inputs {
 
 const NODE_COST = 2;
 const BUILD_COST = 25;
-const RECURSION_COST = 300;
+/** The least that a loop comes to. It may really take any time, as may a recursion. */
+export const LOOP_COST = 48;
+export const RECURSION_COST = 300;
 const ITERATIONS = 4;
 
 const loops: ReadonlySet<string> = new Set([

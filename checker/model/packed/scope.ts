@@ -50,7 +50,7 @@ export type StateView = string | ReadonlyMap<ModelVariable, Operand>;
 
 /** A recursive definition whose JavaScript function is being written. */
 export interface Recursion {
-  /** The definition, its closure's names, its operator arguments and the states. A call must agree on all of them. */
+  /** The definition, its closure's names, its fixed arguments and the states. A call must agree on all of them. */
   readonly identity: readonly unknown[];
   readonly name: string;
 }

@@ -66,6 +66,17 @@ export const cornerSpecs: Readonly<Record<string, SpecTexts>> = {
     `R(x, 2); R(x + 1, 0)`,
     `RECURSIVE R(_, _)\nR(a, n) == IF n = 0 THEN a' ELSE R(a, n - 1)`,
   ),
+  'postponed arguments of recursive operators': withValues(
+    tla`Keep(x, Q(y)); Keep(x, Q(y))'; Swap(x, Q(x), Q(y)); Swap(y, Q(x), 7); Renew(x, Q(y)); Keep(x, Keep(y, Q(x))); Twice(x, y);
+      {Keep(x, Q(i)) : i \in 0..2}; Keep(x, CHOOSE i \in 0..1 : i > y); LET q == Q(y) IN <<Keep(x, q), q, Keep(y, q)>>; After(x, Q(y))`,
+    tla`RECURSIVE Keep(_, _), Swap(_, _, _), Renew(_, _), Twice(_, _), After(_, _)
+Q(k) == Cardinality({i \in 0..4 : i > k})
+Keep(n, a) == IF n = 0 THEN 0 ELSE Keep(n - 1, a) + a + Keep(n - 1, a)
+Swap(n, a, b) == IF n = 0 THEN a ELSE Swap(n - 1, b, a)
+Renew(n, a) == IF n = 0 THEN 0 ELSE a + Renew(n - 1, Q(n))
+Twice(n, a) == IF n = 0 THEN 1 ELSE a + Twice(n - 1, Twice(n - 1, a))
+After(n, a) == IF n = 0 THEN 0 ELSE After(n - 1, a) + a'`,
+  ),
   'primed parameters of operator arguments': withValues(
     `H(P); H(LAMBDA a : a'); LET L(a) == a' IN L(x)`,
     `P(a) == a'\nH(G(_)) == G(x)`,
