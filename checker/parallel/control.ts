@@ -51,6 +51,10 @@ export function newControlMemory(workers: number, level = 1): ControlMemory {
   return { words, counters: new SharedArrayBuffer(COUNTERS_PER_WORKER * workers * 8), workers };
 }
 
+function spin(words: Int32Array, changes: number): void {
+  for (let spins = 0; spins < SPINS && Atomics.load(words, CHANGES) === changes; spins++);
+}
+
 /** A worker's next move after a wait: keep expanding, start the next level, receive donated states, or end. */
 export type NextMove = 'expand' | 'level' | 'take' | 'end';
 
@@ -177,7 +181,7 @@ export class Control implements Exclusion {
         if (awaited.isOver()) return awaited.finish();
         if (hasWaited && patienceMilliseconds < Infinity) return undefined;
         this.#unlock();
-        for (let spins = 0; spins < SPINS && Atomics.load(this.#words, CHANGES) === changes; spins++);
+        spin(this.#words, changes);
         Atomics.wait(this.#words, CHANGES, changes, patienceMilliseconds);
         this.#lock();
       }

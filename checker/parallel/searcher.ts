@@ -157,6 +157,7 @@ export class Searcher {
 
   #end(): void {
     this.publish();
+    this.#visited.publishGap();
     this.#control.leave();
     this.#isEnded = true;
   }
@@ -247,7 +248,8 @@ export class Searcher {
       ids[place] = this.#level.id;
     }
     const block: StateBlock = { ids, states: sender.message() };
-    this.#task.channels[receiver]?.postMessage(block, [ids.buffer, block.states.words.buffer]);
+    // The buffers are copied. After a transfer, V8 discards all code that uses typed arrays and makes slower code.
+    this.#task.channels[receiver]?.postMessage(block);
     this.#control.fulfil(receiver);
   }
 

@@ -140,6 +140,8 @@ export class FingerprintSet {
   #second = 0;
   /** The distance from that fingerprint to the nearest one with its high word, up to NEAR. */
   #gap = NEAR;
+  /** The least `#gap` among this thread's insertions. */
+  #leastGap = NEAR;
 
   /** With an `exclusion` the memory is shared with other threads. */
   constructor(
@@ -214,11 +216,11 @@ export class FingerprintSet {
       if (word === first) {
         let other = words[at + 1];
         while (other === 0) other = Atomics.load(words, at + 1);
+        this.#gap = Math.min(this.#gap, Math.abs(((other as number) >>> 0) - (second >>> 0))) | 0;
         if (other === second) {
           this.#at = at;
           return true;
         }
-        this.#gap = Math.min(this.#gap, Math.abs(((other as number) >>> 0) - (second >>> 0))) | 0;
       }
     }
     this.#at = at;
@@ -256,13 +258,8 @@ export class FingerprintSet {
     words[this.#at + 1] = this.#second;
     if (this.#stride === 3) words[this.#at + 2] = number | 0;
     this.#header[HEADER_COUNT] = ++this.#count;
-    this.#noteGap();
+    this.#leastGap = Math.min(this.#leastGap, this.#gap);
     return true;
-  }
-
-  #noteGap(): void {
-    for (let least = NEAR; this.#gap < least;)
-      least = Atomics.compareExchange(this.#header, HEADER_GAP, least, this.#gap);
   }
 
   #insertShared(number: number): boolean {
@@ -277,7 +274,7 @@ export class FingerprintSet {
       Atomics.store(this.#words, this.#at + 1, this.#second);
     }
     this.#count++;
-    this.#noteGap();
+    this.#leastGap = Math.min(this.#leastGap, this.#gap);
     if (++this.#unpublished === PUBLISHED_AT_ONCE) this.publish();
     return true;
   }
@@ -355,12 +352,20 @@ export class FingerprintSet {
     Atomics.store(this.#header, HEADER_HOMES, homes);
   }
 
+  /** Each thread calls this after its last insertion, for `smallestGap`. Returns the least gap that any has published. */
+  publishGap(): number {
+    let least = Atomics.load(this.#header, HEADER_GAP);
+    while (this.#leastGap < least)
+      least = Atomics.compareExchange(this.#header, HEADER_GAP, least, this.#leastGap);
+    return least;
+  }
+
   /**
    * The least difference between two fingerprints, as 64-bit numbers. If insertions met a near pair, the table is not
    * scanned for a nearer one with different high words. No other thread may add meanwhile.
    */
   smallestGap(): number {
-    const met = Atomics.load(this.#header, HEADER_GAP);
+    const met = this.publishGap();
     if (met < NEAR) return met;
     const words = this.#words;
     const stride = this.#stride;
@@ -392,8 +397,7 @@ export class FingerprintSet {
   /** Serialises the table for `restore`. No other thread may insert meanwhile. */
   *pieces(): Generator<Uint8Array> {
     yield new Uint8Array(
-      Float64Array.of(this.#homes, this.size, this.#words.byteLength, Atomics.load(this.#header, HEADER_GAP))
-        .buffer,
+      Float64Array.of(this.#homes, this.size, this.#words.byteLength, this.publishGap()).buffer,
     );
     for (let start = 0; start < this.#words.byteLength; start += PIECE_BYTES)
       yield new Uint8Array(this.#table, start, Math.min(PIECE_BYTES, this.#words.byteLength - start)).slice();
@@ -404,6 +408,7 @@ export class FingerprintSet {
     const [homes = 0, count = 0, bytes = 0, gap = NEAR] = numbersOf(nextPiece(pieces));
     if (bytes > this.#table.byteLength) this.#extend(bytes - this.#table.byteLength);
     this.#recent.fill(0);
+    this.#leastGap = NEAR;
     const table = new Uint8Array(this.#table, 0, this.#table.byteLength).fill(0);
     for (let start = 0; start < bytes; start += PIECE_BYTES) table.set(nextPiece(pieces), start);
     Atomics.store(this.#header, HEADER_HOMES, homes);

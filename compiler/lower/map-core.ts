@@ -102,6 +102,7 @@ export function mapChildren(core: CoreArgument, replace: Replace): CoreArgument 
 export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
   // Most nodes are of these kinds, and need no copy.
   if (core.kind === 'apply' || core.kind === 'primitive') return core.args;
+  if (core.kind === 'name' || core.kind === 'integer' || core.kind === 'string') return [];
   const children: CoreArgument[] = [];
   mapChildren(core, (child) => {
     children.push(child);
@@ -112,5 +113,9 @@ export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
 
 /** True if `test` holds for the expression or any subexpression. */
 export function anyCore(core: CoreArgument, test: (node: CoreArgument) => boolean): boolean {
-  return test(core) || coreChildren(core).some((child) => anyCore(child, test));
+  if (test(core)) return true;
+  const children = coreChildren(core);
+  for (let index = 0; index < children.length; index += 1)
+    if (anyCore(children[index] as CoreArgument, test)) return true;
+  return false;
 }

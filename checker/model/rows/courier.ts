@@ -18,7 +18,7 @@ const isCollection = (kind: number): boolean => kind >= SEQUENCE && kind <= SET;
 
 /** A growing list of 32-bit numbers. */
 class Numbers {
-  array = new Int32Array(1 << 8);
+  array = new Int32Array(0);
   length = 0;
 
   /** Makes room at the end, and returns its index. */

@@ -15,12 +15,12 @@ export class Decisions {
   /** By root: a node, or an answer `a` as `-2 - a`; UNKNOWN before anything is known. */
   private readonly roots: number[] = [];
   /** The part that each node reads. */
-  private parts = new Int32Array(1 << 10);
+  private parts = new Int32Array(1);
   private nodeCount = 0;
   /** Three numbers for each edge: its node + 1 (0 if the entry is free), its word, and its target as in `roots`. */
-  private edges = new Int32Array(3 << 11);
+  private edges = new Int32Array(3 * 2);
   private edgeCount = 0;
-  private mask = (1 << 11) - 1;
+  private mask = 1;
 
   constructor(size: number) {
     this.size = size;

@@ -1,19 +1,25 @@
 import type { Word } from './word.ts';
 import { ABSENT, BASE, HEAD, HEADER_CELLS, ITEMS, KIND_BITS, LINK, LOW, SLOT } from './word.ts';
 
+/**
+ * Room for a heap's first three objects. All its arrays start tiny: V8 discards the code that reads a field when the
+ * field first changes, so that should happen early.
+ */
+const FIRST_CELLS = 16;
+
 const MARKED = 4;
 const PINNED = 8;
 
 /** The memory of a heap, with a mark-and-sweep collector. Objects never move, because compiled code contains words. */
 export class Arena {
   /** Replaced when it grows, so do not keep it across an allocation. */
-  cells = new Int32Array(1 << 12);
+  cells = new Int32Array(FIRST_CELLS);
   /** The number of cells allocated since the last sweep. */
   allocated = 0;
   /** One byte per four cells: 0, or MARKED or PINNED plus the two low bits of the object's address. */
-  private marks = new Uint8Array(1 << 10);
+  private marks = new Uint8Array(FIRST_CELLS / 4);
   private next = 0;
-  private limit = 1 << 12;
+  private limit = FIRST_CELLS;
   /** Free ranges as pairs of end and start, the lowest last. */
   private holes: number[] = [];
   private readonly pending: Word[] = [];

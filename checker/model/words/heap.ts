@@ -50,7 +50,7 @@ export const CELLS_PER_RUN = 1 << 23;
  */
 export class Heap extends Arena {
   readonly largestCollection: number;
-  stack = new Int32Array(1 << 10);
+  stack = new Int32Array(0);
   top = 0;
   /** Packed code bails out at its next loop or recursive call once `allocated` exceeds this. */
   ceiling = 0;
@@ -74,7 +74,7 @@ export class Heap extends Arena {
   private readonly limits: HeapLimits;
   private readonly owners: Word[] = [0];
   /** Open addressing, with pairs of a hash and a word. */
-  private table = new Int32Array(1 << 10);
+  private table = new Int32Array(4);
   private count = 0;
   private computations = 0;
   private allowance: number;
@@ -248,7 +248,7 @@ export class Heap extends Arena {
   }
 
   private growStack(): void {
-    const stack = new Int32Array(this.stack.length * 2);
+    const stack = new Int32Array(this.stack.length * 2 || 1 << 10);
     stack.set(this.stack);
     this.stack = stack;
   }
