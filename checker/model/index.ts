@@ -23,7 +23,7 @@ export type {
 } from './model.ts';
 export type { Formula } from './formula.ts';
 export { buildModel } from './build.ts';
-export type { BuildModelOptions, ModelOverrides } from './build.ts';
+export type { BuildModelOptions, BuiltModel, ModelOverrides } from './build.ts';
 export { ExpressionProblem } from './expression.ts';
 export { asksFigures, figureOf, prints, retracing, setsRegisters, usesRegisters } from './figures.ts';
 export type { Figures } from './figures.ts';

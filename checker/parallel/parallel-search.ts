@@ -26,7 +26,7 @@ import type { ModelRecipe } from './recipe.ts';
 import type { Member } from './saving.ts';
 import { savedByMany } from './saving.ts';
 import { Searcher } from './searcher.ts';
-import { startPolicy } from './starting.ts';
+import { aloneMillisecondsFor, startPolicy } from './starting.ts';
 import { Team } from './team.ts';
 
 export interface ParallelOptions {
@@ -106,7 +106,11 @@ export async function parallelSearch(
     control.join();
     if (hands !== undefined || options.waitsForAll === true) team.start();
     if (options.waitsForAll === true) await assemble(team, control, supervision);
-    await searchHere({ searcher, begin, team, control, visited }, options, supervision);
+    await searchHere(
+      { searcher, begin, team, control, visited },
+      options.aloneMilliseconds ?? aloneMillisecondsFor(recipe),
+      supervision,
+    );
     const results = [searcher.result(), ...(await team.results(control))];
     const done = results.filter((result) => result !== undefined);
     visited.refresh();
@@ -174,7 +178,7 @@ async function searchHere(
     readonly control: Control;
     readonly visited: FingerprintSet;
   },
-  { aloneMilliseconds }: ParallelOptions,
+  aloneMilliseconds: number,
   supervision: Supervision,
 ): Promise<void> {
   const { searcher, begin, team, control, visited } = search;

@@ -4,7 +4,7 @@ import { prepareModel } from '../../checker/index.ts';
 import type { CheckReport, PreparedModel } from '../../checker/index.ts';
 import { parseConfig } from '../../checker/config/index.ts';
 import { buildModel } from '../../checker/model/index.ts';
-import type { Model } from '../../checker/model/index.ts';
+import type { BuiltModel } from '../../checker/model/index.ts';
 import { ModuleRecorder, specRecipe } from '../../checker/parallel/index.ts';
 import type { ModelRecipe } from '../../checker/parallel/index.ts';
 import type { SearchOutcome } from '../../checker/search/index.ts';
@@ -38,7 +38,7 @@ export const isLarge = ({ distinct, seconds }: OracleEntry): boolean =>
   (distinct ?? 0) > 15_000 || seconds > 10;
 
 export function modelOfEntry({ spec, cfg }: OracleEntry): {
-  readonly model: Model;
+  readonly model: BuiltModel;
   readonly recipe: ModelRecipe;
 } {
   const source = new Source(spec, textOf(spec));

@@ -135,7 +135,19 @@ describe('the build', () => {
     const bytecode = `${script}.${process.version}-${process.platform}-${process.arch}`;
     const load = `new vm.Script(fs.readFileSync('${script}', 'latin1'), { cachedData: fs.readFileSync('${bytecode}') })`;
     expect(run(process.execPath, '--print', `String(${load}.cachedDataRejected)`)).toBe('false\n');
-    expect(readFileSync(join(root, `${script}.LICENSES.txt`), 'utf8')).toContain('===== chevrotain =====');
+    expect(readFileSync(join(root, `${script}.LICENSES.txt`), 'utf8')).toContain('===== immutable =====');
+  });
+
+  it('a search thread does not load the parser', () => {
+    expect(readFileSync(join(root, 'dist/checker/parallel/worker.cjs.LICENSES.txt'), 'utf8')).not.toContain(
+      'chevrotain',
+    );
+  });
+
+  it('threads start when Node has options for the whole process', () => {
+    const command = ['simulate', 'bench/checker/Counters.tla', '--num', '4', '--workers', '2', '--json'];
+    const report = run(process.execPath, '--max-old-space-size=1000', 'dist/cli/main.js', ...command);
+    expect(JSON.parse(report)).toMatchObject({ workers: 2 });
   });
 
   it('the command line works when V8 rejects the bytecode', () => {

@@ -1,7 +1,7 @@
 import { Source } from '../../../compiler/index.ts';
 import type { Diagnostic } from '../../../compiler/index.ts';
 import { parseConfig } from '../../../checker/config/index.ts';
-import type { Model, ModelOverrides, Tuning, State } from '../../../checker/model/index.ts';
+import type { BuiltModel, Model, ModelOverrides, Tuning, State } from '../../../checker/model/index.ts';
 import { buildModel } from '../../../checker/model/index.ts';
 import { toTlaString } from '../../../runtime/index.ts';
 
@@ -21,7 +21,7 @@ export function build({
   overrides = {},
   tuning = {},
 }: SpecTexts): {
-  readonly model: Model | undefined;
+  readonly model: BuiltModel | undefined;
   readonly diagnostics: readonly Diagnostic[];
 } {
   const parsed = parseConfig(new Source('Spec.cfg', config));
@@ -39,7 +39,7 @@ export function build({
 }
 
 /** The model of a spec without errors. */
-export function modelOf(texts: SpecTexts): Model {
+export function modelOf(texts: SpecTexts): BuiltModel {
   const { model, diagnostics } = build(texts);
   if (model === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
   return model;
@@ -86,7 +86,7 @@ export interface NaiveResult {
   readonly states: readonly State[];
 }
 
-function fingerprintText(model: Model, state: State): string {
+export function fingerprintText(model: Model, state: State): string {
   const print = { low: 0, high: 0 };
   model.fingerprint(state, print);
   return `${print.high} ${print.low}`;

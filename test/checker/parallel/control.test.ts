@@ -25,3 +25,36 @@ describe('worker synchronisation', () => {
     expect(waiting.waitFor(awaited, 0)).toBe('end');
   });
 });
+
+describe('a level that is too small to share', () => {
+  function pair(): readonly [Control, Control] {
+    const memory = newControlMemory(2);
+    const controls = [new Control(memory, 0), new Control(memory, 1)] as const;
+    for (const control of controls) control.join();
+    return controls;
+  }
+
+  it('an idle worker sleeps through it, and can be given states later', () => {
+    const [busy, idle] = pair();
+    const awaited = idle.waitingForWork(0);
+    expect(busy.descendAlone(Infinity)).toBe(true);
+    expect(busy.level).toBe(2);
+    expect(idle.waitFor(awaited, 0)).toBeUndefined();
+    busy.fulfil(busy.promise());
+    expect(idle.waitFor(awaited, 0)).toBe('take');
+  });
+
+  it('a worker cannot start it alone while another has states', () => {
+    const [first, second] = pair();
+    expect(first.descendAlone(Infinity)).toBe(false);
+    second.waitingForWork(1);
+    expect(first.descendAlone(Infinity)).toBe(false);
+    expect(first.level).toBe(1);
+  });
+
+  it('a worker cannot reach the depth limit alone', () => {
+    const [busy, idle] = pair();
+    idle.waitingForWork(0);
+    expect([busy.descendAlone(3), busy.descendAlone(3)]).toEqual([true, false]);
+  });
+});

@@ -24,6 +24,19 @@ describe('a parallel search', () => {
     expect(statistics.collisionProbability).toEqual(alone.collisionProbability);
   });
 
+  it('a deep and narrow search stops at the same depth as with one thread', async () => {
+    const toy = ['lattice', 1, 5000] as const;
+    const options = { workers: 2, waitsForAll: true, maximumDepth: 2000 };
+    const { verdict, statistics } = await parallelSearch(
+      namedToyModel(toy),
+      toyRecipe(...toy),
+      options,
+      supervision,
+    );
+    expect(verdict).toEqual({ kind: 'incomplete', reason: 'depth-bound' });
+    expect(statistics).toMatchObject({ depth: 2000, distinct: 2000 });
+  });
+
   it('finds a shortest counterexample', async () => {
     const { verdict, statistics } = await inParallel(2, 'dieHard');
     if (verdict.kind !== 'invariant') throw new Error(verdict.kind);

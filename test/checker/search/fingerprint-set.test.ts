@@ -51,6 +51,16 @@ describe('a fingerprint set', () => {
     expect(set.smallestGap()).toBe(Number(gaps.sort()[0]));
   });
 
+  it('the smallest gap counts insertions but not look-ups, and survives saving', () => {
+    const set = new FingerprintSet();
+    for (const low of [1000, 5000, 1300]) if (!set.locate(low, 7)) set.insert();
+    set.locate(1001, 7);
+    const restored = new FingerprintSet();
+    restored.restore(set.pieces());
+    if (!restored.locate(9000, 7)) restored.insert();
+    expect([set.smallestGap(), restored.smallestGap()]).toEqual([300, 300]);
+  });
+
   it('takes at most 16 bytes per fingerprint once it has grown', () => {
     const random = seededRandom(6);
     const set = new FingerprintSet();

@@ -99,6 +99,21 @@ describe('packed code avoids work that the runtime does not do', () => {
     expect(bailouts).toBe(1);
   });
 
+  it.each([
+    ['passed on', tla`R(3, {<<i, x>> : i \in 1..200})`, 'a', 0],
+    ['computed at each level', 'R(12, x)', '<<a, R(n - 1, <<n, a>>)>>', 1],
+  ])(
+    'an unused argument of a recursive operator is skipped if it is %s',
+    (_, formula, argument, bailouts) => {
+      const cost = costOf(
+        formula,
+        `RECURSIVE R(_, _) R(n, a) == IF n = 0 THEN x = 1 ELSE R(n - 1, ${argument})`,
+      );
+      expect(cost.cells).toBeLessThan(1000);
+      expect(cost.bailouts).toBe(bailouts);
+    },
+  );
+
   it('limits the garbage of one evaluation', () => {
     const { cells } = costOf(tla`\A a, b \in 1..300 : Len([i \in 1..200 |-> 1000 * a + b]) > x`);
     expect(cells).toBeLessThan(1.1 * CELLS_PER_RUN);
