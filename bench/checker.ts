@@ -7,7 +7,8 @@
  *     --workers 1,2   the numbers of workers, which take turns
  *     --runs 3        the median of this many runs counts
  *     --profile       prints the hottest functions
- *     --large         two million and a hundred million states instead
+ *     --long          searches of five seconds and more instead, with the gain from more workers
+ *     --large         a hundred million states instead
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -15,7 +16,7 @@ import { parseArgs } from 'node:util';
 import type { Run } from './checker/runs.ts';
 import { inTemporaryFolder, runCheck, runTlc } from './checker/runs.ts';
 import type { Search } from './checker/searches.ts';
-import { hugeSearches, searches } from './checker/searches.ts';
+import { hugeSearches, longSearches, searches } from './checker/searches.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 
 const { values } = parseArgs({
@@ -23,12 +24,14 @@ const { values } = parseArgs({
     only: { type: 'string', default: '' },
     workers: { type: 'string', default: '1,2' },
     runs: { type: 'string' },
+    long: { type: 'boolean', default: false },
     large: { type: 'boolean', default: false },
     profile: { type: 'boolean', default: false },
   },
 });
 const workerCounts = values.workers.split(',').map(Number);
 const rounds = Number(values.runs ?? (values.large || values.profile ? 1 : 3));
+const hasPeer = !values.long && !values.large;
 const jar = process.env['TLA2TOOLS_JAR'] ?? '';
 
 function median(numbers: readonly number[]): number {
@@ -61,14 +64,13 @@ const heads = [
   'MB',
   'start',
   ...workerCounts.map((count) => (count === 1 ? '1 worker' : `${count} workers`)),
-  'TLC',
-  'ratio',
+  ...(hasPeer ? ['TLC', 'ratio'] : ['speed-up']),
 ];
 printRow(heads);
 printRow(heads.map((_, column) => (column === 0 ? '---' : '--:')));
 const ratios: number[] = [];
-for (const search of (values.large ? hugeSearches : searches).filter(({ config }) =>
-  config.includes(values.only),
+for (const search of (values.large ? hugeSearches : values.long ? longSearches : searches).filter(
+  ({ config }) => config.includes(values.only),
 )) {
   const { config, depth, tlc } = search;
   const start = runCheck({ ...search, depth: 1 }, 1).seconds;
@@ -77,6 +79,7 @@ for (const search of (values.large ? hugeSearches : searches).filter(({ config }
     median(runs.map((round) => (round[column] as Run).seconds)),
   );
   const { distinct, megabytes } = runs[0]?.[0] as Run;
+  if (runs.flat().some((run) => run.distinct !== distinct)) throw new Error(`${config}: the runs disagree`);
   const peer = tlc && (jar === '' ? tlc.seconds : runTlc(search, jar));
   const ratio = peer && peer / (seconds[0] as number);
   if (ratio !== undefined) ratios.push(ratio);
@@ -85,8 +88,9 @@ for (const search of (values.large ? hugeSearches : searches).filter(({ config }
     distinct.toLocaleString('en'),
     megabytes.toFixed(0),
     ...[start, ...seconds].map((time) => time.toFixed(2)),
-    peer?.toFixed(1) ?? '',
-    ratio?.toFixed(1) ?? '',
+    ...(hasPeer
+      ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
+      : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
   ]);
 }
 if (ratios.length > 0) {

@@ -101,7 +101,10 @@ export async function bundleProgram(entry: string): Promise<void> {
   mkdirSync(dirname(filename), { recursive: true });
   writeFileSync(filename, asAscii(source));
   execFileSync(process.execPath, ['--eval', precompiler, filename]);
-  writeFileSync(`${filename}.LICENSES.txt`, licencesOf(Object.keys(metafile.inputs)));
+  writeFileSync(
+    `${filename}.LICENSES.txt`,
+    licencesOf(Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs))),
+  );
   writeFileSync(`dist/${entry}.js`, launcher(basename(entry)));
 }
 

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 
 /** Paths are relative to the root. */
 export interface Search {
@@ -34,8 +35,23 @@ export const searches: readonly Search[] = [
   { spec: raftkvs, config: 'specs/raftkvs/models/MC_small.cfg' },
 ];
 
-/** Two million and a hundred million states. */
+/** About five seconds or more with one worker: models of the oracle with larger constants, and raftkvs. */
+export const longSearches: readonly Search[] = [
+  ...[
+    'pluscal/BoundedQueueP',
+    'pluscal/PhilosophersC',
+    'pluscal/RingTerminationP',
+    'tla/large/HeraldSoup',
+    'tla/large/MossGrid',
+    'tla/large/ThreeWheels',
+  ].map((name) => ({
+    spec: `test/oracle/${name}.tla`,
+    config: `bench/checker/${basename(name)}_large.cfg`,
+  })),
+  ...[24, 29].map((depth) => ({ spec: raftkvs, config: 'specs/raftkvs/models/MC.cfg', depth })),
+];
+
+/** A hundred million states. */
 export const hugeSearches: readonly Search[] = [
-  { spec: 'test/oracle/pluscal/BoundedQueueP.tla', config: 'bench/checker/BoundedQueueP_large.cfg' },
   { spec: 'bench/checker/Counters.tla', config: 'bench/checker/Counters.cfg' },
 ];
