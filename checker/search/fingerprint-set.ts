@@ -58,8 +58,6 @@ const HIGHEST_SHARED_LOAD = 0.9;
 /** Most duplicates were seen a moment ago. A cache of this size stays in the CPU's, unlike the table. */
 const RECENT_WORDS = 1 << 15;
 const GROWTH = 1.4;
-/** All threads wait while a shared set grows. So it doubles while it takes less memory than a thread does. */
-const MOST_HOMES_DOUBLED = 1 << 22;
 /** Threads that counted every insertion would contend for the counter. */
 const PUBLISHED_AT_ONCE = 64;
 const PAGE_WORDS = 1 << 10;
@@ -87,6 +85,12 @@ function reserve(bytes: number): GrowableBuffer {
 const wordsPerPlace = (numbered: boolean): 2 | 3 => (numbered ? 3 : 2);
 
 const homeOf = (first: number, homesPerHash: number): number => ((first >>> 0) * homesPerHash) >>> 0;
+
+/** All threads wait while a shared set grows. So it grows faster while it takes less memory than a thread does. */
+function sharedGrowth(homes: number): number {
+  if (homes <= 1 << 20) return 4;
+  return homes <= 1 << 22 ? 2 : GROWTH;
+}
 
 /** Stores an entry in the first free place from `home` on. Returns false if there is none. */
 function put(
@@ -326,8 +330,9 @@ export class FingerprintSet {
     const stride = this.#stride;
     const oldEnd = this.#words.length;
     const overflowPlaces = oldEnd / stride - this.#homes;
-    const doubles = this.#exclusion !== undefined && this.#homes <= MOST_HOMES_DOUBLED;
-    const homes = Math.ceil(this.#homes * (doubles ? 2 : GROWTH));
+    const homes = Math.ceil(
+      this.#homes * (this.#exclusion === undefined ? GROWTH : sharedGrowth(this.#homes)),
+    );
     const bytes = (homes + overflowPlaces) * stride * WORD_BYTES;
     let words = this.#extend(bytes - this.#table.byteLength);
     // A page that is read before it is written faults twice.
