@@ -8,7 +8,7 @@ import type { StateDeque } from './state-deque.ts';
 import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
-const VERSION = 3;
+const VERSION = 2;
 
 /** The byte arrays of a saved search, in order. A parallel search collects them asynchronously from its threads. */
 export type CheckpointPieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
