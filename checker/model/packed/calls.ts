@@ -91,14 +91,15 @@ export function application({ operator, args }: Application, scope: Scope): Oper
     if (isOperator(argument)) return closureOf(argument, scope);
     const isEager =
       operator.kind === 'operator' &&
-      (subject.analysis.strictness.isStrict(operator, position) || (operator.recursive && costOf(argument, scope) < LOOP_COST));
+      (subject.analysis.strictness.isStrict(operator, position) ||
+        (operator.recursive && costOf(argument, scope) < LOOP_COST));
     return isEager ? scope.compile(argument, scope) : delay(argument, scope);
   });
   return invoke(binding, bindings, scope);
 }
 
 function costOf(core: Core, scope: Scope): number {
- return inputsOf(core, scope)?.cost ?? 0;
+  return inputsOf(core, scope)?.cost ?? 0;
 }
 
 const arithmetic: ReadonlySet<string> = new Set(['+', '-', '-.', '*', '..']);
