@@ -78,7 +78,7 @@ export type WorkerMessage =
 export interface TaskMessage {
   readonly kind: 'task';
   readonly task: WorkerTask;
-  /** A `SentRecipe`, serialised once for all workers. */
+  /** See `encodeRecipe`. */
   readonly recipe: Uint8Array;
 }
 

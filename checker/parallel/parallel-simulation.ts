@@ -4,8 +4,8 @@ import type { Model } from '../model/index.ts';
 import type { Supervision, Verdict } from '../search/index.ts';
 import type { SimulationOptions, SimulationOutcome, SimulationStatistics } from '../simulate/index.ts';
 import { simulate } from '../simulate/index.ts';
-import type { ModelRecipe, SentRecipe } from './recipe.ts';
-import { toSend } from './recipe.ts';
+import type { ModelRecipe } from './recipe.ts';
+import { encodeRecipe } from './recipe-bytes.ts';
 import { WorkerFailure, newThread } from './thread.ts';
 
 /** Indices into `SimulationTask.shared`. */
@@ -16,7 +16,8 @@ const NO_WALK = 0x7fffffff;
 /** The parameters of a simulation worker. */
 export interface SimulationTask {
   readonly worker: number;
-  readonly recipe: SentRecipe;
+  /** See `encodeRecipe`. */
+  readonly recipe: Uint8Array;
   readonly options: SimulationOptions;
   readonly shared: SharedArrayBuffer;
   /** The number of states that each worker has visited. */
@@ -86,11 +87,12 @@ export async function parallelSimulation(
   const words = new Int32Array(shared);
   words[LEAST_VIOLATING_WALK] = NO_WALK;
   const progress = new SharedArrayBuffer(8 * workers);
+  const sent = encodeRecipe(recipe);
   const running = Promise.all(
     Array.from({ length: workers }, (_, worker) =>
       run({
         worker,
-        recipe: toSend(recipe),
+        recipe: sent,
         shared,
         progress,
         options: { ...simulation, share: { remainder: worker, divisor: workers } },

@@ -1,12 +1,8 @@
 import type { FindModule, Source } from '../../compiler/internals.ts';
-import type { LoweredModel, Model, ModelOverrides, PortableModel } from '../model/index.ts';
-import { fromPortable, toPortable } from '../model/index.ts';
+import type { LoweredModel, ModelOverrides } from '../model/index.ts';
 
 /** Instructions for building a model in a worker. Equal recipes must give equal models. */
 export type ModelRecipe = SpecRecipe | ExportRecipe;
-
-/** A recipe as it crosses threads. */
-export type SentRecipe = { readonly kind: 'lowered'; readonly model: PortableModel } | ExportRecipe;
 
 /** The model of a spec. Workers get `lowered`. The texts identify a saved search, and explain violations. */
 export interface SpecRecipe {
@@ -70,17 +66,4 @@ export function specRecipe(spec: {
     overrides: spec.overrides ?? {},
   };
   return { kind: 'spec', spec: data, lowered: spec.lowered };
-}
-
-export function toSend(recipe: ModelRecipe): SentRecipe {
-  return recipe.kind === 'spec' ? { kind: 'lowered', model: toPortable(recipe.lowered) } : recipe;
-}
-
-/** Builds a worker's model from its recipe. */
-export async function modelOf(recipe: SentRecipe): Promise<Model> {
-  if (recipe.kind === 'lowered') return fromPortable(recipe.model);
-  const made = (await import(recipe.module)) as Record<string, (argument: unknown) => Model>;
-  const make = made[recipe.name];
-  if (make === undefined) throw new Error(`${recipe.module} has no export ${recipe.name}`);
-  return make(recipe.argument);
 }

@@ -3,7 +3,7 @@ import { listenToWarnings } from '../model/index.ts';
 import { Simulation } from '../simulate/index.ts';
 import type { SimulationReply, SimulationTask } from './parallel-simulation.ts';
 import { LEAST_VIOLATING_WALK, STOPPED } from './parallel-simulation.ts';
-import { modelOf } from './recipe.ts';
+import { modelOf } from './recipe-bytes.ts';
 import { setSurroundings } from '../../runtime/tla/index.ts';
 import { processSurroundings } from './process-surroundings.ts';
 

@@ -1,4 +1,3 @@
-import { serialize } from 'node:v8';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { warn } from '../../runtime/tla/hooks.ts';
@@ -16,7 +15,7 @@ import type {
   WorkerTask,
 } from './messages.ts';
 import type { ModelRecipe } from './recipe.ts';
-import { toSend } from './recipe.ts';
+import { encodeRecipe } from './recipe-bytes.ts';
 import type { SharePart } from './saving.ts';
 import { WorkerFailure, newThread } from './thread.ts';
 
@@ -139,7 +138,7 @@ export class Team {
     const { recipe, heapMegabytesPerWorker, hands } = this.#plan;
     const others = Array.from({ length: this.#channels.length - 1 }, (_, before) => before + 1);
     this.#hands = hands ?? others.map((worker) => new Hand(worker, heapMegabytesPerWorker));
-    const sent = serialize(toSend(recipe));
+    const sent = encodeRecipe(recipe);
     for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker), sent);
   }
 

@@ -1,4 +1,4 @@
-import { deserialize, getHeapStatistics } from 'node:v8';
+import { getHeapStatistics } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { setHeapLimit, setOutputHook } from '../../runtime/tla/index.ts';
 import type { Model } from '../model/index.ts';
@@ -7,8 +7,7 @@ import { OutOfMemory, isAllocationFailure } from '../search/index.ts';
 import { Control } from './control.ts';
 import { BlockStoreFailure, spillOf } from './file-block-store.ts';
 import type { TaskMessage, WorkerMessage, WorkerQuestion, WorkerTask } from './messages.ts';
-import type { SentRecipe } from './recipe.ts';
-import { modelOf } from './recipe.ts';
+import { modelOf } from './recipe-bytes.ts';
 import type { SharePart } from './saving.ts';
 import { Searcher } from './searcher.ts';
 import { setSurroundings } from '../../runtime/tla/index.ts';
@@ -79,7 +78,7 @@ async function main({ task, recipe }: TaskMessage): Promise<void> {
   });
   const control = new Control(task.control, task.worker);
   try {
-    work(await modelOf(deserialize(recipe) as SentRecipe), task, control);
+    work(await modelOf(recipe), task, control);
   } catch (error) {
     // No other worker waits for one that never joined, so the failure message is enough in that case.
     if (control.hasJoined(task.worker)) {
