@@ -138,6 +138,12 @@ describe('the build', () => {
     expect(readFileSync(join(root, `${script}.LICENSES.txt`), 'utf8')).toContain('===== immutable =====');
   });
 
+  it('the command line has the licence of the parser', () => {
+    expect(readFileSync(join(root, 'dist/cli/main.cjs.LICENSES.txt'), 'utf8')).toContain(
+      '===== chevrotain =====',
+    );
+  });
+
   it('a search thread does not load the parser', () => {
     expect(readFileSync(join(root, 'dist/checker/parallel/worker.cjs.LICENSES.txt'), 'utf8')).not.toContain(
       'chevrotain',

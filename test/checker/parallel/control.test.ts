@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { Control, newControlMemory } from '../../../checker/parallel/control.ts';
 
+function pair(): readonly [Control, Control] {
+  const memory = newControlMemory(2);
+  const controls = [new Control(memory, 0), new Control(memory, 1)] as const;
+  for (const control of controls) control.join();
+  return controls;
+}
+
 describe('worker synchronisation', () => {
   it('a worker still receives promised states after a stop', () => {
-    const memory = newControlMemory(2);
-    const [giver, receiver] = [new Control(memory, 0), new Control(memory, 1)];
-    giver.join();
-    receiver.join();
+    const [giver, receiver] = pair();
     const awaited = receiver.waitingForWork(0);
     expect(giver.promise()).toBe(1);
     giver.stop();
@@ -16,10 +20,7 @@ describe('worker synchronisation', () => {
   });
 
   it('a stop wakes a worker that was promised nothing', () => {
-    const memory = newControlMemory(2);
-    const [other, waiting] = [new Control(memory, 0), new Control(memory, 1)];
-    other.join();
-    waiting.join();
+    const [other, waiting] = pair();
     const awaited = waiting.waitingForWork(0);
     other.stop();
     expect(waiting.waitFor(awaited, 0)).toBe('end');
@@ -27,13 +28,6 @@ describe('worker synchronisation', () => {
 });
 
 describe('a level that is too small to share', () => {
-  function pair(): readonly [Control, Control] {
-    const memory = newControlMemory(2);
-    const controls = [new Control(memory, 0), new Control(memory, 1)] as const;
-    for (const control of controls) control.join();
-    return controls;
-  }
-
   it('an idle worker sleeps through it, and can be given states later', () => {
     const [busy, idle] = pair();
     const awaited = idle.waitingForWork(0);
