@@ -6,11 +6,12 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 MODULES := node_modules/.package-lock.json
-DIST := dist/.built
+# The build holds bytecode for one version of Node.
+DIST := dist/.built-$(shell node --version)
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: playground bench-tla help install build run test fuzz racetest oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test test-browser test-package fuzz racetest oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -33,8 +34,14 @@ run: $(DIST) ## Compile the raftkvs spec, start three servers, put, get, kill th
 	@node dist/cli/main.js compile specs/raftkvs/raftkvs.tla -o generated/raftkvs/raftkvs.ts --no-warnings
 	@node dist/systems/raftkvs/demo.js
 
-test: $(DIST) ## Run every test but the long ones
+test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
+
+test-browser: $(MODULES) ## Test the playground and the diagrams in Chromium (CHROMIUM=path if it is not on the PATH)
+	npx vitest run --config vitest.browser.config.ts
+
+test-package: $(DIST) ## Test only the build, the installed package and the prompts: a short check of another Node version
+	npx vitest run test/package test/cli/repl.test.ts test/systems/shared/prompt.test.ts
 
 fuzz: $(MODULES) ## Try a million mutated and combined specs, expressions, configurations and traces (COUNT=n, SEED=n): never an exception, a hang or more than 512 MB
 	npx tsx test/fuzz/run.ts

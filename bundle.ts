@@ -2,9 +2,10 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { dirname } from 'node:path';
 import { build } from 'esbuild';
 import { bundleForBrowsers } from './bundling/browser.ts';
+import { includeChevrotain } from './bundling/chevrotain.ts';
 import { withClassNames } from './bundling/class-names.ts';
 import { withConstantBindings } from './bundling/constants.ts';
-import { bundleProgram } from './bundling/program.ts';
+import { bundleProgram, licencesOf } from './bundling/program.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
@@ -20,10 +21,10 @@ function builtFiles(part: unknown): readonly string[] {
 }
 
 /**
- * Node treats immutable as CommonJS and scans it for export names, which takes three times as long as running it. The
- * bundle keeps its licence notice.
+ * Node treats immutable as CommonJS and scans it for export names, which takes three times as long as running it.
+ * chevrotain has hundreds of small files.
  */
-const bundled = ['immutable'];
+const bundled = ['immutable', 'chevrotain'];
 
 const { bin, exports, imports, dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<
   string,
@@ -38,7 +39,7 @@ const programs = ['cli/main', 'checker/parallel/worker'];
 for (const program of programs) entries.delete(program);
 
 rmSync('dist', { recursive: true, force: true });
-const { outputFiles } = await build({
+const { outputFiles, metafile } = await build({
   entryPoints: [...entries].map((name) => `${name}.ts`),
   outdir: 'dist',
   outbase: '.',
@@ -50,6 +51,8 @@ const { outputFiles } = await build({
   target: 'es2023',
   external: Object.keys(dependencies as object).filter((name) => !bundled.includes(name)),
   mainFields: ['module', 'main'],
+  plugins: [includeChevrotain],
+  metafile: true,
   charset: 'utf8',
   sourcemap: true,
   sourcesContent: false,
@@ -60,6 +63,7 @@ for (const { path, text } of outputFiles) {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, path.endsWith('.js') ? withConstantBindings(path, withClassNames(text)) : text);
 }
+writeFileSync('dist/chunks/LICENSES.txt', licencesOf(Object.keys(metafile.inputs)));
 await Promise.all(programs.map(bundleProgram));
 for (const name of builtFiles(bin)) chmodSync(`dist/${name}.js`, 0o755);
 await bundleForBrowsers(`${browserEntry}.ts`, `dist/${browserEntry}.js`);

@@ -206,7 +206,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['vitest.config.ts', 'vitest.race.config.ts'],
+    files: ['vitest.config.ts', 'vitest.*.config.ts'],
     rules: { 'import-x/no-default-export': 'off' },
   },
   {

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
+import { includeChevrotain } from './chevrotain.ts';
 import { withClassNames } from './class-names.ts';
 
 /**
@@ -12,9 +13,6 @@ import { withClassNames } from './class-names.ts';
 const flatten: Plugin = {
   name: 'flatten',
   setup(bundler) {
-    bundler.onResolve({ filter: /\/chevrotain\.ts$/ }, ({ resolveDir }) => ({
-      path: resolve(resolveDir, 'chevrotain.browser.ts'),
-    }));
     bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const imports: string[] = [];
       const text = readFileSync(path, 'utf8').replace(/\bimport\(('\.[^']+')\)/gu, (_, from: string) => {
@@ -92,7 +90,7 @@ export async function bundleProgram(entry: string): Promise<void> {
     target: 'es2023',
     mainFields: ['module', 'main'],
     define: { 'import.meta': 'importMeta' },
-    plugins: [flatten, dropUnused, deferStringWidth],
+    plugins: [includeChevrotain, flatten, dropUnused, deferStringWidth],
     logLevel: 'warning',
     metafile: true,
     write: false,
@@ -113,7 +111,8 @@ function asAscii(text: string): string {
   return text.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-function licencesOf(inputs: readonly string[]): string {
+/** The licence texts of the libraries among a bundle's inputs. */
+export function licencesOf(inputs: readonly string[]): string {
   const folders = new Set(
     inputs.flatMap((input) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(input)?.[0] ?? []),
   );

@@ -5,13 +5,16 @@ import type { Browser } from 'playwright-core';
 
 const programs = ['chromium', 'chromium-browser', 'google-chrome'];
 
-/** Starts a headless Chromium: the one that CHROMIUM names, or the first on the PATH. */
+/** Starts a headless Chromium: the one that CHROMIUM names, the first on the PATH, or the one that Playwright installed. */
 export async function launchBrowser(): Promise<Browser> {
   const folders = (process.env['PATH'] ?? '').split(delimiter);
   const candidates = folders.flatMap((folder) => programs.map((program) => join(folder, program)));
-  const executablePath = process.env['CHROMIUM'] ?? candidates.find((path) => existsSync(path));
+  const executablePath =
+    process.env['CHROMIUM'] ?? [...candidates, chromium.executablePath()].find((path) => existsSync(path));
   if (executablePath === undefined) {
-    throw new Error('This test needs Chromium. Install it, or set CHROMIUM to the path of the program.');
+    throw new Error(
+      'This test needs Chromium. Install it with your package manager or `npx playwright-core install chromium`, or set CHROMIUM to the path of the program.',
+    );
   }
   return await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic'] });
 }

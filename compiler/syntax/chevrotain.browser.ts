@@ -1,4 +1,4 @@
-/** `chevrotain.ts` for browsers, where the library is part of the bundle. */
+/** `chevrotain.ts` for browsers and all other builds, where the library is part of the bundle. */
 export {
   createToken,
   EmbeddedActionsParser,

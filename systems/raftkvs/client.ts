@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { durationFlag, idFlag, requiredFlag, FlagError } from '../shared/flags.ts';
 import type { Flag, FlagValues } from '../shared/flags.ts';
 import { exitCodes, runProgram } from '../shared/program.ts';
+import { promptWhileOpen } from '../shared/prompt.ts';
 import { messageOf } from '../shared/text.ts';
 import { runSession } from './client/session.ts';
 import { clientsInWords, loadConfig } from './config/config.ts';
@@ -76,7 +77,7 @@ async function main(values: FlagValues): Promise<number> {
         return () => clearInterval(timer);
       },
       numberLines: !interactive,
-      ...(interactive ? { prompt: () => lines.prompt() } : {}),
+      ...(interactive ? { prompt: promptWhileOpen(lines) } : {}),
     });
     return unanswered === 0 ? exitCodes.ok : exitCodes.problem;
   } finally {

@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import { styleText } from 'node:util';
 import { exitCodes, runProgram } from '../shared/program.ts';
+import { promptWhileOpen } from '../shared/prompt.ts';
 import { runSession } from './client/session.ts';
 import { RaftkvsError } from './errors.ts';
 import { explain } from './explain.ts';
@@ -126,8 +127,10 @@ async function converse(store: RaftkvsClient): Promise<void> {
       return () => clearInterval(timer);
     },
     numberLines: false,
-    prompt: () => lines.prompt(),
+    prompt: promptWhileOpen(lines),
   });
+  // After `quit` the terminal is still being read, which would keep the process alive.
+  lines.close();
 }
 
 await runProgram({ name: 'raftkvs-demo', usage, flags: [], explain }, main);

@@ -135,6 +135,23 @@ describe('repl', () => {
     expect(shown).toContain('...> ');
   });
 
+  it('answers a line that Ctrl-D follows at once, and releases the terminal', async () => {
+    const rawModes: boolean[] = [];
+    const input = Object.assign(new PassThrough(), { setRawMode: (isRaw: boolean) => rawModes.push(isRaw) });
+    const out: string[] = [];
+    const print = (text: string): void => void out.push(text);
+    const keyboard = { input, screen: new PassThrough() };
+    input.write('1 + 2\r\u0004');
+    const code = await runProgram(['repl'], {
+      out: print,
+      error: print,
+      color: false,
+      workingDirectory: '.',
+      keyboard,
+    });
+    expect([code, out.at(-1), rawModes.at(-1), input.isPaused()]).toEqual([0, '3\n', false, true]);
+  });
+
   it('keeps its history between sessions', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'history');

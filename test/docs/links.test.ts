@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { captures, firstBlock, pages, read, root } from './pages.ts';
+import { captures, pages, read, root } from './pages.ts';
 
 const withoutBlocks = (page: string): string => read(page).replace(/^```[^]*?^```$/gmu, '');
 
@@ -62,5 +62,6 @@ it('the README links to every page in docs/', () => {
 
 it("the README installs with the tutorial's commands, which test/package runs", () => {
   const tested = captures(read('docs/tutorial.md'), /^\$ (.*)$/gmu);
-  expect(tested).toEqual(expect.arrayContaining(firstBlock('README.md', 'sh').trim().split('\n')));
+  const [commands = ''] = captures(read('README.md'), /^## Install$[^]*?```sh([^]*?)```/gmu);
+  expect(tested).toEqual(expect.arrayContaining(commands.trim().split('\n')));
 });

@@ -124,6 +124,12 @@ describe('the build', () => {
     expect(JSON.parse(found)).toEqual([true, '<<3, 4>>', true, true]);
   });
 
+  it('every entry point loads with require', () => {
+    const entries = Object.keys(manifest.exports as object).map((path) => join('mpcal-ts', path));
+    const loaded = `${JSON.stringify(entries)}.filter((entry) => Object.keys(require(entry)).length > 0).join()`;
+    expect(run(process.execPath, '--print', loaded)).toBe(`${entries.join()}\n`);
+  });
+
   it('preserves class names', () => {
     const lines = run(process.execPath, '--input-type=module', '--eval', misnamed).trim().split('\n');
     expect(lines).toContain('TlaTuple TlaTuple');
@@ -138,11 +144,12 @@ describe('the build', () => {
     expect(readFileSync(join(root, `${script}.LICENSES.txt`), 'utf8')).toContain('===== immutable =====');
   });
 
-  it('the command line has the licence of the parser', () => {
-    expect(readFileSync(join(root, 'dist/cli/main.cjs.LICENSES.txt'), 'utf8')).toContain(
-      '===== chevrotain =====',
-    );
-  });
+  it.each(['dist/cli/main.cjs.LICENSES.txt', 'dist/chunks/LICENSES.txt'])(
+    '%s has the licence of the parser',
+    (path) => {
+      expect(readFileSync(join(root, path), 'utf8')).toContain('===== chevrotain =====');
+    },
+  );
 
   it('a search thread does not load the parser', () => {
     expect(readFileSync(join(root, 'dist/checker/parallel/worker.cjs.LICENSES.txt'), 'utf8')).not.toContain(

@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../../systems/raftkvs/local-cluster.ts';
+import { archivedFiles, unpack } from '../archive.ts';
 import { manifest, named } from './manifest.ts';
 import { blocksOf, Reader } from './tutorial.ts';
 
@@ -65,7 +66,10 @@ function runVitest(...files: readonly string[]): readonly (readonly RunTest[] | 
 }
 
 const tarball = `mpcal-ts-${String(manifest.version)}.tgz`;
-const filesIn = (archive: string): readonly string[] => run('tar', 'tzf', archive).split('\n').toSorted();
+const filesIn = (archive: string): readonly string[] =>
+  archivedFiles(join(folder, archive))
+    .map(({ path }) => path)
+    .toSorted();
 
 // Installing is slow, so it happens once: in the tutorial's project. `init` runs from the unpacked tarball, with our libraries.
 const deskAddress = `127.0.0.1:${(await freePorts(1)).join()}`;
@@ -83,7 +87,7 @@ describe('the npm package, in an empty folder', () => {
       cwd: root,
       stdio: 'ignore',
     });
-    run('tar', 'xzf', tarball);
+    unpack(join(folder, tarball), folder);
     symlinkSync(join(root, 'node_modules'), join(folder, 'package/node_modules'));
     await reader.follow(tutorial.slice(0, 1));
     rmSync(join(folder, 'package'), { recursive: true });

@@ -57,6 +57,9 @@ export class Repl {
     lines.on('history', (newestFirst: string[]) => {
       typed = [...newestFirst];
     });
+    // Ctrl-D may arrive before the last answer. A prompt would then throw, or resume the input and prevent the exit.
+    let isOpen = true;
+    lines.once('close', () => (isOpen = false));
     lines.on('SIGINT', () => {
       this.pending.length = 0;
       screen?.write('\n');
@@ -71,7 +74,7 @@ export class Repl {
       // Leave raw mode so that Ctrl-C can interrupt an endless evaluation.
       if (screen !== undefined) input.setRawMode?.(false);
       await this.line(line);
-      if (screen !== undefined) {
+      if (screen !== undefined && isOpen) {
         input.setRawMode?.(true);
         this.prompt(lines);
       }

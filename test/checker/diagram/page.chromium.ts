@@ -8,7 +8,7 @@ import { runIn, temporaryFolder } from '../../cli/harness.ts';
 import { logsOf } from '../conformance/log-lines.ts';
 import { a, mailSpec, parsed, send, take } from '../conformance/mail.ts';
 
-let browser: Browser;
+let browser: Browser | undefined;
 let page: Page;
 const problems: string[] = [];
 
@@ -18,7 +18,7 @@ beforeAll(async () => {
   page.on('pageerror', ({ message }) => problems.push(message));
   page.on('request', (request) => problems.push(request.url()));
 }, 120_000);
-afterAll(() => browser.close(), 60_000);
+afterAll(() => browser?.close(), 60_000);
 afterEach(() => expect(problems).toEqual([]));
 
 describe('the trace page', { timeout: 120_000 }, () => {
