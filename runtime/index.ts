@@ -4,6 +4,40 @@
  * of its folder.
  */
 export * from './tla/index.ts';
+// These replace the exports of the same names above, which trust their arguments.
+export {
+  canonicalFunction,
+  interval,
+  makeFunction,
+  makeFunctionFromEntries,
+  makeFunctionMany,
+  makeRecord,
+  makeRecordFromObject,
+  makeRecursiveFunction,
+  makeSet,
+  makeTuple,
+  makeTupleFrom,
+  modelValue,
+  recordMaker,
+  recordShape,
+  singletonFunction,
+} from './tla/host/constructors.ts';
+export {
+  append,
+  bagAdd,
+  bagOfAll,
+  cons,
+  except,
+  exceptPath,
+  insertAt,
+  pointwise,
+  replaceAll,
+  replaceAt,
+  setMap,
+  setMapMany,
+  snoc,
+  unionWith,
+} from './tla/host/operators.ts';
 export * from './kernel/index.ts';
 export * from './net/index.ts';
 export * from './resources/index.ts';

@@ -1,8 +1,10 @@
+import { admit } from '../tla/host/refusal.ts';
+import { TlaEvaluationError, TlaValueError, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
 import type { DurableStore } from './durable-store.ts';
-import { ContextConfigError } from './errors.ts';
+import { ContextConfigError, reasonOf } from './errors.ts';
 import type { Resource } from './resource.ts';
 
 /** `AServer.net` -> `net` */
@@ -35,6 +37,15 @@ function bindAll<T>(
   }
 }
 
+/** Throws a ContextConfigError, with a TlaValueError as its cause, unless `value` is a TLA+ value. */
+export function requireBoundValue(archetype: MPCalArchetype, place: string, value: unknown): void {
+  try {
+    requireValue(value, place);
+  } catch (cause) {
+    throw new ContextConfigError(`${archetype.name}: ${reasonOf(cause)}`, { cause });
+  }
+}
+
 /** Creates the archetype's frame and binds its parameters. Reports all missing and unknown parameters in one error. */
 export function bindParameters(archetype: MPCalArchetype, settings: ContextSettings): Frame {
   const frame = archetype.newFrame();
@@ -47,6 +58,8 @@ export function bindParameters(archetype: MPCalArchetype, settings: ContextSetti
   bindAll(archetype, 'reference parameter', archetype.requiredRefParams, settings.refParams, bind, problems);
   bindAll(archetype, 'value parameter', archetype.requiredValParams, settings.valueParams, bind, problems);
   if (problems.length > 0) throw new ContextConfigError(`${archetype.name}: ${problems.join('; ')}`);
+  for (const [name, value] of settings.valueParams)
+    requireBoundValue(archetype, `the parameter ${name}`, value);
   return frame;
 }
 
@@ -63,16 +76,56 @@ export function bindConstants(
     ...module.constantNames.filter((name) => !settings.constants.has(name)),
     ...module.constantOperatorNames.filter((name) => !settings.constantOperators.has(name)),
   ].filter((name) => module.optionalConstantNames?.includes(name) !== true);
-  if (missing.length > 0) {
-    throw new ContextConfigError(
-      `${archetype.name}: no value for constant ${missing.join(', ')} of ${module.name}: use defineConstantValue or defineConstantOperator`,
-    );
+  if (missing.length > 0) throw missingConstants(archetype, missing);
+  for (const [name, value] of settings.constants) {
+    if (module.constantNames.includes(name)) requireBoundValue(archetype, `the constant ${name}`, value);
   }
   return {
     constants: module.constantNames.map((name) => settings.constants.get(name) as Value),
     constantOperators: module.constantOperatorNames.map(
-      (name) => settings.constantOperators.get(name) as ConstantOperator,
+      (name) =>
+        (settings.constantOperators.has(name)
+          ? bindOperator(archetype, name, settings.constantOperators.get(name))
+          : undefined) as ConstantOperator,
     ),
+  };
+}
+
+export function missingConstants(
+  { name, module }: MPCalArchetype,
+  missing: readonly string[],
+): ContextConfigError {
+  return new ContextConfigError(
+    `${name}: no value for constant ${missing.join(', ')} of ${module.name}: use defineConstantValue or defineConstantOperator`,
+  );
+}
+
+/**
+ * Adds a check of each result. A wrong one is an evaluation error, like an overflow. Blocking the section would only
+ * hide it, because a pure operator gives the same result on every retry.
+ */
+function bindOperator(
+  archetype: MPCalArchetype,
+  name: string,
+  operator: ConstantOperator | undefined,
+): ConstantOperator {
+  if (typeof operator !== 'function')
+    throw new ContextConfigError(
+      `${archetype.name}: the constant ${name} has parameters, so give it a function`,
+    );
+  return (...args) => {
+    try {
+      return admit(operator(...args), 'its result');
+    } catch (cause) {
+      if (!(cause instanceof TlaValueError)) throw cause;
+      throw new TlaEvaluationError(
+        cause.code,
+        `the constant operator ${name}: ${cause.message}`,
+        args,
+        undefined,
+        { cause },
+      );
+    }
   };
 }
 

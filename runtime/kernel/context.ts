@@ -1,4 +1,5 @@
-import { toTlaString } from '../tla/index.ts';
+import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
+import { TlaValueError, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
@@ -10,7 +11,7 @@ import { clear } from './clear.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
 import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
-import { ArchetypeError, ContextConfigError, DeadlockError } from './errors.ts';
+import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { Obligations } from './obligations.ts';
@@ -79,6 +80,9 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   private readonly effects: Effect[] = [];
   private vetoes = 0;
+  /** Set if a resource has supplied a wrong value since the last commit. */
+  private refusal: ArchetypeError | undefined = undefined;
+  private lastWarning = '';
   private stopRequested = false;
   private readonly refParams: ReadonlyMap<string, Resource>;
   private readonly belongings: Belongings;
@@ -121,7 +125,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       environment: this.scheduler.environment,
       obligations: this.obligations,
       isTolerant: () => this.store !== undefined,
-      deadlock: () => new DeadlockError(this.archetype.name, this.currentLabel, this.self),
+      deadlock: () => this.refusal ?? new DeadlockError(this.archetype.name, this.currentLabel, this.self),
     });
     this.underWay = run;
     this.start();
@@ -253,10 +257,20 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       return section.body(this, this.frame as never);
     } catch (error) {
       if (error === blockedSignal) return BLOCKED;
+      if (error instanceof TlaValueError && this.touched.length > 0) return this.refuse(section, error);
       this.abortTouched();
       this.end(new ArchetypeError(section.name, this.self, error));
       return undefined;
     }
+  }
+
+  /** Blocks an attempt that was given a wrong value, because the resource may have a right one later. Warns once. */
+  protected refuse(section: MPCalCriticalSection, error: TlaValueError): typeof BLOCKED {
+    this.refusal = new ArchetypeError(section.name, this.self, error);
+    const warning = new RefusedValueWarning(section.name, this.self, error);
+    if (warning.message !== this.lastWarning) this.scheduler.environment.warn?.(warning);
+    this.lastWarning = warning.message;
+    return BLOCKED;
   }
 
   private park(): void {
@@ -377,6 +391,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     if (this.isEnded()) return;
     this.chooser.committed();
     this.vetoes = 0;
+    this.refusal = undefined;
     if (this.nextFrame !== undefined) this.frame = this.nextFrame;
     if (next === DONE || this.stopRequested) {
       this.end(undefined);
@@ -465,15 +480,25 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   read(resource: Resource): Value | undefined {
-    return resource.read(this);
+    const value = resource.read(this);
+    return value === undefined || isValue(value) ? value : this.refuseRead(resource, [], value);
   }
 
   readAt(resource: Resource, index: Value): Value | undefined {
-    return resource.readAt(this, index);
+    const value = resource.readAt(this, index);
+    return value === undefined || isValue(value) ? value : this.refuseRead(resource, [index], value);
   }
 
   readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
-    return resource.readPath(this, indices);
+    const value = resource.readPath(this, indices);
+    return value === undefined || isValue(value) ? value : this.refuseRead(resource, indices, value);
+  }
+
+  private refuseRead(resource: Resource, indices: readonly Value[], given: unknown): never {
+    this.touch(resource);
+    const name =
+      [...this.refParams].find(([, bound]) => bound === resource)?.[0] ?? resource.constructor.name;
+    throw new TlaValueError(`reading ${name}`, indices.map(stepTo).join(''), problemWith(given));
   }
 
   write(resource: Resource, value: Value): boolean {
@@ -496,7 +521,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
           ? resource.readAt(this, indices[0] as Value)
           : resource.readPath(this, indices);
     if (value === undefined) throw blockedSignal;
-    return value;
+    return isValue(value) ? value : this.refuseRead(resource, indices, value);
   }
 
   choose(site: number, ceiling: number): number {

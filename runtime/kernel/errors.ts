@@ -5,8 +5,8 @@ import type { Value } from '../tla/index.ts';
 export class ContextConfigError extends Error {
   readonly code = 'CONTEXT_CONFIG';
 
-  constructor(message: string) {
-    super(message);
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
     this.name = 'ContextConfigError';
   }
 }
@@ -56,5 +56,15 @@ export class ArchetypeError extends Error {
     this.name = 'ArchetypeError';
     this.label = label;
     this.self = self;
+  }
+}
+
+/** A section is blocked because a resource gave it something that is not a TLA+ value. */
+export class RefusedValueWarning extends Error {
+  readonly code = 'VALUE_REFUSED';
+
+  constructor(label: string, self: Value, cause: Error) {
+    super(`${label} of process ${toTlaString(self)} waits for a valid value: ${cause.message}`, { cause });
+    this.name = 'RefusedValueWarning';
   }
 }

@@ -30,6 +30,7 @@ export {
 } from './config.ts';
 export type { ConstantOperator, MPCalContextConfig } from './config.ts';
 export { newMPCalContext } from './new-context.ts';
+export { newMPCalContextWithoutArchetype } from './without-archetype.ts';
 export type { MPCalContext } from './context.ts';
 export { DurabilityError, DurableStore } from './durable-store.ts';
 export { ArchetypeError, ContextConfigError, DeadlockError } from './errors.ts';

@@ -1,6 +1,7 @@
 import type { Value } from '../tla/index.ts';
 import { tracingOfEnvironment } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
+import { requireBoundValue } from './binding.ts';
 import { settingsOf } from './config.ts';
 import type { MPCalContextConfig } from './config.ts';
 import { MPCalContext } from './context.ts';
@@ -15,6 +16,7 @@ export function newMPCalContext(
   archetype: MPCalArchetype,
   ...configs: readonly MPCalContextConfig[]
 ): MPCalContext {
+  requireBoundValue(archetype, 'self', self);
   const settings = settingsOf(configs);
   const tracing = settings.tracing ?? tracingOfEnvironment();
   return tracing === undefined

@@ -1,4 +1,4 @@
-import type { Value } from '../tla/index.ts';
+import type { TlaValueError, Value } from '../tla/index.ts';
 import { toTlaString } from '../tla/index.ts';
 import { Disruption, Recorder, VariableText, tracingFault } from '../tracing/index.ts';
 import type { Clock, Listener, TracingOptions, Witness } from '../tracing/index.ts';
@@ -89,6 +89,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return next;
   }
 
+  protected override refuse(section: MPCalCriticalSection, error: TlaValueError): typeof BLOCKED {
+    this.wasRefused = true;
+    return super.refuse(section, error);
+  }
+
   protected override veto(saved: Frame | undefined): void {
     this.recorder.abort();
     super.veto(saved);
@@ -123,17 +128,17 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override read(resource: Resource): Value | undefined {
     const { resource: behind, name } = resource as NamedResource;
-    return this.noted(name, [], behind.read(this));
+    return this.noted(name, [], super.read(behind));
   }
 
   override readAt(resource: Resource, index: Value): Value | undefined {
     const { resource: behind, name } = resource as NamedResource;
-    return this.noted(name, [index], behind.readAt(this, index));
+    return this.noted(name, [index], super.readAt(behind, index));
   }
 
   override readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
     const { resource: behind, name } = resource as NamedResource;
-    return this.noted(name, indices, behind.readPath(this, indices));
+    return this.noted(name, indices, super.readPath(behind, indices));
   }
 
   override readNested(resource: Resource, indices: readonly Value[]): Value {

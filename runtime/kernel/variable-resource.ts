@@ -1,3 +1,4 @@
+import { admit } from '../tla/host/refusal.ts';
 import { applyFunction, exceptPath } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Frame } from './archetype.ts';
@@ -17,7 +18,7 @@ export abstract class VariableResource extends Resource {
   protected abstract store(value: Value, scope: CommitScope): void;
 
   protected override readValue(): Value {
-    return this.pending ?? this.load();
+    return this.pending ?? admit(this.load(), 'the result of load()');
   }
 
   protected override writeValue(value: Value): boolean {

@@ -95,6 +95,11 @@ export class Dialer {
     return this.ready ? this.current?.wire : undefined;
   }
 
+  /** Like `wire`, with what the peer has said about itself. */
+  get duplex(): Duplex | undefined {
+    return this.ready ? this.current : undefined;
+  }
+
   /** The time spent trying to connect without success. */
   get outageMilliseconds(): number {
     if (this.wantedMilliseconds === undefined) return 0;

@@ -22,6 +22,8 @@ export class Duplex implements WireHandler {
   isUrgent = false;
   /** The peer's features, once it has announced them. */
   features: readonly string[] | undefined;
+  /** The peer has not introduced itself in time, so its version does not announce mailboxes either. */
+  isAnonymous = false;
   /** Sends our messages. Undefined while no link uses this connection. */
   sender: Half | undefined = undefined;
   /** Receives the peer's messages. */

@@ -10,6 +10,7 @@ import type { LinkLimits } from './dialer.ts';
 import { Directory } from './directory.ts';
 import type { Duplex } from './duplex.ts';
 import { NetworkError, requireOption } from './errors.ts';
+import { gated } from './gated-channel.ts';
 import type { HubContext } from './hub-context.ts';
 import { checkFeatures } from './introduction.ts';
 import { LocalChannel, RelaxedLocalChannel } from './local-channel.ts';
@@ -61,7 +62,10 @@ export interface HubOptions {
 }
 
 /** A link keeps the options of the first channel opened on it. */
-export type ChannelOptions = LinkLimits;
+export interface ChannelOptions extends LinkLimits {
+  /** Relaxed channels to an address: have no room while the mailbox is unreachable. */
+  readonly blockWhenUnreachable?: boolean;
+}
 
 /** A mailbox's handle on its hub. */
 export interface Registration {
@@ -225,10 +229,12 @@ export class Hub {
   openRelaxed(address: string, id: Value, options: ChannelOptions): OutgoingChannel {
     const target = this.targetOf(address);
     const key = formatAddress(target);
-    if (this.isHere(key, id)) return new RelaxedLocalChannel(this.directory, id);
-    return this.relaxedLinks
-      .to(target, options, () => this.reception.callerOf(protocols.relaxed, key, options.isUrgent))
-      .open(id);
+    const channel = this.isHere(key, id)
+      ? new RelaxedLocalChannel(this.directory, id)
+      : this.relaxedLinks
+          .to(target, options, () => this.reception.callerOf(protocols.relaxed, key, options.isUrgent))
+          .open(id);
+    return options.blockWhenUnreachable === true ? gated(channel) : channel;
   }
 
   /**

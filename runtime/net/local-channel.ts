@@ -1,6 +1,7 @@
 import type { Value } from '../tla/index.ts';
 import { Deque } from './deque.ts';
 import type { Directory } from './directory.ts';
+import type { ProbedChannel } from './gated-channel.ts';
 import { SendBuffer } from './mail.ts';
 import type { MessageOrigin, OutgoingChannel } from './mail.ts';
 import type { Deliverer, Place } from './place.ts';
@@ -74,7 +75,8 @@ export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
  * A relaxed channel to a mailbox on the same hub. Messages that cannot be delivered immediately are dropped and
  * counted.
  */
-export class RelaxedLocalChannel implements OutgoingChannel, Deliverer {
+export class RelaxedLocalChannel implements ProbedChannel, Deliverer {
+  private readonly watchers = new Set<() => void>();
   private readonly place: Place;
 
   constructor(directory: Directory, id: Value) {
@@ -102,6 +104,15 @@ export class RelaxedLocalChannel implements OutgoingChannel, Deliverer {
   }
 
   inboxChanged(): void {
-    // Messages sent while there is no mailbox are dropped.
+    for (const watcher of [...this.watchers]) watcher();
+  }
+
+  probe(): boolean {
+    return this.place.inbox !== undefined;
+  }
+
+  watch(listener: () => void): () => void {
+    this.watchers.add(listener);
+    return () => void this.watchers.delete(listener);
   }
 }

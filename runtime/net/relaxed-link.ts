@@ -9,7 +9,7 @@ import { Dialer, shortestSilenceMilliseconds } from './dialer.ts';
 import type { LinkLimits } from './dialer.ts';
 import { comfortableBodyBytes } from './frames.ts';
 import { LifeCheck } from './life-check.ts';
-import type { OutgoingChannel } from './mail.ts';
+import type { ProbedChannel } from './gated-channel.ts';
 import type { Duplex } from './duplex.ts';
 import type { HubContext } from './hub-context.ts';
 import { frameKinds } from './protocol.ts';
@@ -42,6 +42,7 @@ export class RelaxedLink {
   private drains = 0;
   private watchdog: NetTimer | undefined = undefined;
   private readonly lifeCheck: LifeCheck;
+  private readonly watchers = new Set<() => void>();
 
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
@@ -61,6 +62,7 @@ export class RelaxedLink {
           this.isUp = true;
           this.dialer.established();
           this.flush(wire);
+          this.notifyWatchers();
         },
         onFrame: (body) => this.onFrame(new ByteReader(body)),
         onFlush: (wire) => this.flush(wire),
@@ -70,7 +72,7 @@ export class RelaxedLink {
     );
   }
 
-  open(id: Value): OutgoingChannel {
+  open(id: Value): ProbedChannel {
     const known = this.channels.get(id);
     if (known !== undefined) return known;
     this.channelCount += 1;
@@ -78,7 +80,11 @@ export class RelaxedLink {
       this.channelCount,
       encodeValue(id),
       (sender, payload) => this.enqueue(sender, payload),
-      () => void this.dialer.requestNow(),
+      {
+        connect: () => void this.dialer.requestNow(),
+        probe: () => this.probe(id),
+        watch: (listener) => this.addWatcher(listener),
+      },
     );
     this.channels.set(id, channel);
     return channel;
@@ -100,6 +106,26 @@ export class RelaxedLink {
     this.stopWatching();
     this.dialer.close(true);
     this.dropQueue('messagesDroppedConnectionLost');
+  }
+
+  private probe(id: Value): boolean {
+    this.dialer.request();
+    const { duplex } = this.dialer;
+    return duplex !== undefined && this.context.routes.mayLeadTo(duplex, id);
+  }
+
+  /** `listener` is called when the connection opens or ends, and when a peer announces mailboxes. */
+  private addWatcher(listener: () => void): () => void {
+    const unsubscribe = this.context.peers.subscribe(listener);
+    this.watchers.add(listener);
+    return () => {
+      unsubscribe();
+      this.watchers.delete(listener);
+    };
+  }
+
+  private notifyWatchers(): void {
+    for (const watcher of [...this.watchers]) watcher();
   }
 
   private enqueue(channel: RelaxedChannel, payload: Uint8Array): void {
@@ -205,6 +231,7 @@ export class RelaxedLink {
     this.stopWatching();
     this.dropQueue(this.isUp ? 'messagesDroppedConnectionLost' : 'messagesDroppedPeerDown');
     this.isUp = false;
+    this.notifyWatchers();
   }
 
   private dropQueue(counter: 'messagesDroppedPeerDown' | 'messagesDroppedConnectionLost'): void {
@@ -215,21 +242,25 @@ export class RelaxedLink {
 }
 
 /** A mailbox at the other end of a relaxed link. It always has room, because overflow is dropped. */
-class RelaxedChannel implements OutgoingChannel {
+class RelaxedChannel implements ProbedChannel {
   readonly number: number;
   readonly id: Uint8Array;
   /** The number of the last connection on which this channel was opened. */
   openedOn = 0;
   readonly connect: () => void;
+  readonly probe: ProbedChannel['probe'];
+  readonly watch: ProbedChannel['watch'];
   private readonly enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void;
 
   constructor(
     number: number,
     id: Uint8Array,
     enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void,
-    connect: () => void,
+    link: Pick<RelaxedChannel, 'connect' | 'probe' | 'watch'>,
   ) {
-    this.connect = connect;
+    this.connect = link.connect;
+    this.probe = link.probe;
+    this.watch = link.watch;
     this.number = number;
     this.id = id;
     this.enqueued = enqueued;

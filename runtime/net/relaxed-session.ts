@@ -76,6 +76,8 @@ export class RelaxedSession implements Half {
   private noteReleased(): void {
     this.context.announcements.end(this.duplex);
     this.context.introduced(this.duplex, undefined);
+    this.duplex.isAnonymous = true;
+    this.context.peers.announceChange();
   }
 
   /** Sends our introduction and announces our mailboxes. */
@@ -114,6 +116,7 @@ export class RelaxedSession implements Half {
     const read = readIntroductionId(id);
     if (read === undefined || this.isIntroduced) return 'malformed';
     this.isIntroduced = true;
+    this.duplex.isAnonymous = false;
     this.introductionTimer?.cancel();
     this.duplex.isUrgent = read.isUrgent;
     if (!this.duplex.isDialled) this.introduce();

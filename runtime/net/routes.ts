@@ -25,6 +25,12 @@ export class Routes {
     return first.get(mailbox) ?? second.get(mailbox);
   }
 
+  /** True if the peer has announced the mailbox, or may have it without being able to announce it. */
+  mayLeadTo(duplex: Duplex, mailbox: Value): boolean {
+    const known = this.announced.get(duplex);
+    return duplex.isAnonymous || known?.count === routeLimit || known?.mailboxes.get(mailbox) !== undefined;
+  }
+
   /** False if the connection has announced too many mailboxes. */
   open(duplex: Duplex, mailbox: Value): boolean {
     const known = this.announced.get(duplex) ?? { mailboxes: new ValueMap(), count: 0 };

@@ -1,12 +1,15 @@
+import { nodeEnvironment } from '../kernel/node-environment.ts';
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../kernel/resource.ts';
 import type { Environment } from '../kernel/seams.ts';
+import { requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { Alarm } from './alarm.ts';
 import { closedError, requireNumber } from './errors.ts';
 
 export interface CustomInChanOptions {
-  readonly environment: Environment;
+  /** Supplies the clock. Default: Node's. */
+  readonly environment?: Environment;
   /** The value read when the interval passes without a signal. Default: TRUE. */
   readonly defaultValue?: Value;
   /**
@@ -35,13 +38,14 @@ export class CustomInChan extends Resource {
   private wasEmpty = false;
   private closed = false;
 
-  constructor(channel: Resource, timeoutMilliseconds: number, options: CustomInChanOptions) {
+  constructor(channel: Resource, timeoutMilliseconds: number, options: CustomInChanOptions = {}) {
     super();
     requireNumber('the interval of a custom input channel', timeoutMilliseconds, 0, false);
     this.channel = channel;
     this.timeoutMilliseconds = timeoutMilliseconds;
-    this.environment = options.environment;
-    this.defaultValue = options.defaultValue ?? true;
+    this.environment = options.environment ?? nodeEnvironment();
+    const { defaultValue = true } = options;
+    this.defaultValue = requireValue(defaultValue, 'the option defaultValue');
     this.signalsRestartInterval = options.signalsRestartInterval ?? true;
     this.alarm = new Alarm(this.environment.clock, () => this.ring());
     this.lastReadMilliseconds = this.environment.clock.nowMilliseconds();
@@ -122,7 +126,7 @@ export class CustomInChan extends Resource {
 export function newCustomInChan(
   channel: Resource,
   timeoutMilliseconds: number,
-  options: CustomInChanOptions,
+  options: CustomInChanOptions = {},
 ): CustomInChan {
   return new CustomInChan(channel, timeoutMilliseconds, options);
 }

@@ -1,6 +1,6 @@
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt } from '../kernel/resource.ts';
-import { defaultInitValue } from '../tla/index.ts';
+import { defaultInitValue, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
 /** Returns one fixed value at every index and ignores writes. It takes no part in commits. */
@@ -9,7 +9,7 @@ export class Dummy extends Resource {
 
   constructor(value: Value) {
     super();
-    this.value = value;
+    this.value = requireValue(value, 'a dummy resource');
   }
 
   override read(_attempt: Attempt): Value {

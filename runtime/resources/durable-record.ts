@@ -2,7 +2,9 @@ import { crc32 } from 'node:zlib';
 import { DurableStore } from '../kernel/durable-store.ts';
 import type { Storage } from '../kernel/seams.ts';
 import { reasonOf } from '../kernel/errors.ts';
-import { decodeValue, encodeValue } from '../tla/index.ts';
+import { decodeReplacing } from '../tla/decode.ts';
+import type { IntegerReplacer } from '../tla/decode.ts';
+import { TlaCodecError, encodeValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { ResourceError } from './errors.ts';
 
@@ -27,6 +29,9 @@ export async function storedEntries(
   return domain.storage.entries(prefix);
 }
 
+/** The keys of each kind of persistent resource begin with these. */
+export const keyPrefixes = { value: 'value:', log: 'log:', structure: 'structure:' } as const;
+
 /**
  * Escapes a name for use in a storage key. Anything but letters, digits and `_` becomes `%` and its UTF-16 code. A name
  * then cannot contain a separator, and keys are ASCII, which every store sorts the same way.
@@ -49,7 +54,11 @@ export function sealRecord(key: string, value: Value): Uint8Array {
 }
 
 /** Decodes a record. Throws STORAGE_CORRUPT unless `sealRecord` produced it for this key. */
-export function openRecord(key: string, record: Uint8Array): Value {
+export function openRecord(
+  key: string,
+  record: Uint8Array,
+  replace: IntegerReplacer = (integer) => refuseInteger(key, integer),
+): Value {
   if (record.length < headerBytes) throw corrupt(`the record ${key} is cut off`);
   if (record[0] !== formatVersion) {
     throw corrupt(
@@ -60,10 +69,17 @@ export function openRecord(key: string, record: Uint8Array): Value {
   const payload = record.subarray(headerBytes);
   if (view.getUint32(1) !== checksumOf(key, payload)) throw corrupt(`the record ${key} has a wrong checksum`);
   try {
-    return decodeValue(payload);
+    return decodeReplacing(payload, replace);
   } catch (error) {
+    if (!(error instanceof TlaCodecError)) throw error;
     throw corrupt(`the record ${key} is no value: ${reasonOf(error)}`, { cause: error });
   }
+}
+
+function refuseInteger(key: string, integer: number): never {
+  throw corrupt(
+    `the record ${key} holds the integer ${integer}, which is beyond 2^53 - 1. The record is intact: call repairStoredIntegers once to replace such numbers`,
+  );
 }
 
 export function corrupt(what: string, options?: ErrorOptions): ResourceError {
@@ -79,6 +95,12 @@ const claims = new WeakMap<Storage, Set<string>>();
 
 /** Ensures that no two open resources use the same key. Returns a function that releases it. */
 export function claimKey(storage: Storage, key: string, what: string): () => void {
+  // JavaScript callers may pass the database itself, which has no `storage`.
+  if (storage === undefined)
+    throw new ResourceError(
+      'RESOURCE_BAD_OPTION',
+      `${what} needs a store; pass new DurableStore(storage, scheduler)`,
+    );
   let claimed = claims.get(storage);
   if (claimed === undefined) {
     claimed = new Set();

@@ -2,6 +2,7 @@ import { FailureSignal } from '../kernel/failure-signal.ts';
 import type { Outlet } from '../kernel/outlet.ts';
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict } from '../kernel/resource.ts';
+import { LONE_SURROGATE } from '../tla/codec-format.ts';
 import { isString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { closedError, ResourceError } from './errors.ts';
@@ -108,6 +109,12 @@ export class FileResource extends Resource implements Outlet {
       throw new ResourceError(
         'RESOURCE_BAD_VALUE',
         `the file ${this.path} takes a string, but ${abbreviated(value)} is written to it`,
+      );
+    }
+    if (LONE_SURROGATE.test(value)) {
+      throw new ResourceError(
+        'RESOURCE_BAD_VALUE',
+        `the file ${this.path} holds UTF-8, which cannot express the lone surrogate at offset ${value.search(LONE_SURROGATE)}; write well-formed text`,
       );
     }
     this.written = value;

@@ -1,5 +1,5 @@
 import type { Attempt, Resource } from '../kernel/resource.ts';
-import { ValueMap } from '../tla/index.ts';
+import { ValueMap, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { ResourceError } from './errors.ts';
 import { abbreviated } from './function-value.ts';
@@ -18,6 +18,7 @@ export class HashMap extends ResourceMap {
     super();
     let vetoes = false;
     for (const [index, resource] of entries) {
+      requireValue(index, 'an index of a hash map');
       if (this.map.get(index) !== undefined) {
         throw new ResourceError(
           'RESOURCE_BAD_OPTION',

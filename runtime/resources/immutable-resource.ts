@@ -1,6 +1,6 @@
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt } from '../kernel/resource.ts';
-import { applyFunction } from '../tla/index.ts';
+import { applyFunction, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath } from './function-value.ts';
@@ -14,7 +14,7 @@ export class ImmutableResource extends Resource {
 
   constructor(value: Value) {
     super();
-    this.value = value;
+    this.value = requireValue(value, 'an immutable resource');
   }
 
   override read(_attempt: Attempt): Value {

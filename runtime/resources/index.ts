@@ -27,13 +27,14 @@ export { CustomInChan, newCustomInChan } from './custom-in-chan.ts';
 export type { CustomInChanOptions } from './custom-in-chan.ts';
 
 // ---- time
-export { TimerResource, newTimerResource } from './timer-resource.ts';
+export { TimerResource, newElectionTimer, newTimerResource } from './timer-resource.ts';
 
 // ---- durable state
 export { PersistentValue, newPersistentValue } from './persistent-value.ts';
 export { PersistentStructure, newPersistentStructure } from './persistent-structure.ts';
 export { PersistentLog, newPersistentLog } from './persistent-log.ts';
 export type { LogCommands } from './log-commands.ts';
+export { repairStoredIntegers } from './repair-integers.ts';
 export type { DurableDomain } from './durable-record.ts';
 export { openLevelStorage } from './level-storage.ts';
 export type { LevelStorage, LevelStorageOptions } from './level-storage.ts';

@@ -1,5 +1,6 @@
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../kernel/resource.ts';
+import { requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { closedError, requireNumber } from './errors.ts';
 import { Fifo } from './fifo.ts';
@@ -34,16 +35,20 @@ export class InputChannel extends Resource {
     return this.queue.length;
   }
 
-  /** Adds a value, or returns false if the channel is full. Throws RESOURCE_CLOSED after `close`. */
+  /** Adds a value, or returns false if the channel is full. Throws a TlaValueError, or RESOURCE_CLOSED after `close`. */
   push(value: Value): boolean {
     if (this.closed) throw closedError('input channel');
+    requireValue(value, 'an input channel');
     if (this.queue.length + this.senders.length >= this.capacity) return false;
     this.queue.push(value);
     this.wake();
     return true;
   }
 
-  /** Adds a value once there is room, in call order. Rejects with RESOURCE_CLOSED if the channel closes first. */
+  /**
+   * Adds a value once there is room, in call order. Rejects with a TlaValueError, or with RESOURCE_CLOSED if the
+   * channel closes first.
+   */
   send(value: Value): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.closed) reject(closedError('input channel'));

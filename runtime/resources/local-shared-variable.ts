@@ -1,6 +1,6 @@
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../kernel/resource.ts';
-import { applyFunction } from '../tla/index.ts';
+import { applyFunction, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath, writeElement, writeElementPath } from './function-value.ts';
@@ -16,7 +16,7 @@ export class LocalSharedVariable extends Resource {
 
   constructor(initial: Value) {
     super();
-    this.current = initial;
+    this.current = requireValue(initial, 'the initial value of a variable');
     this.committed = initial;
   }
 

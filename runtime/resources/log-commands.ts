@@ -4,6 +4,7 @@ import {
   concat,
   emptyTuple,
   isRecord,
+  requireValue,
   sameValue,
   subSeq,
   subtract,
@@ -25,6 +26,9 @@ export interface LogCommands {
   readonly reset?: Value;
 }
 
+/** The values that `PersistentLogConstantDefs` of `mpcal-ts/raftkvs` gives to LogConcat and LogPop. */
+export const defaultCommands: LogCommands = { concat: 'log_concat', pop: 'log_pop' };
+
 /** A log as a section sees it. Positions count from 1, dropped entries included. */
 export interface LogState {
   readonly entries: TlaTuple;
@@ -39,6 +43,7 @@ export function checkCommands(commands: LogCommands): void {
   const tags = [commands.concat, commands.pop, commands.drop, commands.reset].filter(
     (tag) => tag !== undefined,
   );
+  for (const tag of tags) requireValue(tag, 'a command of a persistent log');
   if (tags.some((tag, position) => tags.slice(0, position).some((other) => sameValue(tag, other))))
     throw new ResourceError('RESOURCE_BAD_OPTION', 'the commands of a persistent log have to differ');
 }

@@ -2,7 +2,7 @@ import { Resource } from '../kernel/resource.ts';
 import type { Attempt, Carrier } from '../kernel/resource.ts';
 import { NetworkError } from '../net/index.ts';
 import type { ChannelOptions, Hub } from '../net/index.ts';
-import { ValueMap, makeTuple, toTlaString } from '../tla/index.ts';
+import { ValueMap, makeTuple, requireValue, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { clocksFeature } from '../tracing/index.ts';
 import { closedError, requireNumber } from './errors.ts';
@@ -34,6 +34,11 @@ export interface MailboxesOptions {
    *     const net = newRelaxedMailboxes({ hub, local: [1], addressOf: serverAddress, replyRoutes: true });
    */
   readonly replyRoutes?: boolean;
+  /**
+   * Relaxed mailboxes only. A write blocks until the peer is connected and has opened the mailbox, so the section waits
+   * or takes another branch, as in PGo. Replies through `replyRoutes` never block. By default, the message is dropped.
+   */
+  readonly blockWhenUnreachable?: boolean;
   /**
    * The capacity of a local mailbox in messages. Default: 1,024. TCP mailboxes apply it per sending process, and block
    * that sender. Relaxed mailboxes apply it to the total, and drop the excess.
@@ -79,6 +84,8 @@ export interface MailboxesOptions {
   readonly forgetAfterMilliseconds?: number;
 }
 
+const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as const;
+
 /**
  * A system's mailboxes, indexed by node id. Any of them can be written, and local ones can be read in arrival order. A
  * message is sent once the durable changes of its section and all earlier ones are synced.
@@ -107,9 +114,11 @@ export class Mailboxes extends Resource {
     requireNumber('sendChanBytes', bufferBytes, 1, true);
     requireNumber('dialTimeoutMilliseconds', dialTimeoutMilliseconds, 1, false);
     requireNumber('writeTimeoutMilliseconds', writeTimeoutMilliseconds, 1, false);
+    for (const id of options.local) requireValue(id, 'the id of a local mailbox');
+    if (options.name !== undefined) requireValue(options.name, 'the name of a mailbox set');
     this.options = options;
     this.isRelaxed = isRelaxed;
-    const relaxedOnly = options.replyRoutes === true ? 'replyRoutes' : options.isUrgent && 'isUrgent';
+    const relaxedOnly = relaxedOptions.find((name) => Boolean(options[name]));
     if (relaxedOnly !== undefined && !isRelaxed) {
       throw new NetworkError('OPTION_INVALID', `${relaxedOnly} is for relaxed mailboxes only`);
     }
@@ -121,6 +130,7 @@ export class Mailboxes extends Resource {
       dialTimeoutMilliseconds,
       writeTimeoutMilliseconds,
       forgetAfterMilliseconds,
+      blockWhenUnreachable: options.blockWhenUnreachable ?? false,
     };
     this.usual = this.newGroup(channelOptions);
     this.urgent = this.newGroup({ ...channelOptions, isUrgent: true }, options.urgentSkipsDisk);
@@ -246,8 +256,8 @@ export function newTcpMailboxes(options: MailboxesOptions): Mailboxes {
 }
 
 /**
- * Mailboxes whose writers never block. Messages arrive at most once. If the receiver is unreachable or full, the hub
- * drops and counts them.
+ * Lossy mailboxes. Messages arrive at most once. If the receiver is unreachable or full, the hub drops and counts them.
+ * Writers never block, unless `blockWhenUnreachable` is set.
  */
 export function newRelaxedMailboxes(options: MailboxesOptions): Mailboxes {
   return new Mailboxes(options, true);

@@ -1,6 +1,6 @@
 import { MonitorServer } from '../net/index.ts';
 import type { MonitorServerOptions, NetworkCounters } from '../net/index.ts';
-import { ValueMap } from '../tla/index.ts';
+import { ValueMap, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 
 /**
@@ -68,6 +68,7 @@ export class Monitor {
   }
 
   private mark(id: Value, isAlive: boolean): void {
+    requireValue(id, 'the id of a monitored node');
     if (this.isAlive(id) === isAlive) return;
     this.alive.set(id, isAlive);
     this.server.announce();

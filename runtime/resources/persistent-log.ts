@@ -3,11 +3,11 @@ import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } fr
 import type { Storage } from '../kernel/seams.ts';
 import { applyFunction } from '../tla/index.ts';
 import type { TlaTuple, Value } from '../tla/index.ts';
-import { claimKey, escapedName, storedEntries, storesOf } from './durable-record.ts';
+import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath } from './function-value.ts';
-import { checkCommands, obey } from './log-commands.ts';
+import { checkCommands, defaultCommands, obey } from './log-commands.ts';
 import type { LogCommands, LogState } from './log-commands.ts';
 import { recoverLog } from './log-records.ts';
 import type { LogRecords } from './log-records.ts';
@@ -117,14 +117,15 @@ export class PersistentLog extends Resource implements DurableParticipant {
 /**
  * Opens a persistent log and recovers its entries. Rejects with STORAGE_CORRUPT if the stored log is damaged.
  * @param name Any string that is unique among the domain's open logs.
+ * @param commands Default: `log_concat` and `log_pop`.
  */
 export async function newPersistentLog(
   name: string,
   domain: DurableDomain,
-  commands: LogCommands,
+  commands: LogCommands = defaultCommands,
 ): Promise<PersistentLog> {
   checkCommands(commands);
-  const prefix = `log:${escapedName(name)}:`;
+  const prefix = `${keyPrefixes.log}${escapedName(name)}:`;
   const giveFree = claimKey(domain.storage, prefix, `the persistent log ${name}`);
   try {
     const { log, records } = recoverLog(prefix, await storedEntries(domain, prefix));

@@ -2,7 +2,7 @@ import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } fr
 import type { Storage } from '../kernel/seams.ts';
 import { encodeValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
-import { claimKey, escapedName, storedEntries, storesOf } from './durable-record.ts';
+import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { LocalSharedVariable } from './local-shared-variable.ts';
 import { StructureChanges } from './structure-changes.ts';
@@ -27,7 +27,8 @@ export class PersistentStructure extends LocalSharedVariable implements DurableP
     domain: DurableDomain,
     giveFree: () => void,
   ) {
-    super(stored ?? initial);
+    super(initial);
+    if (stored !== undefined) this.current = this.committed = stored;
     this.records = records;
     this.stored = stored;
     this.domain = domain;
@@ -84,7 +85,7 @@ export async function newPersistentStructure(
   domain: DurableDomain,
   initial: Value,
 ): Promise<PersistentStructure> {
-  const prefix = `structure:${escapedName(name)}:`;
+  const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   const giveFree = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
   try {
     const { value, records } = recoverStructure(prefix, await storedEntries(domain, prefix));

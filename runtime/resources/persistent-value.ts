@@ -6,6 +6,7 @@ import {
   claimKey,
   corrupt,
   escapedName,
+  keyPrefixes,
   openRecord,
   sealRecord,
   storedEntries,
@@ -35,7 +36,8 @@ export class PersistentValue extends LocalSharedVariable implements DurableParti
     domain: DurableDomain,
     giveFree: () => void,
   ) {
-    super(stored ?? initial);
+    super(initial);
+    if (stored !== undefined) this.current = this.committed = stored;
     this.key = key;
     this.domain = domain;
     this.dependsOnStores = storesOf(domain);
@@ -95,7 +97,7 @@ export async function newPersistentValue(
   domain: DurableDomain,
   initial: Value,
 ): Promise<PersistentValue> {
-  const key = `value:${escapedName(name)}:`;
+  const key = `${keyPrefixes.value}${escapedName(name)}:`;
   const giveFree = claimKey(domain.storage, key, `the persistent value ${name}`);
   try {
     const found = await storedEntries(domain, key);

@@ -1,3 +1,4 @@
+import { nodeEnvironment } from '../kernel/node-environment.ts';
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../kernel/resource.ts';
 import type { Environment } from '../kernel/seams.ts';
@@ -6,11 +7,13 @@ import { Alarm } from './alarm.ts';
 import { closedError, requireNumber } from './errors.ts';
 
 /**
- * A randomised timer, such as Raft's election timer. Each reset draws a delay from [timeout, timeout + offset). A read
+ * A randomised timer. Each reset draws a delay from [timeout, timeout + offset). A read
  * returns TRUE once that delay has passed, and repeated reads in a section agree. Writing any value resets the timer on
  * commit. Sections that parked after reading FALSE wake when it expires.
  */
 export class TimerResource extends Resource {
+  /** If true, a section that read TRUE also resets the timer when it commits. */
+  protected readonly restartsOnRead: boolean = false;
   private readonly timeoutMilliseconds: number;
   private readonly offsetMilliseconds: number;
   private readonly environment: Environment;
@@ -22,7 +25,11 @@ export class TimerResource extends Resource {
   private readFalse = false;
   private closed = false;
 
-  constructor(timeoutMilliseconds: number, offsetMilliseconds: number, environment: Environment) {
+  constructor(
+    timeoutMilliseconds: number,
+    offsetMilliseconds: number,
+    environment: Environment = nodeEnvironment(),
+  ) {
     super();
     requireNumber('the time-out of a timer', timeoutMilliseconds, 0, false);
     requireNumber('the offset of a timer', offsetMilliseconds, 0, false);
@@ -34,9 +41,10 @@ export class TimerResource extends Resource {
   }
 
   override commit(_scope: CommitScope): void {
+    const restarts = this.resetWritten || (this.reading === true && this.restartsOnRead);
     this.reading = undefined;
     this.readFalse = false;
-    if (!this.resetWritten) return;
+    if (!restarts) return;
     this.resetWritten = false;
     const now = this.environment.clock.nowMilliseconds();
     const wasDue = now >= this.dueMilliseconds;
@@ -102,14 +110,31 @@ export class TimerResource extends Resource {
 }
 
 /**
- * Creates and starts a randomised timer.
+ * Creates and starts a randomised timer that stays expired until it is written.
  * @param timeoutMilliseconds The minimum delay after a reset.
  * @param offsetMilliseconds The maximum random delay added to that.
+ * @param environment Supplies the clock and the random numbers. Default: Node's.
  */
 export function newTimerResource(
   timeoutMilliseconds: number,
   offsetMilliseconds: number,
-  environment: Environment,
+  environment?: Environment,
 ): TimerResource {
   return new TimerResource(timeoutMilliseconds, offsetMilliseconds, environment);
+}
+
+class ElectionTimer extends TimerResource {
+  protected override readonly restartsOnRead = true;
+}
+
+/**
+ * Like `newTimerResource`, but each expiry is read only once: the timer restarts when a section that read TRUE commits.
+ * A spec can therefore say `await leaderTimeout` and never write it, as with PGo's `raftkvs.NewTimerResource`.
+ */
+export function newElectionTimer(
+  timeoutMilliseconds: number,
+  offsetMilliseconds: number,
+  environment?: Environment,
+): TimerResource {
+  return new ElectionTimer(timeoutMilliseconds, offsetMilliseconds, environment);
 }

@@ -59,14 +59,23 @@ function asciiString(b: Buffer, start: number, length: number): string {
   return i < end ? s + fromUnits(b[i] as number) : s;
 }
 
+/** The longest varint of a safe integer, and of any finite number. */
+const SAFE_VARINT_BYTES = 8;
+const FINITE_VARINT_BYTES = 147;
+
+/** Returns the value that stands in for an integer beyond 2^53 - 1, or throws. */
+export type IntegerReplacer = (integer: number) => Value;
+
 class Decoder {
   readonly #bytes: Buffer;
   readonly #end: number;
   #position: number;
   readonly #shapes: RecordShape[];
   #depth: number;
+  readonly #replace: IntegerReplacer | undefined;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, replace: IntegerReplacer | undefined) {
+    this.#replace = replace;
     this.#bytes = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#end = bytes.length;
     this.#position = 0;
@@ -95,13 +104,14 @@ class Decoder {
     return this.#bytes[this.#position++] as number;
   }
 
-  #varint(): number {
+  /** The result may be inexact. Callers check it against their own bound. */
+  #varint(mostBytes = SAFE_VARINT_BYTES): number {
     let result = 0;
     let factor = 1;
-    for (let i = 0; i < 8; i++) {
+    for (let i = 0; i < mostBytes; i++) {
       const byte = this.#byte();
       result += (byte & 0x7f) * factor;
-      if (byte < 0x80) return Number.isSafeInteger(result) ? result : this.#fail('an integer out of range');
+      if (byte < 0x80) return result;
       factor *= 128;
     }
     return this.#fail('an integer with too many bytes');
@@ -124,9 +134,9 @@ class Decoder {
       case Tag.True:
         return true;
       case Tag.Natural:
-        return this.#varint();
+        return this.#integer(this.#magnitude());
       case Tag.Negative:
-        return this.#negative();
+        return this.#integer(-1 - this.#magnitude());
       case Tag.String:
         return this.#text(this.#count(1));
       case Tag.Utf16String:
@@ -136,9 +146,12 @@ class Decoder {
     }
   }
 
-  #negative(): number {
-    const n = -1 - this.#varint();
-    return Number.isSafeInteger(n) ? n : this.#fail('an integer out of range');
+  #magnitude(): number {
+    return this.#varint(this.#replace === undefined ? SAFE_VARINT_BYTES : FINITE_VARINT_BYTES);
+  }
+
+  #integer(n: number): Value {
+    return Number.isSafeInteger(n) ? n : (this.#replace?.(n) ?? this.#fail('an integer out of range'));
   }
 
   #shortString(length: number): string {
@@ -280,8 +293,13 @@ function isStrictlySorted(values: readonly Value[]): boolean {
  * TlaCodecError, and memory use is proportional to the size of the input.
  */
 export function decodeValue(bytes: Uint8Array): Value {
+  return decodeReplacing(bytes, undefined);
+}
+
+/** Like `decodeValue`, for bytes from a version whose encoder accepted integers beyond 2^53 - 1. */
+export function decodeReplacing(bytes: Uint8Array, replace: IntegerReplacer | undefined): Value {
   try {
-    return new Decoder(bytes).decode();
+    return new Decoder(bytes, replace).decode();
   } catch (error) {
     if (!(error instanceof TlaEvaluationError)) throw error;
     throw new TlaCodecError('malformed', `the bytes do not encode a value: ${error.message}`, {

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { ByteView } from './byte-view.ts';
 import {
   FORMAT_VERSION,
+  LONE_SURROGATE,
   MAX_DEPTH,
   MAX_ENCODED_BYTES,
   MAX_ENUMERATED_ELEMENTS,
@@ -14,11 +15,12 @@ import { DeferredSet } from './deferred-set.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
 import { abbreviate } from './errors.ts';
 import { TlaFunctionLike } from './function-like.ts';
+import { problemWith } from './host/refusal.ts';
 import { namedSets } from './infinite-sets.ts';
 import { IntervalSet } from './interval.ts';
-import { ModelValue } from './model-value.ts';
+import { MAX_NAME_LENGTH_FROM_OUTSIDE, ModelValue } from './model-value.ts';
 import type { RecordShape } from './record.ts';
-import { TlaRecord } from './record.ts';
+import { TlaRecord, areRecordNames } from './record.ts';
 import { TlaSet } from './set.ts';
 import { TlaTuple } from './tuple.ts';
 import type { TlaObject, Value } from './value.ts';
@@ -30,7 +32,6 @@ import type { TlaObject, Value } from './value.ts';
 const BLOCK_BYTES = 4088;
 /** A new block is started when less than this is free. */
 const LEAST_ROOM_BYTES = 1 << 8;
-const LONE_SURROGATE = /\p{Surrogate}/u;
 
 const encodedNames = new WeakMap<RecordShape, Uint8Array>();
 
@@ -38,9 +39,22 @@ const encodedNames = new WeakMap<RecordShape, Uint8Array>();
 function namesOf(shape: RecordShape): Uint8Array | undefined {
   const known = encodedNames.get(shape);
   if (known !== undefined || shape.key === undefined) return known;
+  if (!areRecordNames(shape.names))
+    throw new TlaCodecError(
+      'not-encodable',
+      'the names of a record are unsorted, too many or missing; build it with makeRecordFromObject',
+    );
   const names = Buffer.from(shape.key, 'utf8');
   encodedNames.set(shape, names);
   return names;
+}
+
+function notAValue(part: unknown): TlaCodecError {
+  return new TlaCodecError('not-encodable', `a value cannot be encoded, because it ${problemWith(part)}`);
+}
+
+function tooLarge(set: TlaSet): TlaCodecError {
+  return new TlaCodecError('not-encodable', `the set ${abbreviate(set)} is too large to be encoded`);
 }
 
 class Encoder {
@@ -133,8 +147,10 @@ class Encoder {
   }
 
   #integer(n: number): void {
-    if (n >= 0 && n <= 0x7f) {
+    if ((n & 0x7f) === n) {
       this.#byte(n);
+    } else if (!Number.isSafeInteger(n)) {
+      throw notAValue(n);
     } else if (n >= 0) {
       this.#byte(Tag.Natural);
       this.#varint(n);
@@ -187,12 +203,14 @@ class Encoder {
     else if (v instanceof TlaSet) this.#set(v);
     else if (v instanceof TlaFunctionLike) this.#function(v);
     else if (v instanceof ModelValue) this.#modelValue(v);
-    else throw new TlaCodecError('not-encodable', `${abbreviate(v)} cannot be encoded`);
+    else throw notAValue(v);
   }
 
   #record(record: TlaRecord): void {
     const shape = record.shape;
     const fields = record.fields;
+    if (fields.length !== shape.names.length)
+      throw new TlaCodecError('not-encodable', 'a record does not have one field for each name');
     const number = this.#shapes.indexOf(shape);
     if (number >= 0) {
       this.#byte(Tag.Record);
@@ -248,13 +266,14 @@ class Encoder {
       this.#byte(Tag.NamedSet);
       this.#byte(name);
     } else if (set instanceof IntervalSet) {
+      if (set.size > Number.MAX_SAFE_INTEGER) throw tooLarge(set);
       this.#byte(Tag.Interval);
       this.#integer(set.low);
       this.#integer(set.high);
     } else if (set instanceof DeferredSet) {
       this.#set(set.evaluated());
     } else if (set.size > MAX_ENUMERATED_ELEMENTS && !(set instanceof EnumeratedSet)) {
-      throw new TlaCodecError('not-encodable', `the set ${abbreviate(set)} is too large to be encoded`);
+      throw tooLarge(set);
     } else {
       const items = set.toArray();
       this.#byte(Tag.Set);
@@ -267,6 +286,12 @@ class Encoder {
     if (LONE_SURROGATE.test(v.name)) {
       throw new TlaCodecError('not-encodable', 'the name of a model value is not well-formed Unicode');
     }
+    if (v.name.length > MAX_NAME_LENGTH_FROM_OUTSIDE) {
+      throw new TlaCodecError(
+        'not-encodable',
+        `the name of a model value has more than ${MAX_NAME_LENGTH_FROM_OUTSIDE} characters`,
+      );
+    }
     this.#byte(Tag.ModelValue);
     this.#text(v.name);
   }
@@ -276,6 +301,7 @@ const encoder = new Encoder();
 
 /**
  * Encodes a value in the format of codec-format.ts. Throws a TlaCodecError for:
+ * - anything that is not a TLA+ value, such as a fraction;
  * - infinite sets without a name (see `namedSets`), and functions on infinite sets;
  * - lazy sets of more than 65,536 elements;
  * - values that are too large or too deeply nested.

@@ -46,7 +46,7 @@ export function recordMaker(names: readonly string[]): (fields: Value[]) => Valu
     );
 }
 
-/** A record from a plain object, for host programs. */
+/** A record from a plain object. */
 export function makeRecordFromObject(fields: Readonly<Record<string, Value>>): Value {
   const names = Object.keys(fields).sort(compareStrings);
   return recordOf(

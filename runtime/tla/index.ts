@@ -41,6 +41,11 @@ export {
 export { cartesianProduct, functionSet, makeRecordSet, powerSet, seqSet } from './sets.ts';
 export { interval } from './integers.ts';
 
+// ---- values from host programs
+export { TlaValueError } from './host/refusal.ts';
+export { requireValue } from './host/require-value.ts';
+export * as unchecked from './unchecked.ts';
+
 // ---- coercion
 export {
   asBoolean,

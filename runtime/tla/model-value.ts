@@ -46,7 +46,7 @@ export function modelValue(name: string): ModelValue {
 }
 
 const MAX_NAMES_FROM_OUTSIDE = 1 << 16;
-const MAX_NAME_LENGTH_FROM_OUTSIDE = 1 << 10;
+export const MAX_NAME_LENGTH_FROM_OUTSIDE = 1 << 10;
 
 /** Like `modelValue`, for names received from peers. Returns undefined if the name is too long or the table is full. */
 export function boundedModelValue(name: string): ModelValue | undefined {

@@ -108,13 +108,20 @@ export function shapeOfOne(name: string): RecordShape {
  */
 export function shapeOfKey(key: string): RecordShape | undefined {
   const found = shapes.get(key);
-  if (found?.key !== undefined) return found.names.length <= MAX_RECORD_FIELDS ? found : undefined;
+  // The shape without names has the same key as the one whose only name is empty.
+  if (found?.key !== undefined && key !== '')
+    return found.names.length <= MAX_RECORD_FIELDS ? found : undefined;
   const names = key.split(NAME_SEPARATOR);
-  if (names.length > MAX_RECORD_FIELDS) return undefined;
+  return areRecordNames(names) ? shapeOfSorted(names) : undefined;
+}
+
+/** True for 1 to MAX_RECORD_FIELDS distinct names in code point order. */
+export function areRecordNames(names: readonly string[]): boolean {
+  if (names.length === 0 || names.length > MAX_RECORD_FIELDS) return false;
   for (let i = 1; i < names.length; i++) {
-    if (compareStrings(names[i - 1] as string, names[i] as string) >= 0) return undefined;
+    if (compareStrings(names[i - 1] as string, names[i] as string) >= 0) return false;
   }
-  return shapeOfSorted(names);
+  return true;
 }
 
 /** The shape with these field names, in any order. Throws RangeError for duplicate names (a caller's mistake). */

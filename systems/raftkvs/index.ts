@@ -25,6 +25,7 @@ export {
   CustomInChan,
   ImmutableResource,
   newCustomInChan,
+  newElectionTimer,
   newPersistentLog,
   newTimerResource,
   PersistentLog,

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseAssumptions } from '../../checker/conformance/assumptions.ts';
 import * as runtime from '../../runtime/index.ts';
+import * as raftkvs from '../../systems/raftkvs/index.ts';
 import { logsOf } from '../checker/conformance/log-lines.ts';
 import { folderWith } from '../cli/check-spec.ts';
 import { begin, figures, folderWithJava, initialStates, noError, toolOutput } from '../cli/fake-java.ts';
@@ -140,11 +141,18 @@ describe('docs/from-pgo.md', () => {
     );
   });
 
-  it('the runtime exports every function and class in the table of names', () => {
-    const ours = captures(read('docs/from-pgo.md'), /^\|.*\|(.*)\|$/gmu).join('');
-    const names = captures(ours, /(?<!the type )`(\w+)`/gu);
-    expect(names).toContain('newMPCalContext');
-    expect(names.filter((name) => !(name in runtime))).toEqual([]);
+  it.each([
+    { heading: 'Names', owner: runtime, least: 25 },
+    { heading: 'Methods of a resource', owner: runtime.Channel.prototype, least: 7 },
+    { heading: 'The raftkvs package', owner: raftkvs, least: 59 },
+  ])('every counterpart under $heading exists', ({ heading, owner, least }) => {
+    const section = read('docs/from-pgo.md')
+      .split('\n## ')
+      .find((text) => text.startsWith(heading));
+    const ours = captures(section ?? '', /^\|.*\|(.*)\|$/gmu).join('');
+    const names = captures(ours, /(?<!the type )`(\w+)[`(]/gu);
+    expect(names.length).toBeGreaterThanOrEqual(least);
+    expect(names.filter((name) => !(name in owner))).toEqual([]);
   });
 });
 

@@ -64,16 +64,13 @@ async function run(text: string): Promise<{ readonly printed: string; readonly a
   return { printed: lines.join('\n'), announced: announced.join('\n') };
 }
 
-describe('the page on host programs', () => {
-  compileSpecs('host-programs.md');
-  it.each(blocks('host-programs.md', 'ts'))(
-    'the program at $place prints its documented output',
-    async ({ text }) => {
-      const { printed, announced } = await run(text);
-      expect(printed).toBe(announced);
-      expect(announced).not.toBe('');
-    },
-  );
+describe.each(['host-programs.md', 'values.md'])('docs/%s', (page) => {
+  compileSpecs(page);
+  it.each(blocks(page, 'ts'))('the program at $place prints its documented output', async ({ text }) => {
+    const { printed, announced } = await run(text);
+    expect(printed).toBe(announced);
+    expect(announced).not.toBe('');
+  });
 });
 
 describe.each(['resources.md', 'mailboxes.md'])('docs/%s', (page) => {

@@ -3,13 +3,14 @@
 
 import {
   BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, elementAt,
-  elementCount, ensureArchetypeRefParam, ensureArchetypeValueParam, fail, greaterThan, interval,
-  lessThan, newMPCalContext, site, subtract,
+  elementCount, ensureArchetypeRefParam, ensureArchetypeValueParam, fail, greaterThan, lessThan,
+  newMPCalContext, site, subtract, unchecked,
 } from 'mpcal-ts/runtime';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
 } from 'mpcal-ts/runtime';
+const { interval } = unchecked;
 
 /** Metadata shared by the archetypes of Procedures. */
 export const mpcalModule: MPCalModule = {

@@ -228,6 +228,11 @@ describe('a file system', () => {
     expect(codeOf(() => files.writeAt(harness.attempt(), 'a', 1))).toBe('RESOURCE_BAD_VALUE');
   });
 
+  it('rejects paths and contents that UTF-8 would change', () => {
+    expect(codeOf(() => files.readAt(harness.attempt(), '\ud800'))).toBe('RESOURCE_FILE');
+    expect(codeOf(() => files.writeAt(harness.attempt(), 'a', '\ud800'))).toBe('RESOURCE_BAD_VALUE');
+  });
+
   it('rejects symbolic links that point outside the directory', async () => {
     await writeFile(join(directory, 'secret'), 'secret');
     await symlink(join(directory, 'secret'), join(root, 'link'));

@@ -1,0 +1,20 @@
+/** The functions of catalogue/constructors.ts, without the checks that host/ adds. Generated code calls these. */
+export { makeSet } from './enumerated-set.ts';
+export {
+  makeFunction,
+  makeFunctionMany,
+  makeRecord,
+  makeRecursiveFunction,
+  makeTuple,
+  recordMaker,
+  singletonFunction,
+} from './function-literals.ts';
+export { except, exceptPath } from './functions.ts';
+export { unionWith } from './fused.ts';
+export { interval } from './integers.ts';
+export { bagOfAll } from './modules/bags.ts';
+export { bagAdd } from './modules/bags-ext.ts';
+export { pointwise } from './modules/functions.ts';
+export { cons, insertAt, replaceAll, replaceAt, snoc } from './modules/sequences-ext.ts';
+export { append } from './sequences.ts';
+export { setMap, setMapMany } from './sets.ts';

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import * as rt from '../../../runtime/index.ts';
+import { Harness } from '../../../runtime/testing/index.ts';
+import * as raftkvs from '../../../systems/raftkvs/index.ts';
+
+it('timers and interval channels take two arguments', () => {
+  const read = (resource: rt.Resource): rt.Value | undefined => resource.read(new Harness().attempt());
+  const after = (milliseconds: number): readonly rt.Resource[] => [
+    raftkvs.newElectionTimer(milliseconds, 0),
+    raftkvs.newTimerResource(milliseconds, 0),
+    raftkvs.newCustomInChan(rt.newInputChannel(), milliseconds),
+  ];
+  expect(after(0).map(read)).toEqual([true, true, true]);
+  expect(after(60_000).map(read)).toEqual([false, false, undefined]);
+});
+
+it('a log with two arguments obeys the commands of PersistentLogConstantDefs', async () => {
+  const { constants } = rt.newMPCalContextWithoutArchetype(
+    raftkvs.mpcalModule,
+    raftkvs.PersistentLogConstantDefs,
+  );
+  const constant = (name: string): rt.Value =>
+    constants[raftkvs.mpcalModule.constantNames.indexOf(name)] as rt.Value;
+  const log = await raftkvs.newPersistentLog('log', { storage: rt.newMemoryStorage() });
+  const attempt = new Harness().attempt();
+  log.write(attempt, rt.makeRecordFromObject({ cmd: constant('LogConcat'), entries: rt.makeTuple(7, 8) }));
+  log.write(attempt, rt.makeRecordFromObject({ cmd: constant('LogPop'), cnt: 1 }));
+  expect(String(log.read(attempt))).toBe('<<7>>');
+});
+
+it('a log that is given a bare database asks for a store', async () => {
+  await expect(raftkvs.newPersistentLog('log', rt.newMemoryStorage() as never)).rejects.toThrow(
+    'pass new DurableStore',
+  );
+});
+
+it('operators run without an archetype, and need only the constants that they read', () => {
+  const iface = rt.newMPCalContextWithoutArchetype(
+    raftkvs.mpcalModule,
+    rt.defineConstantValue('NumServers', 3),
+  );
+  expect([[1], [1, 3]].map((ids) => raftkvs.isQuorum(iface, rt.makeSet(ids)))).toEqual([false, true]);
+  expect(() => raftkvs.clientSet(iface)).toThrow('no value for constant NumClients');
+});
