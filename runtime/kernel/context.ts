@@ -311,7 +311,9 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     let agreed = true;
     let pending: Promise<boolean>[] | undefined;
     try {
-      for (const resource of this.touched) {
+      // Every section runs this loop and the one in commitTouched, so they avoid iterators.
+      for (let i = 0; i < this.touched.length; i++) {
+        const resource = this.touched[i] as Resource;
         const stores = resource.dependsOnStores;
         if (stores !== undefined && stores !== this.obligations.stores) this.meet(resource, stores);
         const verdict = resource.preCommit(this);
@@ -344,7 +346,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   protected commitTouched(next: number): void {
     let pending: Promise<void>[] | undefined;
     try {
-      for (const resource of this.touched) {
+      for (let i = 0; i < this.touched.length; i++) {
+        const resource = this.touched[i] as Resource;
         const answer = resource.commit(this);
         if (answer !== undefined) (pending ??= []).push(answer);
       }
@@ -370,7 +373,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   protected finishCommit(next: number): void {
     clear(this.touched);
-    this.releaseEffects();
+    if (this.effects.length > 0) this.releaseEffects();
     if (!this.isEnded()) this.advanceTo(next);
   }
 

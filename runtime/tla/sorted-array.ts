@@ -64,7 +64,8 @@ export function sortDistinctOwned(values: Value[], at?: Site): Value[] {
     const x = values[i] as Value;
     if (!equals(values[kept - 1] as Value, x, at)) values[kept++] = x;
   }
-  values.length = kept;
+  // Setting the length calls out of optimised code, even if it stays the same.
+  if (kept < values.length) values.length = kept;
   return values;
 }
 

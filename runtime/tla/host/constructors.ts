@@ -8,7 +8,7 @@ import * as tla from '../index.ts';
 import type { ModelValue, RecordShape, Site, TlaFunctionLike, TlaSet, TlaTuple, Value } from '../index.ts';
 import { shapeOfSorted } from '../record.ts';
 import { compareStrings } from '../value.ts';
-import { TlaValueError, admit } from './refusal.ts';
+import { TlaValueError, admit, isValue } from './refusal.ts';
 
 /** Checks an array that the caller owns. `names` are the keys of a record; without them the parts count from 1. */
 function admitEach(parts: Value[], place: string, names?: readonly string[]): Value[] {
@@ -18,7 +18,9 @@ function admitEach(parts: Value[], place: string, names?: readonly string[]): Va
       '',
       `has ${parts.length} fields. Give one for each of: ${names.join(', ')}.`,
     );
-  for (let i = 0; i < parts.length; i++) admit(parts[i], place, names === undefined ? i + 1 : names[i]);
+  for (let i = 0; i < parts.length; i++) {
+    if (!isValue(parts[i])) admit(parts[i], place, names?.[i] ?? i + 1);
+  }
   return parts;
 }
 
