@@ -59,7 +59,8 @@ export function nodeFileAccess(root: string): FileAccess {
         discard,
         publish() {
           renameSync(temporary, path);
-          // The new name is durable only once its directory is.
+          // The new name is durable only once its directory is. Windows refuses to sync a directory.
+          if (process.platform === 'win32') return;
           const handle = openSync(directory, 'r');
           try {
             fsyncSync(handle);

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Level } from 'level';
 import { ResourceError } from './errors.ts';
 import type { IdentifiedStorage } from './identified-storage.ts';
-import { locationOf } from './leveldb/location.ts';
+import { Location } from './leveldb/location.ts';
 
 /** Separates user keys from the storage's metadata. */
 export const dataPrefix = 'data:';
@@ -21,7 +21,7 @@ export async function identify(
   database: Database,
   directory: string,
   owner: string | undefined,
-): Promise<Identity> {
+): Promise<Identity & { readonly location: Location }> {
   const [foundOwner, found] = (await database.getMany([ownerKey, incarnationKey])).map(textOf);
   const keys = await database.keys({ limit: 3 }).all();
   const hasData = keys.some((key) => key !== ownerKey && key !== incarnationKey);
@@ -34,16 +34,17 @@ export async function identify(
     if (hasData) throw mismatch(directory, `does not say whose data it holds, but "${owner}" was to use it`);
     await put(ownerKey, owner);
   }
-  const location = locationOf(directory);
-  const [incarnation = '', origin, foundLocation] = found?.split('\n') ?? [];
-  if (foundLocation === location) return { incarnation, origin: origin as Identity['origin'] };
+  const location = new Location(directory);
+  const [incarnation = '', origin, ...recorded] = found?.split('\n') ?? [];
   const inherited = found === undefined ? 'upgrade' : 'copy';
-  const identity: Identity = {
-    incarnation: randomBytes(8).toString('hex'),
-    origin: hasData ? inherited : 'empty',
-  };
-  await put(incarnationKey, [identity.incarnation, identity.origin, location].join('\n'));
-  return identity;
+  const isSame = location.matches(recorded);
+  const identity: Identity = isSame
+    ? { incarnation, origin: origin as Identity['origin'] }
+    : { incarnation: randomBytes(8).toString('hex'), origin: hasData ? inherited : 'empty' };
+  const predatesStamps = recorded.length === 1;
+  if (!isSame || predatesStamps)
+    await put(incarnationKey, [identity.incarnation, identity.origin, ...location.record()].join('\n'));
+  return { ...identity, location };
 }
 
 function textOf(bytes: Uint8Array | undefined): string | undefined {

@@ -15,6 +15,7 @@ import type { Database } from './level-identity.ts';
 import { Damage } from './leveldb/damage.ts';
 import { inspectDatabase } from './leveldb/inspection.ts';
 import type { Inspection } from './leveldb/inspection.ts';
+import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
 
 const operationsPerTurn = 1_000;
@@ -36,6 +37,7 @@ export class LevelStorage implements IdentifiedStorage {
   private readonly database: Database;
   private readonly directory: string;
   private readonly guard: DirectoryGuard;
+  private readonly location: Location;
   private readonly syncMark: SyncMarkWriter;
   private readonly signal = new FailureSignal<ResourceError>();
   /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
@@ -45,13 +47,14 @@ export class LevelStorage implements IdentifiedStorage {
   constructor(
     database: Database,
     directory: string,
-    found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'>,
+    found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'> & { readonly location: Location },
   ) {
     this.database = database;
     this.directory = directory;
     this.incarnation = found.incarnation;
     this.origin = found.origin;
     this.interrupted = found.interrupted;
+    this.location = found.location;
     this.syncMark = new SyncMarkWriter(directory);
     this.guard = new DirectoryGuard(directory, () => void this.signal.fail(this.removed()));
   }
@@ -94,8 +97,12 @@ export class LevelStorage implements IdentifiedStorage {
   private async closeNow(): Promise<void> {
     const isInPlace = this.guard.isInPlace();
     this.guard.end();
-    await this.database.close();
-    this.syncMark.close();
+    try {
+      if (isInPlace && this.signal.failure === undefined) this.location.renameStamp();
+    } finally {
+      await this.database.close();
+      this.syncMark.close();
+    }
     if (!isInPlace) throw this.signal.fail(this.removed());
   }
 
@@ -105,7 +112,10 @@ export class LevelStorage implements IdentifiedStorage {
     try {
       await this.writeSynced(batch);
       isInPlace = this.guard.isInPlace();
-      if (isInPlace) this.syncMark.update();
+      if (isInPlace) {
+        this.syncMark.update();
+        this.location.noteWrite();
+      }
     } catch (error) {
       // After a failed sync, the OS may have dropped the dirty pages. A retry could then succeed without storing them.
       throw this.signal.fail(

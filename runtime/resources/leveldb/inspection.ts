@@ -81,7 +81,7 @@ class LogChain {
   }
 
   add(number: number, file: string, bytes: Uint8Array): void {
-    const synced = this.mark?.log === number ? this.mark.bytes : undefined;
+    const synced = this.syncedBytesOf(number);
     if (synced !== undefined && bytes.length < synced) {
       throw new Damage(file, `is cut off at byte ${bytes.length} of at least ${synced}`);
     }
@@ -102,6 +102,12 @@ class LogChain {
     for (const record of records) this.follow(file, record);
     if (fault !== undefined)
       this.interrupted = `the write at byte ${fault.offset} of ${file} ${fault.reason}`;
+  }
+
+  /** The mark itself is not synced, so after a power failure it may still name an earlier log. */
+  private syncedBytesOf(log: number): number | undefined {
+    if (this.mark === undefined || log < this.mark.log) return undefined;
+    return log === this.mark.log ? this.mark.bytes : 0;
   }
 
   /** Checks sequence numbers to detect missing writes. */

@@ -1,29 +1,111 @@
-import { closeSync, constants, fstatSync, fsyncSync, openSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import type { BigIntStats } from 'node:fs';
 import { join } from 'node:path';
 import { syncMarkFile } from './sync-mark.ts';
 
-/** An empty file that is never written again. */
 const anchorFile = 'ANCHOR';
+/** Versions without a stamp left the anchor empty, so restoring one of their backups removes this text. */
+const anchorText = 'Delete this file to mark the directory as a copy that may be outdated.\n';
+/** An empty file whose name changes while the database is in use. */
+const stampPattern = /^STAMP-[0-9a-f]{16}$/;
+/** A rename for every write would slow down a lightly loaded server. */
+const renameIntervalMilliseconds = 100;
 
 /**
- * Returns a string that changes when the database files are replaced by copies, but not when the directory is renamed.
- * It uses the ctime, which no tool can set. Incremental tools such as rsync skip the anchor, but give the sync mark a
- * new inode.
+ * Distinguishes the files of an open database from copies of them.
+ *
+ * A copied file has a new inode and birth time. Renaming, linking, `chown` and `chmod` change neither. Nor does a
+ * restore in place, so we keep renaming one file, the stamp. A backup has the stamp under an earlier name, and
+ * every restore must therefore create a file.
  */
-export function locationOf(directory: string): string {
-  const anchor = durableStatus(join(directory, anchorFile));
-  const mark = durableStatus(join(directory, syncMarkFile));
-  return `${anchor.ino} ${anchor.ctimeNs} ${mark.ino}`;
+export class Location {
+  private readonly directory: string;
+  private stamp: string;
+  private renamedMilliseconds = -Infinity;
+  /** Some systems report 0 or the change time instead. */
+  private readonly hasBirthTimes: boolean;
+
+  /** The caller must hold the database's lock. */
+  constructor(directory: string) {
+    this.directory = directory;
+    const stamps = readdirSync(directory).filter((name) => stampPattern.test(name));
+    this.stamp = stamps.length === 1 ? (stamps[0] as string) : newStampName();
+    const { birthtimeNs } = this.statusOf(this.stamp);
+    for (const name of stamps) if (name !== this.stamp) rmSync(join(directory, name));
+    this.renameStamp();
+    this.hasBirthTimes = birthtimeNs !== 0n && birthtimeNs === this.statusOf(this.stamp).birthtimeNs;
+  }
+
+  /** True if `record` returned these lines for the same files. Versions without a stamp stored only the first line. */
+  matches([byChangeTime, inodes, birthTimes]: readonly string[]): boolean {
+    if (inodes !== undefined && (inodes !== this.inodes() || this.statusOf(anchorFile).size === 0n))
+      return false;
+    // File systems reuse inodes at once, so equal numbers prove nothing.
+    return birthTimes !== undefined && this.hasBirthTimes
+      ? birthTimes === this.birthTimes()
+      : byChangeTime === this.byChangeTime();
+  }
+
+  /** Returns the lines to store in the database. */
+  record(): readonly string[] {
+    writeFileSync(join(this.directory, anchorFile), anchorText);
+    return [this.byChangeTime(), this.inodes(), this.birthTimes()];
+  }
+
+  /** Call after each write. */
+  noteWrite(): void {
+    const now = performance.now();
+    if (now < this.renamedMilliseconds + renameIntervalMilliseconds) return;
+    this.renamedMilliseconds = now;
+    this.renameStamp();
+  }
+
+  /** Makes all earlier copies recognisable. */
+  renameStamp(): void {
+    const [path, name] = [join(this.directory, this.stamp), newStampName()];
+    // If somebody deleted the stamp, the next start takes the directory for a copy.
+    if (!existsSync(path)) return;
+    renameSync(path, join(this.directory, name));
+    this.stamp = name;
+  }
+
+  private byChangeTime(): string {
+    const anchor = this.statusOf(anchorFile);
+    return `${anchor.ino} ${anchor.ctimeNs} ${this.statusOf(syncMarkFile).ino}`;
+  }
+
+  private inodes(): string {
+    return [anchorFile, this.stamp, syncMarkFile].map((name) => this.statusOf(name).ino).join(' ');
+  }
+
+  private birthTimes(): string {
+    return [anchorFile, this.stamp].map((name) => this.statusOf(name).birthtimeNs).join(' ');
+  }
+
+  /** Creates the file if it is missing. */
+  private statusOf(name: string): BigIntStats {
+    const file = openSync(join(this.directory, name), constants.O_RDWR | constants.O_CREAT, 0o644);
+    try {
+      fsyncSync(file);
+      return fstatSync(file, { bigint: true });
+    } finally {
+      closeSync(file);
+    }
+  }
 }
 
-/** Creates the file if it is missing. */
-function durableStatus(path: string): BigIntStats {
-  const file = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644);
-  try {
-    fsyncSync(file);
-    return fstatSync(file, { bigint: true });
-  } finally {
-    closeSync(file);
-  }
+function newStampName(): string {
+  return `STAMP-${randomBytes(8).toString('hex')}`;
 }

@@ -249,3 +249,20 @@ describe('a database with two write-ahead logs', () => {
     await rm(join(directory, '000099.log'));
   });
 });
+
+it('a torn last write is discarded when the sync mark still names the previous log', async () => {
+  const path = join(root, 'two-logs');
+  const storage = await openLevelStorage(path);
+  const put = (key: string, bytes: number): Promise<void> =>
+    storage.write([{ kind: 'put', key, value: new Uint8Array(bytes).fill(7) }]);
+  // LevelDB begins a new log after 4 MB.
+  await put('large', 5_000_000);
+  const mark = await readFile(join(path, 'SYNCED'));
+  for (const key of ['synced', 'torn']) await put(key, 6_000);
+  await storage.close();
+  const logs = (await readdir(path)).filter((name) => name.endsWith('.log')).sort();
+  const last = join(path, logs.at(-1) as string);
+  await writeFile(last, (await readFile(last)).fill(0, 8_192));
+  await writeFile(join(path, 'SYNCED'), mark);
+  expect([...(await contentOf(path)).keys()]).toEqual(['large', 'synced']);
+});
