@@ -62,7 +62,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 27,
+  memoSize: 28,
 };
 
 const literal$1 = recordMaker(['index', 'term', 'entries'])([0, 0, emptyTuple]);
@@ -246,25 +246,29 @@ const record$23 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Val
   shape$23,
   [mcmd, mdest, msource, mtype]
 );
-const shape$24 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
-const record$24 = (
+const shape$24 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
+const record$24 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$24,
+  [mcluster, mcmd, mdest, msource, mtype]
+);
+const shape$25 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
+const record$25 = (
   mtype: Value,
   msuccess: Value,
   mresponse: Value,
   mleaderHint: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$24, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
-const shape$25 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
-const record$25 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
-  shape$25,
+): Value => makeRecord(shape$25, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
+const shape$26 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
+const record$26 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
+  shape$26,
   [idx, key, ok, session, value]
 );
-const literal$5 = recordMaker(['ended'])([true]);
-const shape$26 = recordShape(['found']);
-const record$26 = (found: Value): Value => makeRecord(shape$26, [found]);
-const shape$27 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
-const record$27 = (
+const shape$27 = recordShape(['found']);
+const record$27 = (found: Value): Value => makeRecord(shape$27, [found]);
+const shape$28 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
+const record$28 = (
   client: Value,
   session: Value,
   idx: Value,
@@ -272,50 +276,55 @@ const record$27 = (
   key: Value,
   ok: Value,
   value: Value
-): Value => makeRecord(shape$27, [client, idx, key, ok, session, type_, value]);
-const shape$28 = recordShape(['mservers']);
-const record$28 = (mservers: Value): Value => makeRecord(shape$28, [mservers]);
-const shape$29 = recordShape(['opened']);
-const record$29 = (opened: Value): Value => makeRecord(shape$29, [opened]);
-const literal$6 = makeSet([1]);
-const literal$7 = makeSet([2]);
-const shape$30 = recordShape(['data', 'isLast', 'last', 'sessions']);
-const record$30 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
-  shape$30,
+): Value => makeRecord(shape$28, [client, idx, key, ok, session, type_, value]);
+const shape$29 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
+const record$29 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
+  shape$29,
+  [client, failure_2, idx, isInDoubt]
+);
+const shape$30 = recordShape(['mservers']);
+const record$30 = (mservers: Value): Value => makeRecord(shape$30, [mservers]);
+const shape$31 = recordShape(['opened']);
+const record$31 = (opened: Value): Value => makeRecord(shape$31, [opened]);
+const literal$5 = makeSet([1]);
+const literal$6 = makeSet([2]);
+const shape$32 = recordShape(['data', 'isLast', 'last', 'sessions']);
+const record$32 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
+  shape$32,
   [data, isLast, last, sessions]
 );
-const literal$8 = makeTuple('data');
-const literal$9 = makeTuple('sessions');
-const shape$31 = recordShape(['server', 'value']);
-const record$31 = (value: Value, server: Value): Value => makeRecord(shape$31, [server, value]);
-const shape$32 = recordShape(['from', 'limit']);
-const record$32 = (from_: Value, limit: Value): Value => makeRecord(shape$32, [from_, limit]);
-const literal$10 = recordMaker(['expected'])([emptyTuple]);
-const shape$33 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
-const record$33 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$33,
+const literal$7 = makeTuple('data');
+const literal$8 = makeTuple('sessions');
+const shape$33 = recordShape(['server', 'value']);
+const record$33 = (value: Value, server: Value): Value => makeRecord(shape$33, [server, value]);
+const shape$34 = recordShape(['from', 'limit']);
+const record$34 = (from_: Value, limit: Value): Value => makeRecord(shape$34, [from_, limit]);
+const literal$9 = recordMaker(['expected'])([emptyTuple]);
+const shape$35 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
+const record$35 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$35,
   [key, nonce, session, type_, value]
 );
-const shape$34 = recordShape(['members']);
-const record$34 = (members_2: Value): Value => makeRecord(shape$34, [members_2]);
-const shape$35 = recordShape(['cmd', 'entries']);
-const record$35 = (cmd: Value, entries: Value): Value => makeRecord(shape$35, [cmd, entries]);
-const shape$36 = recordShape(['name', 'since']);
-const record$36 = (name: Value, since: Value): Value => makeRecord(shape$36, [name, since]);
-const shape$37 = recordShape(['cmd', 'cnt']);
-const record$37 = (cmd: Value, cnt: Value): Value => makeRecord(shape$37, [cmd, cnt]);
-const shape$38 = recordShape(['index', 'term']);
-const record$38 = (index: Value, term: Value): Value => makeRecord(shape$38, [index, term]);
-const shape$39 = recordShape(['cmd', 'dropped']);
-const record$39 = (cmd: Value, dropped: Value): Value => makeRecord(shape$39, [cmd, dropped]);
-const literal$11 = recordMaker(['entries'])([emptyTuple]);
-const shape$40 = recordShape(['members', 'sm', 'start']);
-const record$40 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$40,
+const shape$36 = recordShape(['members']);
+const record$36 = (members_2: Value): Value => makeRecord(shape$36, [members_2]);
+const shape$37 = recordShape(['cmd', 'entries']);
+const record$37 = (cmd: Value, entries: Value): Value => makeRecord(shape$37, [cmd, entries]);
+const shape$38 = recordShape(['name', 'since']);
+const record$38 = (name: Value, since: Value): Value => makeRecord(shape$38, [name, since]);
+const shape$39 = recordShape(['cmd', 'cnt']);
+const record$39 = (cmd: Value, cnt: Value): Value => makeRecord(shape$39, [cmd, cnt]);
+const shape$40 = recordShape(['index', 'term']);
+const record$40 = (index: Value, term: Value): Value => makeRecord(shape$40, [index, term]);
+const shape$41 = recordShape(['cmd', 'dropped']);
+const record$41 = (cmd: Value, dropped: Value): Value => makeRecord(shape$41, [cmd, dropped]);
+const literal$10 = recordMaker(['entries'])([emptyTuple]);
+const shape$42 = recordShape(['members', 'sm', 'start']);
+const record$42 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$42,
   [members_2, sm, start]
 );
-const shape$41 = recordShape(['refusal']);
-const record$41 = (refusal_2: Value): Value => makeRecord(shape$41, [refusal_2]);
+const shape$43 = recordShape(['refusal']);
+const record$43 = (refusal_2: Value): Value => makeRecord(shape$43, [refusal_2]);
 
 const label$AServer_serverLoop = 0;
 const label$AServer_askLoop = 1;
@@ -1253,54 +1262,67 @@ export function winsElection(iface: ArchetypeInterface, members_2: Value, grante
 }
 
 /**
- * Counted, raftkvs.tla:325
+ * MayFound, raftkvs.tla:326
+ * Founders with new data directories may start a cluster without the silent servers, if they are a majority of all
+ * contacts. A majority of the founders would not do: they may be a minority of a cluster that has grown.
+ */
+export function mayFound(iface: ArchetypeInterface, new_: Value): boolean {
+  return greaterThan(
+    multiply(cardinality(intersection(new_, founders(iface), $326_30), $326_18), 2, $326_18b),
+    cardinality(contacts(iface), $326_55),
+    $326_18c
+  );
+}
+
+/**
+ * Counted, raftkvs.tla:329
  * The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
  */
 export function counted(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
-  return equals(len(matched, $326_8), cardinality(voters, $326_23), $326_8b) &&
-    equals(joining, emptyTuple, $326_46)
+  return equals(len(matched, $330_8), cardinality(voters, $330_23), $330_8b) &&
+    equals(joining, emptyTuple, $330_46)
     ? matched
     : makeFunction(
       voters,
-      (k) => inDomain(k, joining, $327_37, $327_31)
-        ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $327_62), $327_61))
-        : applyFunction(matched, k, $327_95),
-      $327_10
+      (k) => inDomain(k, joining, $331_37, $331_31)
+        ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $331_62), $331_61))
+        : applyFunction(matched, k, $331_95),
+      $331_10
     );
 }
 
 /**
- * WithServer, raftkvs.tla:330
+ * WithServer, raftkvs.tla:334
  * The configuration after an operator's change. A new server votes once it has the log.
  */
 export function withServer(iface: ArchetypeInterface, members_2: Value, server: Value, address: Value): Value {
-  return equals(address, removed(iface), $331_8)
+  return equals(address, removed(iface), $335_8)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server], removed(iface), $332_10),
+        exceptPath(members_2, ['servers', server], removed(iface), $336_10),
         'voters',
-        (old) => differenceWith(old, server, $332_66),
-        $332_10
+        (old) => differenceWith(old, server, $336_66),
+        $336_10
       ),
       'leaving',
-      () => makeSet([server], $332_92),
-      $332_10
+      () => makeSet([server], $336_92),
+      $336_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server, removed(iface)), server, address, $333_43),
-        $333_10
+        (old) => except(padded(iface, old, server, removed(iface)), server, address, $337_43),
+        $337_10
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server, lazy(() => noIncarnation(iface))),
-      $333_10
+      $337_10
     );
 }
 
 /**
- * Refusal, raftkvs.tla:337
+ * Refusal, raftkvs.tla:341
  * Why an operator's change is refused; NoValue if it is not. `working` are the servers that run and count.
  */
 export function refusal(
@@ -1310,9 +1332,9 @@ export function refusal(
   address: Value,
   working: Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $338_22, $338_8)
+  return !inInterval(server, 1, maxServerId(iface), $342_22, $342_8)
     ? 'id'
-    : notEquals(address, removed(iface), $339_13)
+    : notEquals(address, removed(iface), $343_13)
       ? isMember(iface, members_2, server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2, server)
         ? 'stranger'
@@ -1322,45 +1344,45 @@ export function refusal(
 }
 
 /**
- * IsNew, raftkvs.tla:345
+ * IsNew, raftkvs.tla:349
  * versions.old are the founders known to be of the first version, versions.new those known not to be.
  */
 export function isNew(iface: ArchetypeInterface, versions: Value, server: Value): boolean {
-  return memberOf(server, fieldOf(versions, 'new', $345_39), $345_28) ||
-    notMemberOf(server, founders(iface), $345_55);
+  return memberOf(server, fieldOf(versions, 'new', $349_39), $349_28) ||
+    notMemberOf(server, founders(iface), $349_55);
 }
 
-/** EmptyStateMachine, raftkvs.tla:358 */
+/** EmptyStateMachine, raftkvs.tla:362 */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
   return literal$3;
 }
 
-/** IsNewRequest, raftkvs.tla:360 */
+/** IsNewRequest, raftkvs.tla:364 */
 export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $361_19, $361_8)) {
-    const last = applyFunction(sessions, client, $362_22);
-    return (equals(fieldOf(cmd, 'session', $363_16), fieldOf(last, 'session', $363_30), $363_16b) &&
-      greaterThan(fieldOf(cmd, 'idx', $363_46), fieldOf(last, 'idx', $363_56), $363_46b)) ||
-      (greaterThan(fieldOf(cmd, 'session', $364_16), fieldOf(last, 'session', $364_30), $364_16b) &&
-        greaterOrEqual(fieldOf(cmd, 'session', $364_46), 0, $364_46b));
+  if (inDomain(client, sessions, $365_19, $365_8)) {
+    const last = applyFunction(sessions, client, $366_22);
+    return (equals(fieldOf(cmd, 'session', $367_16), fieldOf(last, 'session', $367_30), $367_16b) &&
+      greaterThan(fieldOf(cmd, 'idx', $367_46), fieldOf(last, 'idx', $367_56), $367_46b)) ||
+      (greaterThan(fieldOf(cmd, 'session', $368_16), fieldOf(last, 'session', $368_30), $368_16b) &&
+        greaterOrEqual(fieldOf(cmd, 'session', $368_46), 0, $368_46b));
   }
-  return greaterOrEqual(fieldOf(cmd, 'session', $365_10), 0, $365_10b);
+  return greaterOrEqual(fieldOf(cmd, 'session', $369_10), 0, $369_10b);
 }
 
 /**
- * WithSession, raftkvs.tla:368
+ * WithSession, raftkvs.tla:372
  * The state machine after an OpenSession command, whose value says whether the client is a guest.
  */
 export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): Value {
-  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $369_38), $369_31, $369_20);
+  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $373_38), $373_31, $373_20);
   const number_ = lazy(
-    () => equals(fieldOf(cmd, 'value', $370_23), 'guest', $370_23b)
-      ? negate(add(fieldOf(xsm, 'opened', $370_50), 1, $370_50b), $370_48)
+    () => equals(fieldOf(cmd, 'value', $374_23), 'guest', $374_23b)
+      ? negate(add(fieldOf(xsm, 'opened', $374_50), 1, $374_50b), $374_48)
       : isKnown
         ? add(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $371_41), client, $371_41b), 'session', $371_41c),
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $375_41), client, $375_41b), 'session', $375_41c),
           1,
-          $371_41d
+          $375_41d
         )
         : 1
   );
@@ -1369,59 +1391,59 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
-      /* nonce: */ fieldOf(cmd, 'idx', $372_75)
+      /* nonce: */ fieldOf(cmd, 'idx', $376_75)
     )
   );
   return isKnown &&
     equals(
-      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $373_22), client, $373_22b), 'nonce', $373_22c),
-      fieldOf(cmd, 'idx', $373_51),
-      $373_22d
+      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $377_22), client, $377_22b), 'nonce', $377_22c),
+      fieldOf(cmd, 'idx', $377_51),
+      $377_22d
     )
     ? xsm
     : except(
       except(
         xsm,
         'sessions',
-        (old) => mergeFunctions(singletonFunction(client, session()), old, $374_38),
-        $374_13
+        (old) => mergeFunctions(singletonFunction(client, session()), old, $378_38),
+        $378_13
       ),
       'opened',
-      (old) => add(old, 1, $374_75),
-      $374_13
+      (old) => add(old, 1, $378_75),
+      $378_13
     );
 }
 
-/** WithoutSessions, raftkvs.tla:376 */
+/** WithoutSessions, raftkvs.tla:380 */
 export function withoutSessions(_iface: ArchetypeInterface, unused: Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $377_31), $377_24),
-      (c) => !inDomain(c, unused, $377_52, $377_46) ||
+      domain(fieldOf(xsm, 'sessions', $381_31), $381_24),
+      (c) => !inDomain(c, unused, $381_52, $381_46) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $377_69), c, $377_69b), 'idx', $377_69c),
-          applyFunction(unused, c, $377_91),
-          $377_69d
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $381_69), c, $381_69b), 'idx', $381_69c),
+          applyFunction(unused, c, $381_91),
+          $381_69d
         ),
-      $377_17
+      $381_17
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $378_49), c, $378_49b), $378_33),
-    $378_8
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $382_49), c, $382_49b), $382_33),
+    $382_8
   );
 }
 
 /**
- * AfterRequest, raftkvs.tla:381
+ * AfterRequest, raftkvs.tla:385
  * The state machine after a new request, with the given data and result.
  */
 export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Value, data: Value, ok: Value): Value {
-  const client = fieldOf(xentry, 'client', $382_19);
-  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $383_40), $383_33, $383_22)
-    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $383_58), client, $383_58b), 'nonce', $383_58c)
+  const client = fieldOf(xentry, 'client', $386_19);
+  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $387_40), $387_33, $387_22)
+    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $387_58), client, $387_58b), 'nonce', $387_58c)
     : nil(iface);
   return record$6(
     /* data: */ data,
@@ -1429,92 +1451,109 @@ export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Valu
       singletonFunction(
         client,
         record$5(
-          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $385_46), 'session', $385_46b),
-          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $385_74), 'idx', $385_74b),
+          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $389_46), 'session', $389_46b),
+          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $389_74), 'idx', $389_74b),
           /* ok: */ ok,
           /* nonce: */ nonce
         )
       ),
-      fieldOf(xsm, 'sessions', $386_66),
-      $385_22
+      fieldOf(xsm, 'sessions', $390_66),
+      $389_22
     ),
-    /* opened: */ fieldOf(xsm, 'opened', $387_22)
+    /* opened: */ fieldOf(xsm, 'opened', $391_22)
   );
 }
 
-/** IsAsExpected, raftkvs.tla:389 */
+/** IsAsExpected, raftkvs.tla:393 */
 export function isAsExpected(_iface: ArchetypeInterface, cmd: Value, data: Value): boolean {
   return equals(
-    fieldOf(cmd, 'expected', $389_28),
-    inDomain(fieldOf(cmd, 'key', $389_47), data, $389_59, $389_47b)
-      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $389_83), $389_78))
+    fieldOf(cmd, 'expected', $393_28),
+    inDomain(fieldOf(cmd, 'key', $393_47), data, $393_59, $393_47b)
+      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $393_83), $393_78))
       : emptyTuple,
-    $389_28b
+    $393_28b
   );
 }
 
 /**
- * ApplyLogEntry, raftkvs.tla:392
+ * NeedsRoom, raftkvs.tla:396
+ * A request would make the data larger.
+ */
+export function needsRoom(iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): boolean {
+  return (equals(fieldOf(cmd, 'type', $397_8), put(iface), $397_8b) ||
+    equals(fieldOf(cmd, 'type', $397_26), compareAndSet(iface), $397_26b)) &&
+    (!inDomain(fieldOf(cmd, 'key', $398_8), fieldOf(xsm, 'data', $398_27), $398_20, $398_8b) ||
+      greaterThan(
+        len(fieldOf(cmd, 'value', $398_43), $398_39),
+        len(applyFunction(fieldOf(xsm, 'data', $398_60), fieldOf(cmd, 'key', $398_69), $398_60b), $398_56),
+        $398_39b
+      )) &&
+    (isNewRequest(iface, cmd, client, fieldOf(xsm, 'sessions', $399_34)) ||
+      !inDomain(client, fieldOf(xsm, 'sessions', $399_72), $399_65, $399_51));
+}
+
+/**
+ * ApplyLogEntry, raftkvs.tla:402
  * The pair of the new state machine and the new domain.
  */
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $393_16);
-  return equals(fieldOf(xentry, 'client', $394_11), nil(iface), $394_11b)
+  const cmd = fieldOf(xentry, 'cmd', $403_16);
+  return equals(fieldOf(xentry, 'client', $404_11), nil(iface), $404_11b)
     ? makeTuple(
-      equals(fieldOf(cmd, 'type', $395_18), endSessions(iface), $395_18b)
-        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $395_62)), xsm)
+      equals(fieldOf(cmd, 'type', $405_18), endSessions(iface), $405_18b)
+        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $405_62)), xsm)
         : xsm,
       xsmDomain
     )
-    : equals(fieldOf(cmd, 'type', $396_16), openSession(iface), $396_16b)
-      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $397_32), xsm), xsmDomain)
-      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $398_35), fieldOf(xsm, 'sessions', $398_50))
+    : equals(fieldOf(cmd, 'type', $406_16), openSession(iface), $406_16b)
+      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $407_32), xsm), xsmDomain)
+      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $408_35), fieldOf(xsm, 'sessions', $408_50))
         ? makeTuple(xsm, xsmDomain)
-        : equals(fieldOf(cmd, 'type', $400_16), put(iface), $400_16b) ||
-          (equals(fieldOf(cmd, 'type', $400_35), compareAndSet(iface), $400_35b) &&
-            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $400_81)))
+        : equals(fieldOf(cmd, 'type', $410_16), put(iface), $410_16b) ||
+          (equals(fieldOf(cmd, 'type', $410_35), compareAndSet(iface), $410_35b) &&
+            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $410_81)))
           ? makeTuple(
             afterRequest(
               iface,
               xentry,
               xsm,
               mergeFunctions(
-                singletonFunction(fieldOf(cmd, 'key', $401_42), fieldOf(cmd, 'value', $401_53)),
-                fieldOf(xsm, 'data', $401_67),
-                $401_41
+                singletonFunction(fieldOf(cmd, 'key', $411_42), fieldOf(cmd, 'value', $411_53)),
+                fieldOf(xsm, 'data', $411_67),
+                $411_41
               ),
               true
             ),
-            inDomain(fieldOf(cmd, 'key', $402_18), fieldOf(xsm, 'data', $402_37), $402_30, $402_18b)
+            inDomain(fieldOf(cmd, 'key', $412_18), fieldOf(xsm, 'data', $412_37), $412_30, $412_18b)
               ? xsmDomain
-              : unionWith(xsmDomain, fieldOf(cmd, 'key', $402_82), $402_66)
+              : unionWith(xsmDomain, fieldOf(cmd, 'key', $412_82), $412_66)
           )
-          : equals(fieldOf(cmd, 'type', $403_16), delete_(iface), $403_16b) &&
-            memberOf(fieldOf(cmd, 'key', $403_37), xsmDomain, $403_37b)
+          : equals(fieldOf(cmd, 'type', $413_16), delete_(iface), $413_16b) &&
+            memberOf(fieldOf(cmd, 'key', $413_37), xsmDomain, $413_37b)
             ? makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                withoutKey(iface, fieldOf(xsm, 'data', $404_52), fieldOf(cmd, 'key', $404_62)),
+                withoutKey(iface, fieldOf(xsm, 'data', $414_52), fieldOf(cmd, 'key', $414_62)),
                 true
               ),
-              differenceWith(xsmDomain, fieldOf(cmd, 'key', $404_92), $404_79)
+              differenceWith(xsmDomain, fieldOf(cmd, 'key', $414_92), $414_79)
             )
             : makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                fieldOf(xsm, 'data', $405_41),
-                equals(fieldOf(cmd, 'type', $405_51), changeServer(iface), $405_51b) &&
-                  equals(fieldOf(cmd, 'refusal', $405_78), noValue(iface), $405_78b)
+                fieldOf(xsm, 'data', $415_41),
+                equals(fieldOf(cmd, 'type', $415_51), changeServer(iface), $415_51b) &&
+                  equals(fieldOf(cmd, 'refusal', $415_78), noValue(iface), $415_78b)
               ),
               xsmDomain
             );
 }
 
-/** ApplyLog, raftkvs.tla:408 */
+/** ApplyLog, raftkvs.tla:418 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -1530,28 +1569,28 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $409_8)) {
+    if (greaterThan(start, end, $419_8)) {
       return makeTuple(xsm, xsmDomain);
     }
     const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-    next_start = add(start, 1, $411_28);
-    next_xsm = applyFunction(applied, 1, $411_44);
-    next_xsmDomain = applyFunction(applied, 2, $411_56);
+    next_start = add(start, 1, $421_28);
+    next_xsm = applyFunction(applied, 1, $421_44);
+    next_xsmDomain = applyFunction(applied, 2, $421_56);
     continue;
   }
 }
 
 /**
- * ValueOf, raftkvs.tla:414
+ * ValueOf, raftkvs.tla:424
  * The value of a key, as a read finds it.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $414_36)
-    ? applyFunction(fieldOf(xsm, 'data', $414_59), key, $414_59b)
+  return memberOf(key, xsmDomain, $424_36)
+    ? applyFunction(fieldOf(xsm, 'data', $424_59), key, $424_59b)
     : noValue(iface);
 }
 
-/** EmptySnapshot, raftkvs.tla:423 */
+/** EmptySnapshot, raftkvs.tla:433 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
   return (iface.memo[21] ??= record$7(
     /* index: */ 0,
@@ -1563,7 +1602,7 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 }
 
 /**
- * NewTransfer, raftkvs.tla:428
+ * NewTransfer, raftkvs.tla:438
  * A snapshot on its way to a follower. Part number `part`, which begins behind `from` and ends at `to`, was sent last.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
@@ -1577,24 +1616,24 @@ export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value 
 }
 
 /**
- * InitialTerm, raftkvs.tla:431
+ * InitialTerm, raftkvs.tla:441
  * What servers start with. Models may have them start anew with what they wrote before, some with a new data directory.
  */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, raftkvs.tla:432 */
+/** InitialLogs, raftkvs.tla:442 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $432_19));
+  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $442_19));
 }
 
-/** EmptiedServers, raftkvs.tla:433 */
+/** EmptiedServers, raftkvs.tla:443 */
 export function emptiedServers(_iface: ArchetypeInterface): Value {
   return emptySet;
 }
 
-/** Command, raftkvs.tla:437 */
+/** Command, raftkvs.tla:447 */
 export function command(iface: ArchetypeInterface, type_: Value): Value {
   return record$9(
     /* session: */ 0,
@@ -1605,59 +1644,59 @@ export function command(iface: ArchetypeInterface, type_: Value): Value {
   );
 }
 
-/** NoOperationCommand, raftkvs.tla:439 */
+/** NoOperationCommand, raftkvs.tla:449 */
 export function noOperationCommand(iface: ArchetypeInterface): Value {
   return (iface.memo[23] ??= command(iface, noOperation(iface)));
 }
 
-/** OpenSessionCommand, raftkvs.tla:441 */
+/** OpenSessionCommand, raftkvs.tla:451 */
 export function openSessionCommand(iface: ArchetypeInterface, req: Value): Value {
   return except(
     command(iface, openSession(iface)),
     'value',
-    () => equals(fieldOf(req, 'session', $441_70), nil(iface), $441_70b) ? 'guest' : noValue(iface),
-    $441_28
+    () => equals(fieldOf(req, 'session', $451_70), nil(iface), $451_70b) ? 'guest' : noValue(iface),
+    $451_28
   );
 }
 
 /**
- * EndSessionsCommand, raftkvs.tla:444
+ * EndSessionsCommand, raftkvs.tla:454
  * Ends the sessions that the cluster opened and nobody used between two states.
  */
 export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now: Value): Value {
   const unused = setFilter(
     intersection(
-      domain(fieldOf(before, 'sessions', $445_33), $445_26),
-      domain(fieldOf(now, 'sessions', $445_61), $445_54),
-      $445_26b
+      domain(fieldOf(before, 'sessions', $455_33), $455_26),
+      domain(fieldOf(now, 'sessions', $455_61), $455_54),
+      $455_26b
     ),
     (c) => lessThan(
-      fieldOf(applyFunction(fieldOf(now, 'sessions', $446_23), c, $446_23b), 'session', $446_23c),
+      fieldOf(applyFunction(fieldOf(now, 'sessions', $456_23), c, $456_23b), 'session', $456_23c),
       0,
-      $446_23d
+      $456_23d
     ) &&
       equals(
-        applyFunction(fieldOf(now, 'sessions', $446_54), c, $446_54b),
-        applyFunction(fieldOf(before, 'sessions', $446_72), c, $446_72b),
-        $446_54c
+        applyFunction(fieldOf(now, 'sessions', $456_54), c, $456_54b),
+        applyFunction(fieldOf(before, 'sessions', $456_72), c, $456_72b),
+        $456_54c
       ),
-    $445_19
+    $455_19
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
     record$10(
       /* unused: */ makeFunction(
         unused,
-        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $447_62), c, $447_62b), 'idx', $447_62c),
-        $447_44
+        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $457_62), c, $457_62b), 'idx', $457_62c),
+        $457_44
       )
     ),
-    $447_8
+    $457_8
   );
 }
 
 /**
- * NothingOf, raftkvs.tla:450
+ * NothingOf, raftkvs.tla:460
  * What a follower has of a snapshot that a leader sends: parts up to number `part`.
  */
 export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value): Value {
@@ -1671,30 +1710,37 @@ export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value)
 }
 
 /**
- * Signed, raftkvs.tla:455
+ * Signed, raftkvs.tla:465
  * A message between servers names the sender's cluster once that is known, and its incarnation while it is a learner.
  */
 export function signed(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
-  return equals(cluster, unknown_(iface), $456_8) && equals(learner, unknown_(iface), $456_29)
+  return equals(cluster, unknown_(iface), $466_8) && equals(learner, unknown_(iface), $466_29)
     ? message
-    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $457_10);
+    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $467_10);
 }
 
-/** LearnerOf, raftkvs.tla:459 */
+/** LearnerOf, raftkvs.tla:469 */
 export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mlearner', message, $459_41, $459_26)
-    ? fieldOf(message, 'mlearner', $459_61)
+  return inDomain('mlearner', message, $469_41, $469_26)
+    ? fieldOf(message, 'mlearner', $469_61)
     : unknown_(iface);
 }
 
-/** IsForeign, raftkvs.tla:461 */
-export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
-  return inDomain('mcluster', message, $462_20, $462_5) &&
-    notEquals(fieldOf(message, 'mcluster', $462_38), cluster, $462_38b) &&
-    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $462_84), cluster], $462_83), $462_68);
+/** ClusterOf, raftkvs.tla:471 */
+export function clusterOf(iface: ArchetypeInterface, message: Value): Value {
+  return inDomain('mcluster', message, $471_41, $471_26)
+    ? fieldOf(message, 'mcluster', $471_61)
+    : unknown_(iface);
 }
 
-/** RequestVote, raftkvs.tla:464 */
+/** IsForeign, raftkvs.tla:473 */
+export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
+  return inDomain('mcluster', message, $474_20, $474_5) &&
+    notEquals(fieldOf(message, 'mcluster', $474_38), cluster, $474_38b) &&
+    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $474_84), cluster], $474_83), $474_68);
+}
+
+/** RequestVote, raftkvs.tla:476 */
 export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
   return record$13(
     /* mtype: */ requestVoteRequest(iface),
@@ -1706,7 +1752,7 @@ export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value,
   );
 }
 
-/** Vote, raftkvs.tla:469 */
+/** Vote, raftkvs.tla:481 */
 export function vote(iface: ArchetypeInterface, term: Value, granted: Value, source: Value, dest: Value): Value {
   return record$14(
     /* mtype: */ requestVoteResponse(iface),
@@ -1718,7 +1764,7 @@ export function vote(iface: ArchetypeInterface, term: Value, granted: Value, sou
 }
 
 /**
- * PreVote, raftkvs.tla:474
+ * PreVote, raftkvs.tla:486
  * Asks whether an election in the given term would be won (thesis, section 9.6).
  */
 export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
@@ -1733,7 +1779,7 @@ export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, sou
 }
 
 /**
- * PreVoteAnswer, raftkvs.tla:480
+ * PreVoteAnswer, raftkvs.tla:492
  * masked: the term that was asked about.
  */
 export function preVoteAnswer(
@@ -1755,7 +1801,7 @@ export function preVoteAnswer(
 }
 
 /**
- * AppendEntries, raftkvs.tla:485
+ * AppendEntries, raftkvs.tla:497
  * entries follow prev in the leader's log.
  */
 export function appendEntries(
@@ -1781,7 +1827,7 @@ export function appendEntries(
 }
 
 /**
- * AppendEntriesAnswer, raftkvs.tla:493
+ * AppendEntriesAnswer, raftkvs.tla:505
  * mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
  * mprevLogIndex: where the logs were compared.
  */
@@ -1806,7 +1852,7 @@ export function appendEntriesAnswer(
 }
 
 /**
- * InstallSnapshot, raftkvs.tla:499
+ * InstallSnapshot, raftkvs.tla:511
  * content: <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
  */
 export function installSnapshot(
@@ -1821,10 +1867,10 @@ export function installSnapshot(
   return record$18(
     /* mtype: */ installSnapshotRequest(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(snapshot, 'index', $501_17),
-    /* mindexTerm: */ fieldOf(snapshot, 'term', $501_48),
-    /* mmembers: */ fieldOf(snapshot, 'members', $501_76),
-    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $502_18), 'opened', $502_18b),
+    /* mindex: */ fieldOf(snapshot, 'index', $513_17),
+    /* mindexTerm: */ fieldOf(snapshot, 'term', $513_48),
+    /* mmembers: */ fieldOf(snapshot, 'members', $513_76),
+    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $514_18), 'opened', $514_18b),
     /* mpart: */ part,
     /* mcontent: */ content,
     /* msource: */ source,
@@ -1833,31 +1879,31 @@ export function installSnapshot(
 }
 
 /**
- * InstallSnapshotAnswer, raftkvs.tla:506
+ * InstallSnapshotAnswer, raftkvs.tla:518
  * The parts up to `part` have arrived. masked: the part that the request was about.
  */
 export function installSnapshotAnswer(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
   return record$19(
     /* mtype: */ installSnapshotResponse(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(request, 'mindex', $507_68),
+    /* mindex: */ fieldOf(request, 'mindex', $519_68),
     /* mpart: */ part,
-    /* masked: */ fieldOf(request, 'mpart', $508_33),
-    /* msource: */ fieldOf(request, 'mdest', $508_60),
-    /* mdest: */ fieldOf(request, 'msource', $508_85)
+    /* masked: */ fieldOf(request, 'mpart', $520_33),
+    /* msource: */ fieldOf(request, 'mdest', $520_60),
+    /* mdest: */ fieldOf(request, 'msource', $520_85)
   );
 }
 
 /**
- * Join, raftkvs.tla:511
- * A learner without a log asks whether the cluster is new.
+ * Join, raftkvs.tla:523
+ * A learner asks whether another server has data.
  */
 export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
   return record$20(/* mtype: */ joinRequest(iface), /* mterm: */ 0, /* msource: */ source, /* mdest: */ dest);
 }
 
 /**
- * JoinAnswer, raftkvs.tla:514
+ * JoinAnswer, raftkvs.tla:526
  * incarnation: that of the server which asked. isEmpty: the sender has no log either.
  */
 export function joinAnswer(
@@ -1879,7 +1925,7 @@ export function joinAnswer(
 }
 
 /**
- * ReadIndex, raftkvs.tla:520
+ * ReadIndex, raftkvs.tla:532
  * Asks whether the sender is still the leader. Round 0 is a pulse: it says only that the sender is alive, so it
  * need wait neither behind entries nor for the disk.
  */
@@ -1893,7 +1939,7 @@ export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, 
   );
 }
 
-/** ReadIndexAnswer, raftkvs.tla:524 */
+/** ReadIndexAnswer, raftkvs.tla:536 */
 export function readIndexAnswer(
   iface: ArchetypeInterface,
   term: Value,
@@ -1910,46 +1956,55 @@ export function readIndexAnswer(
   );
 }
 
-/** ClientRequest, raftkvs.tla:528 */
+/**
+ * ClientRequest, raftkvs.tla:541
+ * A request names the client's cluster, unless that is Unknown.
+ */
 export function clientRequest(
   iface: ArchetypeInterface,
   req: Value,
   session: Value,
   idx: Value,
+  cluster: Value,
   source: Value,
   dest: Value
 ): Value {
   const common = record$9(
     /* session: */ session,
     /* idx: */ idx,
-    /* type: */ fieldOf(req, 'type', $529_63),
-    /* key: */ fieldOf(req, 'key', $529_81),
-    /* value: */ fieldOf(req, 'value', $529_100)
+    /* type: */ fieldOf(req, 'type', $542_63),
+    /* key: */ fieldOf(req, 'key', $542_81),
+    /* value: */ fieldOf(req, 'value', $542_100)
   );
-  return record$23(
-    /* mtype: */ equals(fieldOf(req, 'type', $530_24), put(iface), $530_24b)
-      ? clientPutRequest(iface)
-      : equals(fieldOf(req, 'type', $531_24), get_(iface), $531_24b)
-        ? clientGetRequest(iface)
-        : clientCommandRequest(iface),
-    /* mcmd: */ isOfFirstVersion(iface, req)
-      ? common
-      : mergeFunctions(common, without(iface, req, 'nonce'), $533_61),
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
+  const tag = equals(fieldOf(req, 'type', $543_24), put(iface), $543_24b)
+    ? clientPutRequest(iface)
+    : equals(fieldOf(req, 'type', $544_24), get_(iface), $544_24b)
+      ? clientGetRequest(iface)
+      : clientCommandRequest(iface);
+  const cmd = isOfFirstVersion(iface, req)
+    ? common
+    : mergeFunctions(common, without(iface, req, 'nonce'), $546_61);
+  return equals(cluster, unknown_(iface), $547_11)
+    ? record$23(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
+    : record$24(
+      /* mtype: */ tag,
+      /* mcmd: */ cmd,
+      /* mcluster: */ cluster,
+      /* msource: */ source,
+      /* mdest: */ dest
+    );
 }
 
-/** ResponseTag, raftkvs.tla:536 */
+/** ResponseTag, raftkvs.tla:550 */
 export function responseTag(iface: ArchetypeInterface, type_: Value): Value {
-  return equals(type_, put(iface), $537_10)
+  return equals(type_, put(iface), $551_10)
     ? clientPutResponse(iface)
-    : equals(type_, get_(iface), $537_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
+    : equals(type_, get_(iface), $551_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
 }
 
 /**
- * ClientResponse, raftkvs.tla:540
- * Without success, the client should try the server mleaderHint.
+ * ClientResponse, raftkvs.tla:554
+ * Without success, the client should try the server mleaderHint. If that is Nil, the request has failed.
  */
 export function clientResponse(
   iface: ArchetypeInterface,
@@ -1961,13 +2016,13 @@ export function clientResponse(
   source: Value,
   dest: Value
 ): Value {
-  return record$24(
-    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $541_28)),
+  return record$25(
+    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $555_28)),
     /* msuccess: */ success,
-    /* mresponse: */ record$25(
-      /* session: */ fieldOf(cmd, 'session', $543_33),
-      /* idx: */ fieldOf(cmd, 'idx', $543_54),
-      /* key: */ fieldOf(cmd, 'key', $544_29),
+    /* mresponse: */ record$26(
+      /* session: */ fieldOf(cmd, 'session', $557_33),
+      /* idx: */ fieldOf(cmd, 'idx', $557_54),
+      /* key: */ fieldOf(cmd, 'key', $558_29),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -1978,31 +2033,60 @@ export function clientResponse(
 }
 
 /**
- * Answer, raftkvs.tla:549
- * What a client tells its user. ended: the session was not open any more; the request may have taken effect or not.
+ * Answer, raftkvs.tla:563
+ * The answer that a client gives its user.
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $550_19);
-  const common = record$27(
+  const result = fieldOf(response, 'mresponse', $564_19);
+  const common = record$28(
     /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $551_51),
-    /* idx: */ fieldOf(result, 'idx', $551_75),
-    /* type: */ fieldOf(req, 'type', $552_29),
-    /* key: */ fieldOf(req, 'key', $552_47),
-    /* ok: */ fieldOf(result, 'ok', $552_63),
-    /* value: */ equals(fieldOf(req, 'type', $553_33), put(iface), $553_33b)
-      ? fieldOf(req, 'value', $553_53)
-      : fieldOf(result, 'value', $553_68)
+    /* session: */ fieldOf(result, 'session', $565_51),
+    /* idx: */ fieldOf(result, 'idx', $565_75),
+    /* type: */ fieldOf(req, 'type', $566_29),
+    /* key: */ fieldOf(req, 'key', $566_47),
+    /* ok: */ fieldOf(result, 'ok', $566_63),
+    /* value: */ equals(fieldOf(req, 'type', $567_33), put(iface), $567_33b)
+      ? fieldOf(req, 'value', $567_53)
+      : fieldOf(result, 'value', $567_68)
   );
-  return !asBoolean(fieldOf(response, 'msuccess', $554_12), $554_12)
-    ? mergeFunctions(common, literal$5, $554_35)
-    : equals(fieldOf(req, 'type', $555_16), list(iface), $555_16b)
-      ? mergeFunctions(common, record$26(/* found: */ fieldOf(result, 'found', $555_58)), $555_37)
-      : common;
+  return equals(fieldOf(req, 'type', $568_11), list(iface), $568_11b)
+    ? mergeFunctions(common, record$27(/* found: */ fieldOf(result, 'found', $568_53)), $568_32)
+    : common;
 }
 
 /**
- * ReadResponse, raftkvs.tla:559
+ * StoreFull, raftkvs.tla:571
+ * The causes of a failed request.
+ */
+export function storeFull(_iface: ArchetypeInterface): Value {
+  return 'full';
+}
+
+/** SessionEnded, raftkvs.tla:572 */
+export function sessionEnded(_iface: ArchetypeInterface): Value {
+  return 'ended';
+}
+
+/** Abandoned, raftkvs.tla:573 */
+export function abandoned(_iface: ArchetypeInterface): Value {
+  return 'abandoned';
+}
+
+/**
+ * Failure, raftkvs.tla:576
+ * A client's answer to a failed request. Unless the client is in doubt, the request never takes effect.
+ */
+export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
+  return record$29(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
+}
+
+/** IsFailure, raftkvs.tla:578 */
+export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean {
+  return inDomain('failure', answer_2, $578_36, $578_22);
+}
+
+/**
+ * ReadResponse, raftkvs.tla:581
  * The answer to a request that reads.
  */
 export function readResponse(
@@ -2013,74 +2097,74 @@ export function readResponse(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $560_21), get_(iface), $560_21b) &&
-    inDomain(fieldOf(cmd, 'key', $560_39), fieldOf(xsm, 'data', $560_58), $560_51, $560_39b);
+  const found = equals(fieldOf(cmd, 'type', $582_21), get_(iface), $582_21b) &&
+    inDomain(fieldOf(cmd, 'key', $582_39), fieldOf(xsm, 'data', $582_58), $582_51, $582_39b);
   const response = clientResponse(
     iface,
     cmd,
     true,
     found
-      ? applyFunction(fieldOf(xsm, 'data', $561_61), fieldOf(cmd, 'key', $561_70), $561_61b)
+      ? applyFunction(fieldOf(xsm, 'data', $583_61), fieldOf(cmd, 'key', $583_70), $583_61b)
       : noValue(iface),
     found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $563_11), list(iface), $563_11b)
+  return equals(fieldOf(cmd, 'type', $585_11), list(iface), $585_11b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $564_73), xsmDomain)),
-        $564_44
+        record$27(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $586_73), xsmDomain)),
+        $586_44
       ),
-      $564_13
+      $586_13
     )
     : response;
 }
 
 /**
- * WithServers, raftkvs.tla:568
+ * WithServers, raftkvs.tla:590
  * Adds the addresses of the servers to a response, if there are some that the client's file may lack.
  */
 export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
-  return equals(domain(fieldOf(members_2, 'servers', $569_15), $569_8), founders(iface), $569_8b)
+  return equals(domain(fieldOf(members_2, 'servers', $591_15), $591_8), founders(iface), $591_8b)
     ? response
-    : mergeFunctions(response, record$28(/* mservers: */ fieldOf(members_2, 'servers', $569_87)), $569_61);
+    : mergeFunctions(response, record$30(/* mservers: */ fieldOf(members_2, 'servers', $591_87)), $591_61);
 }
 
 /**
- * Hints, raftkvs.tla:572
+ * Hints, raftkvs.tla:594
  * The servers that a server may send clients to. One that was removed hears of no leader any more.
  */
 export function hints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
   return isRemoved(iface, members_2, server)
-    ? fieldOf(members_2, 'voters', $572_69)
-    : differenceWith(makeSet([known], $572_89), nil(iface), $572_89b);
+    ? fieldOf(members_2, 'voters', $594_69)
+    : differenceWith(makeSet([known], $594_89), nil(iface), $594_89b);
 }
 
 /**
- * Redirection, raftkvs.tla:575
+ * Redirection, raftkvs.tla:597
  * Sends a client to another server.
  */
 export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
   const response = clientResponse(
     iface,
-    fieldOf(request, 'mcmd', $576_36),
+    fieldOf(request, 'mcmd', $598_36),
     false,
     noValue(iface),
     false,
     hint,
-    fieldOf(request, 'mdest', $576_79),
-    fieldOf(request, 'msource', $576_94)
+    fieldOf(request, 'mdest', $598_79),
+    fieldOf(request, 'msource', $598_94)
   );
-  return memberOf(hint, founders(iface), $577_11) ? response : withServers(iface, response, members_2);
+  return memberOf(hint, founders(iface), $599_11) ? response : withServers(iface, response, members_2);
 }
 
 /**
- * OpenedResponse, raftkvs.tla:580
+ * OpenedResponse, raftkvs.tla:602
  * The answer to OpenSession. session is Nil if the cluster cannot open sessions yet.
  */
 export function openedResponse(
@@ -2093,13 +2177,13 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$29(/* opened: */ session), $581_90),
-    $581_5
+    (old) => mergeFunctions(old, record$31(/* opened: */ session), $603_90),
+    $603_5
   );
 }
 
 /**
- * AppliedResponse, raftkvs.tla:584
+ * AppliedResponse, raftkvs.tla:606
  * The answer to a request whose entry has been applied, <<message>>; <<>> if nobody waits for it any more.
  */
 export function appliedResponse(
@@ -2109,44 +2193,44 @@ export function appliedResponse(
   xsmDomain: Value,
   source: Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $585_19));
-  const client = fieldOf(entry, 'client', $586_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $607_19));
+  const client = fieldOf(entry, 'client', $608_19);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source, client))
   );
-  if (equals(client, nil(iface), $588_11)) {
+  if (equals(client, nil(iface), $610_11)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client));
   }
-  if (!inDomain(client, fieldOf(xsm, 'sessions', $590_37), $590_30, $590_16)) {
+  if (!inDomain(client, fieldOf(xsm, 'sessions', $612_37), $612_30, $612_16)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $591_26), client, $591_26b));
+  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $613_26), client, $613_26b));
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $593_29), changeServer(iface), $593_29b)
-      ? fieldOf(cmd(), 'refusal', $593_58)
-      : equals(fieldOf(last(), 'nonce', $594_34), nil(iface), $594_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $594_54), fieldOf(xsm, 'opened', $594_68), $594_54b)
-        ? fieldOf(cmd(), 'value', $594_84)
+    () => equals(fieldOf(cmd(), 'type', $615_29), changeServer(iface), $615_29b)
+      ? fieldOf(cmd(), 'refusal', $615_58)
+      : equals(fieldOf(last(), 'nonce', $616_34), nil(iface), $616_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $616_54), fieldOf(xsm, 'opened', $616_68), $616_54b)
+        ? fieldOf(cmd(), 'value', $616_84)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $595_19), openSession(iface), $595_19b)
+  return equals(fieldOf(cmd(), 'type', $617_19), openSession(iface), $617_19b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $595_69)), source, client)
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $617_69)), source, client)
     )
-    : notEquals(fieldOf(last(), 'session', $596_24), fieldOf(cmd(), 'session', $596_39), $596_24b)
-      ? greaterThan(fieldOf(xsm, 'opened', $596_60), 0, $596_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $597_24), fieldOf(cmd(), 'idx', $597_35), $597_24b)
+    : notEquals(fieldOf(last(), 'session', $618_24), fieldOf(cmd(), 'session', $618_39), $618_24b)
+      ? greaterThan(fieldOf(xsm, 'opened', $618_60), 0, $618_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $619_24), fieldOf(cmd(), 'idx', $619_35), $619_24b)
         ? makeTuple(
-          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $597_83), source, source, client)
+          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $619_83), source, source, client)
         )
         : emptyTuple;
 }
 
 /**
- * AllAreNew, raftkvs.tla:605
+ * AllAreNew, raftkvs.tla:627
  * TRUE: no server is of the first version.
  */
 export function allAreNew(_iface: ArchetypeInterface): boolean {
@@ -2154,7 +2238,7 @@ export function allAreNew(_iface: ArchetypeInterface): boolean {
 }
 
 /**
- * CompactUpTo, raftkvs.tla:608
+ * CompactUpTo, raftkvs.tla:630
  * The last index up to which a log may be replaced by a snapshot; 0: there are no snapshots.
  */
 export function compactUpTo(_iface: ArchetypeInterface): Value {
@@ -2162,114 +2246,122 @@ export function compactUpTo(_iface: ArchetypeInterface): Value {
 }
 
 /**
- * Always, raftkvs.tla:611
+ * RequestsMayFail, raftkvs.tla:633
+ * TRUE: the store may be full at any time, and users may abandon any request.
+ */
+export function requestsMayFail(_iface: ArchetypeInterface): boolean {
+  return false;
+}
+
+/**
+ * Always, raftkvs.tla:636
  * For these and for sets of servers.
  */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** FirstServer, raftkvs.tla:612 */
+/** FirstServer, raftkvs.tla:637 */
 export function firstServer(_iface: ArchetypeInterface): Value {
+  return literal$5;
+}
+
+/** SecondServer, raftkvs.tla:638 */
+export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** SecondServer, raftkvs.tla:613 */
-export function secondServer(_iface: ArchetypeInterface): Value {
-  return literal$7;
-}
-
-/** AllServers, raftkvs.tla:614 */
+/** AllServers, raftkvs.tla:639 */
 export function allServers(iface: ArchetypeInterface): Value {
   return (iface.memo[24] ??= serverSet(iface));
 }
 
-/** ModelFitting, raftkvs.tla:616 */
+/** ModelFitting, raftkvs.tla:641 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $616_26);
+  return len(entries, $641_26);
 }
 
 /**
- * ModelPart, raftkvs.tla:619
+ * ModelPart, raftkvs.tla:644
  * The data in one message, the sessions in another.
  */
 export function modelPart(_iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $620_8)
-    ? record$30(
-      /* data: */ fieldOf(xsm, 'data', $621_20),
+  return equals(after, emptyTuple, $645_8)
+    ? record$32(
+      /* data: */ fieldOf(xsm, 'data', $646_20),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$8,
+      /* last: */ literal$7,
       /* isLast: */ false
     )
-    : record$30(
+    : record$32(
       /* data: */ emptyTuple,
-      /* sessions: */ fieldOf(xsm, 'sessions', $622_39),
-      /* last: */ literal$9,
+      /* sessions: */ fieldOf(xsm, 'sessions', $647_39),
+      /* last: */ literal$8,
       /* isLast: */ true
     );
 }
 
 /**
- * ModelListing, raftkvs.tla:625
+ * ModelListing, raftkvs.tla:650
  * All keys begin with the only prefix there is, NoValue.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $626_54) &&
-      (!equals(k, key1(iface), $626_74) || notEquals(fieldOf(cmd, 'from', $626_86), key2(iface), $626_86b)),
-    $626_17
+    (k) => memberOf(k, xsmDomain, $651_54) &&
+      (!equals(k, key1(iface), $651_74) || notEquals(fieldOf(cmd, 'from', $651_86), key2(iface), $651_86b)),
+    $651_17
   );
   return makeFunction(
-    interval(1, lesser(iface, fieldOf(cmd, 'limit', $627_25), len(keys, $627_36)), $627_15),
+    interval(1, lesser(iface, fieldOf(cmd, 'limit', $652_25), len(keys, $652_36)), $652_15),
     (k) => makeTuple(
-      applyFunction(keys, k, $627_53),
-      applyFunction(data, applyFunction(keys, k, $627_67), $627_62)
+      applyFunction(keys, k, $652_53),
+      applyFunction(data, applyFunction(keys, k, $652_67), $652_62)
     ),
-    $627_8
+    $652_8
   );
 }
 
-/** ModelWithoutKey, raftkvs.tla:629 */
+/** ModelWithoutKey, raftkvs.tla:654 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
 /**
- * ModelRequest, raftkvs.tla:632
+ * ModelRequest, raftkvs.tla:657
  * Request number n of the users. One that changes a server adds the last one, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
-  const request = record$33(
+  const request = record$35(
     /* session: */ 1,
     /* nonce: */ 1,
     /* type: */ type_,
     /* key: */ key,
-    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $634_43), $634_34)
-      ? concat(value1(iface), toStringOf(n), $634_69)
+    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $659_43), $659_34)
+      ? concat(value1(iface), toStringOf(n), $659_69)
       : noValue(iface)
   );
-  return equals(type_, compareAndSet(iface), $635_13)
-    ? mergeFunctions(request, literal$10, $635_37)
-    : equals(type_, list(iface), $636_13)
+  return equals(type_, compareAndSet(iface), $660_13)
+    ? mergeFunctions(request, literal$9, $660_37)
+    : equals(type_, list(iface), $661_13)
       ? mergeFunctions(
-        except(request, 'key', noValue(iface), $636_28),
-        record$32(/* from: */ noValue(iface), /* limit: */ 2),
-        $636_28b
+        except(request, 'key', noValue(iface), $661_28),
+        record$34(/* from: */ noValue(iface), /* limit: */ 2),
+        $661_28b
       )
-      : equals(type_, changeServer(iface), $637_13)
-        ? equals(n, 1, $637_39) && notMemberOf(numServers(iface), founders(iface), $637_48)
+      : equals(type_, changeServer(iface), $662_13)
+        ? equals(n, 1, $662_39) && notMemberOf(numServers(iface), founders(iface), $662_48)
           ? mergeFunctions(
-            record$31(/* value: */ 'address', /* server: */ numServers(iface)),
+            record$33(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
-            $638_41
+            $663_41
           )
-          : mergeFunctions(record$31(/* value: */ removed(iface), /* server: */ 1), request, $639_41)
+          : mergeFunctions(record$33(/* value: */ removed(iface), /* server: */ 1), request, $664_41)
         : request;
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2395
+ * DivergedTerm, raftkvs.tla:2545
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2277,18 +2369,18 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2396 */
+/** DivergedLogs, raftkvs.tla:2546 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2398_40), 1, $2398_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2548_40), 1, $2548_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2400_33)
+      /* value: */ concat('old', toStringOf(number_), $2550_33)
     )
   );
   return (iface.memo[25] ??= makeFunction(
@@ -2296,17 +2388,17 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2402_45)
+      () => equals(i, 1, $2552_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2403_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2402_13
+        : equals(i, 2, $2553_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2552_13
     ),
-    $2401_8
+    $2551_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2407
+ * LogsAfterLoss, raftkvs.tla:2557
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
@@ -2322,13 +2414,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$34(/* members: */ except(initialMembers(iface), 'index', 1, $2410_67)),
-              $2410_34
+              record$36(/* members: */ except(initialMembers(iface), 'index', 1, $2560_67)),
+              $2560_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2411_46), 1, $2411_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2561_46), 1, $2561_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2339,12 +2431,47 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2413_26) ? 2 : equals(i, 2, $2413_47) ? 0 : 1,
-        $2410_13
+        equals(i, 1, $2563_26) ? 2 : equals(i, 2, $2563_47) ? 0 : 1,
+        $2560_13
       ),
-      $2409_9
+      $2559_9
     ),
-    $2408_5
+    $2558_5
+  ));
+}
+
+/**
+ * LogsAfterGrowth, raftkvs.tla:2571
+ * For InitialLogs: server 1 founded the cluster, and the others joined it. Server 1 has lost its data since.
+ */
+export function logsAfterGrowth(iface: ArchetypeInterface): Value {
+  if (iface.memo[27] !== undefined) return iface.memo[27];
+  const grown = lazy(
+    () => record$4(
+      /* index: */ 1,
+      /* cluster: */ 'lost directory',
+      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $2572_74),
+      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $2573_36),
+      /* voters: */ serverSet(iface),
+      /* leaving: */ emptySet
+    )
+  );
+  return (iface.memo[27] ??= makeFunction(
+    serverSet(iface),
+    (i) => equals(i, 1, $2575_15)
+      ? emptyLog(iface)
+      : logAnd$lazy(
+        iface,
+        emptyLog(iface),
+        lazy(
+          () => ownEntry(
+            iface,
+            1,
+            mergeFunctions(command(iface, members(iface)), record$36(/* members: */ grown()), $2575_69)
+          )
+        )
+      ),
+    $2574_8
   ));
 }
 
@@ -2396,21 +2523,21 @@ function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () =
 function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $377_31), $377_24),
-      (c) => !inDomain(c, unused(), $377_52, $377_46) ||
+      domain(fieldOf(xsm, 'sessions', $381_31), $381_24),
+      (c) => !inDomain(c, unused(), $381_52, $381_46) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $377_69), c, $377_69b), 'idx', $377_69c),
-          applyFunction(unused(), c, $377_91),
-          $377_69d
+          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $381_69), c, $381_69b), 'idx', $381_69c),
+          applyFunction(unused(), c, $381_91),
+          $381_69d
         ),
-      $377_17
+      $381_17
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $378_49), c, $378_49b), $378_33),
-    $378_8
+    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $382_49), c, $382_49b), $382_33),
+    $382_8
   );
 }
 
@@ -2425,14 +2552,28 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$29(/* opened: */ session()), $581_90),
-    $581_5
+    (old) => mergeFunctions(old, record$31(/* opened: */ session()), $603_90),
+    $603_5
   );
 }
 
 /** LogAnd, with arguments that are evaluated only when needed. */
 function logAnd$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
   return except(xlog, 'entries', (old) => append(old, entry(), $204_49), $204_24);
+}
+
+/** NeedsRoom, with arguments that are evaluated only when needed. */
+function needsRoom$lazy(iface: ArchetypeInterface, cmd: Value, client: () => Value, xsm: () => Value): boolean {
+  return (equals(fieldOf(cmd, 'type', $397_8), put(iface), $397_8b) ||
+    equals(fieldOf(cmd, 'type', $397_26), compareAndSet(iface), $397_26b)) &&
+    (!inDomain(fieldOf(cmd, 'key', $398_8), fieldOf(xsm(), 'data', $398_27), $398_20, $398_8b) ||
+      greaterThan(
+        len(fieldOf(cmd, 'value', $398_43), $398_39),
+        len(applyFunction(fieldOf(xsm(), 'data', $398_60), fieldOf(cmd, 'key', $398_69), $398_60b), $398_56),
+        $398_39b
+      )) &&
+    (isNewRequest(iface, cmd, client(), fieldOf(xsm(), 'sessions', $399_34)) ||
+      !inDomain(client(), fieldOf(xsm(), 'sessions', $399_72), $399_65, $399_51));
 }
 
 /** Agrees, with arguments that are evaluated only when needed. */
@@ -2487,43 +2628,43 @@ function appliedResponse$lazy(
   xsmDomain: () => Value,
   source: () => Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $585_19));
-  const client = fieldOf(entry, 'client', $586_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $607_19));
+  const client = fieldOf(entry, 'client', $608_19);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source(), client))
   );
-  if (equals(client, nil(iface), $588_11)) {
+  if (equals(client, nil(iface), $610_11)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain, source(), client));
   }
-  if (!inDomain(client, fieldOf(xsm(), 'sessions', $590_37), $590_30, $590_16)) {
+  if (!inDomain(client, fieldOf(xsm(), 'sessions', $612_37), $612_30, $612_16)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $591_26), client, $591_26b));
+  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $613_26), client, $613_26b));
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $593_29), changeServer(iface), $593_29b)
-      ? fieldOf(cmd(), 'refusal', $593_58)
-      : equals(fieldOf(last(), 'nonce', $594_34), nil(iface), $594_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $594_54), fieldOf(xsm(), 'opened', $594_68), $594_54b)
-        ? fieldOf(cmd(), 'value', $594_84)
+    () => equals(fieldOf(cmd(), 'type', $615_29), changeServer(iface), $615_29b)
+      ? fieldOf(cmd(), 'refusal', $615_58)
+      : equals(fieldOf(last(), 'nonce', $616_34), nil(iface), $616_34b) ||
+        greaterThan(fieldOf(cmd(), 'session', $616_54), fieldOf(xsm(), 'opened', $616_68), $616_54b)
+        ? fieldOf(cmd(), 'value', $616_84)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $595_19), openSession(iface), $595_19b)
+  return equals(fieldOf(cmd(), 'type', $617_19), openSession(iface), $617_19b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $595_69)), source(), client)
+      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $617_69)), source(), client)
     )
-    : notEquals(fieldOf(last(), 'session', $596_24), fieldOf(cmd(), 'session', $596_39), $596_24b)
-      ? greaterThan(fieldOf(xsm(), 'opened', $596_60), 0, $596_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $597_24), fieldOf(cmd(), 'idx', $597_35), $597_24b)
+    : notEquals(fieldOf(last(), 'session', $618_24), fieldOf(cmd(), 'session', $618_39), $618_24b)
+      ? greaterThan(fieldOf(xsm(), 'opened', $618_60), 0, $618_60b) ? Ended() : emptyTuple
+      : equals(fieldOf(last(), 'idx', $619_24), fieldOf(cmd(), 'idx', $619_35), $619_24b)
         ? makeTuple(
           clientResponse(
             iface,
             cmd(),
             true,
             value(),
-            fieldOf(last(), 'ok', $597_83),
+            fieldOf(last(), 'ok', $619_83),
             source(),
             source(),
             client
@@ -2540,9 +2681,9 @@ function refusal$lazy(
   address: () => Value,
   working: () => Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $338_22, $338_8)
+  return !inInterval(server, 1, maxServerId(iface), $342_22, $342_8)
     ? 'id'
-    : notEquals(address(), removed(iface), $339_13)
+    : notEquals(address(), removed(iface), $343_13)
       ? isMember(iface, members_2(), server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2(), server)
         ? 'stranger'
@@ -2553,28 +2694,28 @@ function refusal$lazy(
 
 /** WithServer, with arguments that are evaluated only when needed. */
 function withServer$lazy(iface: ArchetypeInterface, members_2: Value, server: () => Value, address: Value): Value {
-  return equals(address, removed(iface), $331_8)
+  return equals(address, removed(iface), $335_8)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server()], removed(iface), $332_10),
+        exceptPath(members_2, ['servers', server()], removed(iface), $336_10),
         'voters',
-        (old) => differenceWith(old, server(), $332_66),
-        $332_10
+        (old) => differenceWith(old, server(), $336_66),
+        $336_10
       ),
       'leaving',
-      () => makeSet([server()], $332_92),
-      $332_10
+      () => makeSet([server()], $336_92),
+      $336_10
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $333_43),
-        $333_10
+        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $337_43),
+        $337_10
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server(), lazy(() => noIncarnation(iface))),
-      $333_10
+      $337_10
     );
 }
 
@@ -2587,30 +2728,30 @@ function readResponse$lazy(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $560_21), get_(iface), $560_21b) &&
-    inDomain(fieldOf(cmd, 'key', $560_39), fieldOf(xsm(), 'data', $560_58), $560_51, $560_39b);
+  const found = equals(fieldOf(cmd, 'type', $582_21), get_(iface), $582_21b) &&
+    inDomain(fieldOf(cmd, 'key', $582_39), fieldOf(xsm(), 'data', $582_58), $582_51, $582_39b);
   const response = clientResponse(
     iface,
     cmd,
     true,
     found
-      ? applyFunction(fieldOf(xsm(), 'data', $561_61), fieldOf(cmd, 'key', $561_70), $561_61b)
+      ? applyFunction(fieldOf(xsm(), 'data', $583_61), fieldOf(cmd, 'key', $583_70), $583_61b)
       : noValue(iface),
     found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $563_11), list(iface), $563_11b)
+  return equals(fieldOf(cmd, 'type', $585_11), list(iface), $585_11b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$26(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $564_73), xsmDomain())),
-        $564_44
+        record$27(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $586_73), xsmDomain())),
+        $586_44
       ),
-      $564_13
+      $586_13
     )
     : response;
 }
@@ -2654,6 +2795,7 @@ class AServerFrame extends Frame {
   transfers!: Resource;
   preVotes!: Resource;
   learnerVotes!: Resource;
+  isFull!: Resource;
   idx: Value = defaultInitValue;
   m: Value = defaultInitValue;
   reply: Value = defaultInitValue;
@@ -2667,21 +2809,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1214
+  // raftkvs.tla:1301
   frame.idx = 1;
-  // raftkvs.tla:1216
+  // raftkvs.tla:1303
   frame.reply = emptyTuple;
-  // raftkvs.tla:1217
+  // raftkvs.tla:1304
   frame.waiting = emptySet;
-  // raftkvs.tla:1218
+  // raftkvs.tla:1305
   frame.reads = emptyTuple;
-  // raftkvs.tla:1219
+  // raftkvs.tla:1306
   frame.asked = emptyTuple;
-  // raftkvs.tla:1220
+  // raftkvs.tla:1307
   frame.round = 0;
-  // raftkvs.tla:1221
+  // raftkvs.tla:1308
   frame.confirmed = emptySet;
-  // raftkvs.tla:1223
+  // raftkvs.tla:1310
   frame.incoming = nothingOf(iface, 0, 0);
 }
 
@@ -2697,158 +2839,204 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let confirmed = frame.confirmed;
   let next = frame.next;
   let incoming = frame.incoming;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1229
+  // raftkvs.tla:1316
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1230
+      // raftkvs.tla:1317
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1232
-      if (memberOf(fieldOf(m, 'mtype', $1232_21), clientRequests(iface), $1232_21b)) {
-        // raftkvs.tla:751
+      // raftkvs.tla:1319
+      if (memberOf(fieldOf(m, 'mtype', $1319_21), clientRequests(iface), $1319_21b)) {
+        // raftkvs.tla:776
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $751_13)) {
-          // raftkvs.tla:753
-          if (lessOrEqual(cardinality(waiting, $753_17), maxSessions(iface), $753_17b)) {
-            // raftkvs.tla:753
-            waiting = unionWith(waiting, m, $753_67);
+        if (notEquals(state, leader(iface), $776_13)) {
+          // raftkvs.tla:778
+          if (lessOrEqual(cardinality(waiting, $778_17), maxSessions(iface), $778_17b)) {
+            // raftkvs.tla:778
+            waiting = unionWith(waiting, m, $778_67);
           }
         } else {
-          // raftkvs.tla:754
+          // raftkvs.tla:779
           const members_2 = iface.readAt(frame.members, srvId);
           if (members_2 === undefined) return BLOCKED;
-          if (equals(fieldOf(m, 'mtype', $754_20), clientCommandRequest(iface), $754_20b) &&
-            equals(fieldOf(members_2, 'index', $754_54), 0, $754_54b)) {
-            // raftkvs.tla:757
-            const known = iface.read(frame.versions);
-            if (known === undefined) return BLOCKED;
-            // raftkvs.tla:758
-            if (equals(fieldOf(fieldOf(m, 'mcmd', $758_21), 'type', $758_21b), openSession(iface), $758_21c) &&
-              notEquals(fieldOf(fieldOf(m, 'mcmd', $758_50), 'value', $758_50b), 'guest', $758_50c) &&
-              notEquals(fieldOf(known, 'new', $758_76), founders(iface), $758_76b)) {
-              // raftkvs.tla:759
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $759_25),
-                openedResponse(
-                  iface,
-                  fieldOf(m, 'mcmd', $759_54),
-                  nil(iface),
-                  srvId,
-                  fieldOf(m, 'msource', $759_74)
-                )
-              ))
-                return BLOCKED;
-            }
-          } else if (equals(
-            fieldOf(fieldOf(m, 'mcmd', $762_20), 'type', $762_20b),
-            changeServer(iface),
-            $762_20c
-          )) {
-            // raftkvs.tla:762
-            // raftkvs.tla:763
-            if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
-          } else {
-            // raftkvs.tla:765
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            const committed = iface.readAt(frame.commitIndex, srvId);
-            if (committed === undefined) return BLOCKED;
-            // raftkvs.tla:766
-            const currentTerm = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm === undefined) return BLOCKED;
-            if (isRead(iface, fieldOf(m, 'mcmd', $766_28)) &&
-              equals(termAt(iface, xlog, committed), currentTerm, $766_39)) {
-              // raftkvs.tla:769
-              reads = append(reads, m, $769_30);
-            } else {
-              // raftkvs.tla:770
-              const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_2 === undefined) return BLOCKED;
-              if (lessThan(
-                len(fieldOf(fieldOf(m, 'mcmd', $770_32), 'value', $770_32b), $770_28),
-                longValue(iface),
-                $770_28b
-              ) ||
-                !isPending(iface, m, xlog, committed, currentTerm_2)) {
-                // raftkvs.tla:772
-                const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                if (currentTerm_3 === undefined) return BLOCKED;
-                const entry = lazy(
-                  () => record$1(
-                    /* term: */ currentTerm_3,
-                    /* client: */ fieldOf(m, 'msource', $773_74),
-                    /* cmd: */ fieldOf(m, 'mcmd', $773_93)
+          if (!(notEquals(clusterOf(iface, m), unknown_(iface), $779_20) &&
+            notEquals(fieldOf(m, 'mcluster', $779_46), fieldOf(members_2, 'cluster', $779_59), $779_46b))) {
+            // raftkvs.tla:782
+            const members_3 = iface.readAt(frame.members, srvId);
+            if (members_3 === undefined) return BLOCKED;
+            if (equals(fieldOf(m, 'mtype', $782_20), clientCommandRequest(iface), $782_20b) &&
+              equals(fieldOf(members_3, 'index', $782_54), 0, $782_54b)) {
+              // raftkvs.tla:785
+              const known = iface.read(frame.versions);
+              if (known === undefined) return BLOCKED;
+              // raftkvs.tla:786
+              if (equals(fieldOf(fieldOf(m, 'mcmd', $786_21), 'type', $786_21b), openSession(iface), $786_21c) &&
+                notEquals(fieldOf(fieldOf(m, 'mcmd', $786_50), 'value', $786_50b), 'guest', $786_50c) &&
+                notEquals(fieldOf(known, 'new', $786_76), founders(iface), $786_76b)) {
+                // raftkvs.tla:787
+                if (!iface.writeAt(
+                  frame.net,
+                  fieldOf(m, 'msource', $787_25),
+                  openedResponse(
+                    iface,
+                    fieldOf(m, 'mcmd', $787_54),
+                    nil(iface),
+                    srvId,
+                    fieldOf(m, 'msource', $787_74)
                   )
-                );
-                const matched = iface.readAt(frame.matchIndex, srvId);
-                if (matched === undefined) return BLOCKED;
-                const members_3 = iface.readAt(frame.members, srvId);
-                if (members_3 === undefined) return BLOCKED;
-                const isOnlyVoter = lazy(
-                  () => equals(cardinality(fieldOf(members_3, 'voters', $775_51), $775_39), 1, $775_39b)
-                );
-                // raftkvs.tla:777
-                if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
-                // raftkvs.tla:778
-                if (exists(
-                  interval(1, len(matched, $778_41), $778_38),
-                  (j) => equals(applyFunction(matched, j, $778_56), lastIndex(iface, xlog), $778_56b) &&
-                    (notEquals(j, srvId, $778_89) || isOnlyVoter()),
-                  $778_29
-                )) {
-                  // raftkvs.tla:780
-                  if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                ))
+                  return BLOCKED;
+              }
+            } else if (equals(
+              fieldOf(fieldOf(m, 'mcmd', $790_20), 'type', $790_20b),
+              changeServer(iface),
+              $790_20c
+            )) {
+              // raftkvs.tla:790
+              // raftkvs.tla:791
+              if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
+            } else {
+              // raftkvs.tla:793
+              const xlog = iface.readAt(frame.log, srvId);
+              if (xlog === undefined) return BLOCKED;
+              const committed = iface.readAt(frame.commitIndex, srvId);
+              if (committed === undefined) return BLOCKED;
+              // raftkvs.tla:794
+              const currentTerm = iface.readAt(frame.currentTerm, srvId);
+              if (currentTerm === undefined) return BLOCKED;
+              if (isRead(iface, fieldOf(m, 'mcmd', $794_28)) &&
+                equals(termAt(iface, xlog, committed), currentTerm, $794_39)) {
+                // raftkvs.tla:797
+                reads = append(reads, m, $797_30);
+              } else {
+                // raftkvs.tla:798
+                const isFull = iface.readAt(frame.isFull, srvId);
+                if (isFull === undefined) return BLOCKED;
+                const sm = iface.readAt(frame.sm, srvId);
+                if (sm === undefined) return BLOCKED;
+                if (asBoolean(isFull, $798_28) &&
+                  needsRoom$lazy(
+                    iface,
+                    fieldOf(m, 'mcmd', $798_55),
+                    lazy(() => fieldOf(m, 'msource', $798_63)),
+                    () => sm
+                  )) {
+                  // raftkvs.tla:800
+                  const sm_2 = iface.readAt(frame.sm, srvId);
+                  if (sm_2 === undefined) return BLOCKED;
+                  if (notEquals(clusterOf(iface, m), unknown_(iface), $800_25) ||
+                    lessOrEqual(
+                      fieldOf(fieldOf(m, 'mcmd', $800_51), 'session', $800_51b),
+                      fieldOf(sm_2, 'opened', $800_69),
+                      $800_51c
+                    )) {
+                    // raftkvs.tla:801
+                    if (!iface.writeAt(
+                      frame.net,
+                      fieldOf(m, 'msource', $801_29),
+                      clientResponse(
+                        iface,
+                        fieldOf(m, 'mcmd', $801_58),
+                        false,
+                        storeFull(iface),
+                        false,
+                        nil(iface),
+                        srvId,
+                        fieldOf(m, 'msource', $801_103)
+                      )
+                    ))
+                      return BLOCKED;
+                  }
+                } else {
+                  // raftkvs.tla:803
+                  const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+                  if (currentTerm_2 === undefined) return BLOCKED;
+                  if (lessThan(
+                    len(fieldOf(fieldOf(m, 'mcmd', $803_32), 'value', $803_32b), $803_28),
+                    longValue(iface),
+                    $803_28b
+                  ) ||
+                    !isPending(iface, m, xlog, committed, currentTerm_2)) {
+                    // raftkvs.tla:805
+                    const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
+                    if (currentTerm_3 === undefined) return BLOCKED;
+                    const entry = lazy(
+                      () => record$1(
+                        /* term: */ currentTerm_3,
+                        /* client: */ fieldOf(m, 'msource', $806_74),
+                        /* cmd: */ fieldOf(m, 'mcmd', $806_93)
+                      )
+                    );
+                    const matched = iface.readAt(frame.matchIndex, srvId);
+                    if (matched === undefined) return BLOCKED;
+                    const members_4 = iface.readAt(frame.members, srvId);
+                    if (members_4 === undefined) return BLOCKED;
+                    const isOnlyVoter = lazy(
+                      () => equals(cardinality(fieldOf(members_4, 'voters', $808_51), $808_39), 1, $808_39b)
+                    );
+                    // raftkvs.tla:810
+                    if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
+                    // raftkvs.tla:811
+                    if (exists(
+                      interval(1, len(matched, $811_41), $811_38),
+                      (j) => equals(applyFunction(matched, j, $811_56), lastIndex(iface, xlog), $811_56b) &&
+                        (notEquals(j, srvId, $811_89) || isOnlyVoter()),
+                      $811_29
+                    )) {
+                      // raftkvs.tla:813
+                      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                    }
+                  }
                 }
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:1234
+        // raftkvs.tla:1321
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (!isForeign(iface, m, cluster)) {
-          // raftkvs.tla:1235
-          if (notEquals(fieldOf(m, 'mtype', $1235_25), preVoteRequest(iface), $1235_25b)) {
-            // raftkvs.tla:694
+          // raftkvs.tla:1322
+          if (notEquals(fieldOf(m, 'mtype', $1322_25), preVoteRequest(iface), $1322_25b)) {
+            // raftkvs.tla:719
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1235_64), currentTerm, $694_13)) {
-              // raftkvs.tla:695
+            if (greaterThan(fieldOf(m, 'mterm', $1322_64), currentTerm, $719_13)) {
+              // raftkvs.tla:720
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (equals(state, leader(iface), $695_17)) {
-                // raftkvs.tla:697
+              if (equals(state, leader(iface), $720_17)) {
+                // raftkvs.tla:722
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                // raftkvs.tla:699
+                // raftkvs.tla:724
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
                 {
                   const matchIndex = iface.readAt(frame.matchIndex, srvId);
                   if (matchIndex === undefined) return BLOCKED;
-                  const written = applyFunction(matchIndex, srvId, $699_52);
-                  // raftkvs.tla:700
-                  if (lessThan(written, lastIndex(iface, xlog), $700_25)) {
-                    // raftkvs.tla:701
+                  const written = applyFunction(matchIndex, srvId, $724_52);
+                  // raftkvs.tla:725
+                  if (lessThan(written, lastIndex(iface, xlog), $725_25)) {
+                    // raftkvs.tla:726
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$35(
+                      record$37(
                         /* cmd: */ logConcat(iface),
                         /* entries: */ entriesFrom(
                           iface,
                           xlog,
-                          add(written, 1, $702_71),
+                          add(written, 1, $727_71),
                           lastIndex(iface, xlog)
                         )
                       )
@@ -2856,85 +3044,85 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 }
-                // raftkvs.tla:706
+                // raftkvs.tla:731
                 const reads_2 = reads;
                 const asked_2 = asked;
                 waiting = union(
                   union(
                     waiting,
                     setMap(
-                      interval(1, len(reads_2, $706_62), $706_59),
-                      (k) => applyFunction(reads_2, k, $706_42),
-                      $706_41
+                      interval(1, len(reads_2, $731_62), $731_59),
+                      (k) => applyFunction(reads_2, k, $731_42),
+                      $731_41
                     ),
-                    $706_28
+                    $731_28
                   ),
                   setMap(
-                    interval(1, len(asked_2, $707_62), $707_59),
-                    (k) => applyFunction(asked_2, k, $707_42),
-                    $707_41
+                    interval(1, len(asked_2, $732_62), $732_59),
+                    (k) => applyFunction(asked_2, k, $732_42),
+                    $732_41
                   ),
-                  $706_28b
+                  $731_28b
                 );
-                // raftkvs.tla:708
+                // raftkvs.tla:733
                 reads = emptyTuple;
-                // raftkvs.tla:709
+                // raftkvs.tla:734
                 asked = emptyTuple;
-                // raftkvs.tla:710
+                // raftkvs.tla:735
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-                // raftkvs.tla:646
-                if (asBoolean(debug(iface), $646_13)) {
-                  // raftkvs.tla:646
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1235_64)));
+                // raftkvs.tla:671
+                if (asBoolean(debug(iface), $671_13)) {
+                  // raftkvs.tla:671
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1322_64)));
                 }
               }
-              // raftkvs.tla:713
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1235_64))) return BLOCKED;
-              // raftkvs.tla:714
+              // raftkvs.tla:738
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1322_64))) return BLOCKED;
+              // raftkvs.tla:739
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-              // raftkvs.tla:715
+              // raftkvs.tla:740
               if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-              // raftkvs.tla:716
+              // raftkvs.tla:741
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1237
-          if (memberOf(fieldOf(m, 'mtype', $1237_25), leaderResponses(iface), $1237_25b)) {
-            // raftkvs.tla:1238
+          // raftkvs.tla:1324
+          if (memberOf(fieldOf(m, 'mtype', $1324_25), leaderResponses(iface), $1324_25b)) {
+            // raftkvs.tla:1325
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1238_32), currentTerm, $1238_32b) &&
-              equals(state, leader(iface), $1239_32) &&
-              inDomain(fieldOf(m, 'msource', $1240_32), matchIndex, $1240_46, $1240_32b)) {
-              // raftkvs.tla:1241
-              if (equals(fieldOf(m, 'mtype', $1241_33), appendEntriesResponse(iface), $1241_33b)) {
-                // raftkvs.tla:1242
+            if (equals(fieldOf(m, 'mterm', $1325_32), currentTerm, $1325_32b) &&
+              equals(state, leader(iface), $1326_32) &&
+              inDomain(fieldOf(m, 'msource', $1327_32), matchIndex, $1327_46, $1327_32b)) {
+              // raftkvs.tla:1328
+              if (equals(fieldOf(m, 'mtype', $1328_33), appendEntriesResponse(iface), $1328_33b)) {
+                // raftkvs.tla:1329
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1242_37), lastIndex(iface, log), $1242_37b)) {
-                  // raftkvs.tla:838
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1329_37), lastIndex(iface, log), $1329_37b)) {
+                  // raftkvs.tla:871
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:839
-                    if (notEquals(name(), unknown_(iface), $839_17)) {
-                      // raftkvs.tla:840
-                      if (!inDomain(fieldOf(m, 'msource', $851_21), learners, $840_27, $840_21) ||
+                    // raftkvs.tla:872
+                    if (notEquals(name(), unknown_(iface), $872_17)) {
+                      // raftkvs.tla:873
+                      if (!inDomain(fieldOf(m, 'msource', $884_21), learners, $873_27, $873_21) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $851_21), $840_46),
+                            applyFunction(learners, fieldOf(m, 'msource', $884_21), $873_46),
                             'name',
-                            $840_46b
+                            $873_46b
                           ),
                           name(),
-                          $840_46c
+                          $873_46c
                         )) {
-                        // raftkvs.tla:841
+                        // raftkvs.tla:874
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -2942,171 +3130,171 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $851_21),
-                              record$36(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
+                              fieldOf(m, 'msource', $884_21),
+                              record$38(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $841_39
+                            $874_39
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:842
+                        // raftkvs.tla:875
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $851_21), 0, $842_42)
+                          except(matchIndex_2, fieldOf(m, 'msource', $884_21), 0, $875_42)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $851_21), learners, $844_30, $844_24) &&
-                      asBoolean(fieldOf(m, 'msuccess', $844_49), $844_49) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $884_21), learners, $877_30, $877_24) &&
+                      asBoolean(fieldOf(m, 'msuccess', $877_49), $877_49) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $844_63),
+                        fieldOf(m, 'mmatchIndex', $877_63),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $851_21), $844_79),
+                          applyFunction(learners, fieldOf(m, 'msource', $884_21), $877_79),
                           'since',
-                          $844_79b
+                          $877_79b
                         ),
-                        $844_63b
+                        $877_63b
                       )) {
-                      // raftkvs.tla:844
-                      // raftkvs.tla:845
+                      // raftkvs.tla:877
+                      // raftkvs.tla:878
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $851_21))
+                        without(iface, learners, fieldOf(m, 'msource', $884_21))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:852
-                  const j = lazy(() => fieldOf(m, 'msource', $852_19));
+                  // raftkvs.tla:885
+                  const j = lazy(() => fieldOf(m, 'msource', $885_19));
                   const xlog = iface.readAt(frame.log, srvId);
                   if (xlog === undefined) return BLOCKED;
                   const nexts = iface.readAt(frame.nextIndex, srvId);
                   if (nexts === undefined) return BLOCKED;
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
-                  // raftkvs.tla:853
-                  if (asBoolean(fieldOf(m, 'msuccess', $853_17), $853_17)) {
-                    // raftkvs.tla:854
+                  // raftkvs.tla:886
+                  if (asBoolean(fieldOf(m, 'msuccess', $886_17), $886_17)) {
+                    // raftkvs.tla:887
                     const under = iface.readAt(frame.transfers, srvId);
                     if (under === undefined) return BLOCKED;
                     {
-                      // raftkvs.tla:855
-                      if (inDomain(j(), under, $855_31, $855_25) &&
+                      // raftkvs.tla:888
+                      if (inDomain(j(), under, $888_31, $888_25) &&
                         greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $855_47),
+                          fieldOf(m, 'mmatchIndex', $888_47),
                           lesser(
                             iface,
                             fieldOf(
-                              fieldOf(applyFunction(under, j(), $855_71), 'snapshot', $855_71b),
+                              fieldOf(applyFunction(under, j(), $888_71), 'snapshot', $888_71b),
                               'index',
-                              $855_71c
+                              $888_71c
                             ),
-                            fieldOf(xlog, 'index', $855_96)
+                            fieldOf(xlog, 'index', $888_96)
                           ),
-                          $855_47b
+                          $888_47b
                         )) {
-                        // raftkvs.tla:856
+                        // raftkvs.tla:889
                         if (!iface.writeAt(frame.transfers, srvId, without(iface, under, j())))
                           return BLOCKED;
                       }
                     }
-                    // raftkvs.tla:860
+                    // raftkvs.tla:893
                     if (greaterThan(
-                      fieldOf(m, 'mmatchIndex', $860_21),
-                      applyFunction(matched, j(), $860_37),
-                      $860_21b
+                      fieldOf(m, 'mmatchIndex', $893_21),
+                      applyFunction(matched, j(), $893_37),
+                      $893_21b
                     )) {
-                      // raftkvs.tla:861
+                      // raftkvs.tla:894
                       if (!iface.writeAt(
                         frame.matchIndex,
                         srvId,
-                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $861_65), $861_42)
+                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $894_65), $894_42)
                       ))
                         return BLOCKED;
-                      // raftkvs.tla:862
+                      // raftkvs.tla:895
                       if (greaterOrEqual(
-                        fieldOf(m, 'mmatchIndex', $862_25),
-                        subtract(applyFunction(nexts, j(), $862_42), 1, $862_42b),
-                        $862_25b
+                        fieldOf(m, 'mmatchIndex', $895_25),
+                        subtract(applyFunction(nexts, j(), $895_42), 1, $895_42b),
+                        $895_25b
                       )) {
-                        // raftkvs.tla:864
+                        // raftkvs.tla:897
                         if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $864_29),
-                          applyFunction(nexts, j(), $864_46),
-                          $864_29b
+                          fieldOf(m, 'mmatchIndex', $897_29),
+                          applyFunction(nexts, j(), $897_46),
+                          $897_29b
                         )) {
-                          // raftkvs.tla:865
+                          // raftkvs.tla:898
                           if (!iface.writeAt(
                             frame.nextIndex,
                             srvId,
                             except(
                               nexts,
                               j(),
-                              () => add(fieldOf(m, 'mmatchIndex', $865_70), 1, $865_70b),
-                              $865_49
+                              () => add(fieldOf(m, 'mmatchIndex', $898_70), 1, $898_70b),
+                              $898_49
                             )
                           ))
                             return BLOCKED;
                         }
-                        // raftkvs.tla:867
-                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $867_47), $867_29)) {
-                          // raftkvs.tla:867
+                        // raftkvs.tla:900
+                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $900_47), $900_29)) {
+                          // raftkvs.tla:900
                           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                         }
                       }
-                    } else if (notEquals(asked, emptyTuple, $869_28) && notMemberOf(j(), confirmed, $869_44)) {
-                      // raftkvs.tla:869
-                      // raftkvs.tla:871
-                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $871_42), round, srvId, j()));
+                    } else if (notEquals(asked, emptyTuple, $902_28) && notMemberOf(j(), confirmed, $902_44)) {
+                      // raftkvs.tla:902
+                      // raftkvs.tla:904
+                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $904_42), round, srvId, j()));
                     }
-                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $873_24), 0, $873_24b)) {
-                    // raftkvs.tla:873
-                    // raftkvs.tla:876
+                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $906_24), 0, $906_24b)) {
+                    // raftkvs.tla:906
+                    // raftkvs.tla:909
                     const known = greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $877_32),
-                      applyFunction(matched, j(), $877_50),
-                      $877_32b
+                      fieldOf(m, 'mprevLogIndex', $910_32),
+                      applyFunction(matched, j(), $910_50),
+                      $910_32b
                     )
-                      ? applyFunction(matched, j(), $877_66)
+                      ? applyFunction(matched, j(), $910_66)
                       : 0;
-                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $878_36), known));
+                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $911_36), known));
                     const entries = lazy(
-                      () => lessThan(prev(), fieldOf(xlog, 'index', $879_41), $879_34)
+                      () => lessThan(prev(), fieldOf(xlog, 'index', $912_41), $912_34)
                         ? emptyTuple
                         : entriesAfter(iface, xlog, prev())
                     );
-                    // raftkvs.tla:881
-                    if (lessThan(known, applyFunction(matched, j(), $881_33), $881_25)) {
-                      // raftkvs.tla:881
-                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $881_68)))
+                    // raftkvs.tla:914
+                    if (lessThan(known, applyFunction(matched, j(), $914_33), $914_25)) {
+                      // raftkvs.tla:914
+                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $914_68)))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:882
+                    // raftkvs.tla:915
                     if (!iface.writeAt(
                       frame.nextIndex,
                       srvId,
                       except(
                         nexts,
                         j(),
-                        () => add(add(prev(), len(entries(), $882_69), $882_62), 1, $882_62b),
-                        $882_41
+                        () => add(add(prev(), len(entries(), $915_69), $915_62), 1, $915_62b),
+                        $915_41
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:883
-                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $883_33), $883_25)) {
-                      // raftkvs.tla:884
+                    // raftkvs.tla:916
+                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $916_33), $916_25)) {
+                      // raftkvs.tla:917
                       const commitIndex = iface.readAt(frame.commitIndex, srvId);
                       if (commitIndex === undefined) return BLOCKED;
                       reply = makeTuple(
                         appendEntries(
                           iface,
-                          fieldOf(m, 'mterm', $884_50),
+                          fieldOf(m, 'mterm', $917_50),
                           xlog,
                           prev(),
                           entries(),
@@ -3116,17 +3304,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         )
                       );
                     } else {
-                      // raftkvs.tla:885
+                      // raftkvs.tla:918
                       const transfers = iface.readAt(frame.transfers, srvId);
                       if (transfers === undefined) return BLOCKED;
-                      if (!inDomain(j(), transfers, $885_41, $885_32)) {
-                        // raftkvs.tla:886
+                      if (!inDomain(j(), transfers, $918_41, $918_32)) {
+                        // raftkvs.tla:919
                         const snapshot = iface.readAt(frame.snapshot, srvId);
                         if (snapshot === undefined) return BLOCKED;
                         reply = makeTuple(
                           installSnapshot(
                             iface,
-                            fieldOf(m, 'mterm', $886_52),
+                            fieldOf(m, 'mterm', $919_52),
                             snapshot,
                             0,
                             emptyTuple,
@@ -3138,125 +3326,125 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1243_40), installSnapshotResponse(iface), $1243_40b)) {
-                // raftkvs.tla:1243
-                // raftkvs.tla:997
-                const j = lazy(() => fieldOf(m, 'msource', $998_17));
+              } else if (equals(fieldOf(m, 'mtype', $1330_40), installSnapshotResponse(iface), $1330_40b)) {
+                // raftkvs.tla:1330
+                // raftkvs.tla:1035
+                const j = lazy(() => fieldOf(m, 'msource', $1036_17));
                 const under = iface.readAt(frame.transfers, srvId);
                 if (under === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), under, $1001_28, $1001_22)
-                    ? applyFunction(under, j(), $1001_46)
+                  () => inDomain(j(), under, $1039_28, $1039_22)
+                    ? applyFunction(under, j(), $1039_46)
                     : fresh()
                 );
-                // raftkvs.tla:1003
+                // raftkvs.tla:1041
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $1003_17),
-                  fieldOf(log, 'index', $1003_40),
-                  $1003_17b
+                  applyFunction(nextIndex, j(), $1041_17),
+                  fieldOf(log, 'index', $1041_40),
+                  $1041_17b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $1003_60),
-                    fieldOf(fieldOf(was(), 'snapshot', $1003_71), 'index', $1003_71b),
-                    $1003_60b
+                    fieldOf(m, 'mindex', $1041_60),
+                    fieldOf(fieldOf(was(), 'snapshot', $1041_71), 'index', $1041_71b),
+                    $1041_60b
                   ) &&
-                  equals(fieldOf(m, 'masked', $1003_93), fieldOf(was(), 'part', $1003_104), $1003_93b)) {
-                  // raftkvs.tla:1004
+                  equals(fieldOf(m, 'masked', $1041_93), fieldOf(was(), 'part', $1041_104), $1041_93b)) {
+                  // raftkvs.tla:1042
                   const arrived = greaterOrEqual(
-                    fieldOf(m, 'mpart', $1006_34),
-                    fieldOf(was(), 'part', $1006_45),
-                    $1006_34b
+                    fieldOf(m, 'mpart', $1044_34),
+                    fieldOf(was(), 'part', $1044_45),
+                    $1044_34b
                   ) &&
-                    !asBoolean(fieldOf(was(), 'isLast', $1006_58), $1006_58)
+                    !asBoolean(fieldOf(was(), 'isLast', $1044_58), $1044_58)
                     ? was()
                     : equals(
-                      fieldOf(m, 'mpart', $1007_39),
-                      subtract(fieldOf(was(), 'part', $1007_49), 1, $1007_49b),
-                      $1007_39b
+                      fieldOf(m, 'mpart', $1045_39),
+                      subtract(fieldOf(was(), 'part', $1045_49), 1, $1045_49b),
+                      $1045_39b
                     ) &&
-                      greaterThan(fieldOf(m, 'mpart', $1007_65), 0, $1007_65b)
+                      greaterThan(fieldOf(m, 'mpart', $1045_65), 0, $1045_65b)
                       ? except(
-                        except(was(), 'part', () => fieldOf(m, 'mpart', $1008_57), $1008_36),
+                        except(was(), 'part', () => fieldOf(m, 'mpart', $1046_57), $1046_36),
                         'to',
-                        () => fieldOf(was(), 'from', $1008_73),
-                        $1008_36
+                        () => fieldOf(was(), 'from', $1046_73),
+                        $1046_36
                       )
                       : fresh();
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(arrived, 'snapshot', $1010_44), 'sm', $1010_44b),
-                      fieldOf(arrived, 'to', $1010_65)
+                      fieldOf(fieldOf(arrived, 'snapshot', $1048_44), 'sm', $1048_44b),
+                      fieldOf(arrived, 'to', $1048_65)
                     )
                   );
                   const sent = except(
                     except(
                       except(
-                        except(arrived, 'part', (old) => add(old, 1, $1011_53), $1011_28),
+                        except(arrived, 'part', (old) => add(old, 1, $1049_53), $1049_28),
                         'from',
-                        () => fieldOf(arrived, 'to', $1011_69),
-                        $1011_28
+                        () => fieldOf(arrived, 'to', $1049_69),
+                        $1049_28
                       ),
                       'to',
-                      () => fieldOf(content(), 'last', $1012_51),
-                      $1011_28
+                      () => fieldOf(content(), 'last', $1050_51),
+                      $1049_28
                     ),
                     'isLast',
-                    () => fieldOf(content(), 'isLast', $1012_76),
-                    $1011_28
+                    () => fieldOf(content(), 'isLast', $1050_76),
+                    $1049_28
                   );
-                  // raftkvs.tla:1014
+                  // raftkvs.tla:1052
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent), under, $1014_41)
+                    mergeFunctions(singletonFunction(j(), sent), under, $1052_41)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:1015
+                  // raftkvs.tla:1053
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $1015_48),
-                      fieldOf(sent, 'snapshot', $1015_57),
-                      fieldOf(sent, 'part', $1015_72),
+                      fieldOf(m, 'mterm', $1053_48),
+                      fieldOf(sent, 'snapshot', $1053_57),
+                      fieldOf(sent, 'part', $1053_72),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1245_40), 0, $1245_40b)) {
-                // raftkvs.tla:1245
-                // raftkvs.tla:1246
+              } else if (equals(fieldOf(m, 'mround', $1332_40), 0, $1332_40b)) {
+                // raftkvs.tla:1332
+                // raftkvs.tla:1333
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1246_68), $1246_49)
+                  unionWith(heard, fieldOf(m, 'msource', $1333_68), $1333_49)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1247_40), round, $1247_40b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1247_60)) {
-                // raftkvs.tla:1247
-                // raftkvs.tla:1248
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1248_62), $1248_46);
+              } else if (equals(fieldOf(m, 'mround', $1334_40), round, $1334_40b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1334_60)) {
+                // raftkvs.tla:1334
+                // raftkvs.tla:1335
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1335_62), $1335_46);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1251_32), leaderRequests(iface), $1251_32b)) {
-            // raftkvs.tla:1251
-            // raftkvs.tla:1252
+          } else if (memberOf(fieldOf(m, 'mtype', $1338_32), leaderRequests(iface), $1338_32b)) {
+            // raftkvs.tla:1338
+            // raftkvs.tla:1339
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1252_29), currentTerm, $1252_29b)) {
-              // raftkvs.tla:1254
+            if (lessThan(fieldOf(m, 'mterm', $1339_29), currentTerm, $1339_29b)) {
+              // raftkvs.tla:1341
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
@@ -3267,97 +3455,97 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   0,
                   0,
                   srvId,
-                  fieldOf(m, 'msource', $1254_100)
+                  fieldOf(m, 'msource', $1341_100)
                 )
               );
             } else {
-              // raftkvs.tla:722
+              // raftkvs.tla:747
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (!notEquals(state, leader(iface), $722_16))
-                failAssertion('assertion failed: state[srvId] # Leader', [state], $722_16);
-              // raftkvs.tla:723
+              if (!notEquals(state, leader(iface), $747_16))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $747_16);
+              // raftkvs.tla:748
               const state_2 = iface.readAt(frame.state, srvId);
               if (state_2 === undefined) return BLOCKED;
-              if (equals(state_2, candidate(iface), $723_13)) {
-                // raftkvs.tla:723
+              if (equals(state_2, candidate(iface), $748_13)) {
+                // raftkvs.tla:748
                 if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               }
-              // raftkvs.tla:724
+              // raftkvs.tla:749
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1256_39), $724_13)) {
-                // raftkvs.tla:724
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1256_39))) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1343_39), $749_13)) {
+                // raftkvs.tla:749
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1343_39))) return BLOCKED;
               }
-              // raftkvs.tla:725
+              // raftkvs.tla:750
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:726
+              // raftkvs.tla:751
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1257
-              if (equals(fieldOf(m, 'mtype', $1257_33), appendEntriesRequest(iface), $1257_33b)) {
-                // raftkvs.tla:789
+              // raftkvs.tla:1344
+              if (equals(fieldOf(m, 'mtype', $1344_33), appendEntriesRequest(iface), $1344_33b)) {
+                // raftkvs.tla:822
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
-                const prev = fieldOf(m, 'mprevLogIndex', $789_41);
-                const entries = lazy(() => fieldOf(m, 'mentries', $789_68));
-                // raftkvs.tla:790
-                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $790_36)))) {
-                  // raftkvs.tla:793
-                  const last = add(prev, len(entries(), $794_35), $794_28);
+                const prev = fieldOf(m, 'mprevLogIndex', $822_41);
+                const entries = lazy(() => fieldOf(m, 'mentries', $822_68));
+                // raftkvs.tla:823
+                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $823_36)))) {
+                  // raftkvs.tla:826
+                  const last = add(prev, len(entries(), $827_35), $827_28);
                   const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
-                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $796_40), last));
-                  // raftkvs.tla:798
-                  if (lessThan(agreed, last, $798_25)) {
-                    // raftkvs.tla:799
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $829_40), last));
+                  // raftkvs.tla:831
+                  if (lessThan(agreed, last, $831_25)) {
+                    // raftkvs.tla:832
                     const new_ = lazy(
                       () => subSeq(
                         entries(),
-                        add(subtract(agreed, prev, $800_51), 1, $800_51b),
-                        len(entries(), $800_70),
-                        $800_35
+                        add(subtract(agreed, prev, $833_51), 1, $833_51b),
+                        len(entries(), $833_70),
+                        $833_35
                       )
                     );
                     const newLog = lazy(() => logWith$lazy(iface, xlog, () => agreed, new_));
-                    // raftkvs.tla:803
-                    if (lessThan(agreed, lastIndex(iface, xlog), $803_33)) {
-                      // raftkvs.tla:804
+                    // raftkvs.tla:836
+                    if (lessThan(agreed, lastIndex(iface, xlog), $836_33)) {
+                      // raftkvs.tla:837
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
-                        record$37(
+                        record$39(
                           /* cmd: */ logPop(iface),
-                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $804_73)
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $837_73)
                         )
                       ))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:806
+                    // raftkvs.tla:839
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$35(/* cmd: */ logConcat(iface), /* entries: */ new_())
+                      record$37(/* cmd: */ logConcat(iface), /* entries: */ new_())
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:807
+                    // raftkvs.tla:840
                     if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-                    // raftkvs.tla:808
+                    // raftkvs.tla:841
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (greaterThan(fieldOf(members_2, 'index', $808_33), agreed, $808_33b) ||
+                    if (greaterThan(fieldOf(members_2, 'index', $841_33), agreed, $841_33b) ||
                       hasMembers(iface, new_())) {
-                      // raftkvs.tla:809
+                      // raftkvs.tla:842
                       const snapshot = iface.readAt(frame.snapshot, srvId);
                       if (snapshot === undefined) return BLOCKED;
                       if (!iface.writeAt(
                         frame.members,
                         srvId,
-                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $809_71)))
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $842_71)))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:814
+                  // raftkvs.tla:847
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   if (greaterOrEqual(
@@ -3367,224 +3555,229 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       idx,
                       add(
                         commitIndex,
-                        equals(len(entries(), $814_75), 0, $814_75b) ? 1 : maxApply(iface),
-                        $814_51
+                        equals(len(entries(), $847_75), 0, $847_75b) ? 1 : maxApply(iface),
+                        $847_51
                       )
                     ),
-                    $814_25
+                    $847_25
                   )) {
-                    // raftkvs.tla:815
-                    idx = add(committed(), 1, $815_32);
+                    // raftkvs.tla:848
+                    idx = add(committed(), 1, $848_32);
                   }
-                  // raftkvs.tla:817
+                  // raftkvs.tla:850
                   const isLearner = iface.readAt(frame.isLearner, srvId);
                   if (isLearner === undefined) return BLOCKED;
-                  if (asBoolean(isLearner, $817_25)) {
-                    // raftkvs.tla:820
+                  if (asBoolean(isLearner, $850_25)) {
+                    // raftkvs.tla:853
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
                     const log = iface.readAt(frame.log, srvId);
                     if (log === undefined) return BLOCKED;
-                    if (notEquals(fieldOf(versions, 'old', $820_32), emptySet, $820_32b) &&
-                      equals(fieldOf(members_2, 'index', $820_53), 0, $820_53b) &&
-                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $821_40), $821_32) &&
-                      (equals(last, 0, $822_32) ||
-                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $822_67), $822_44))) {
-                      // raftkvs.tla:683
+                    if (notEquals(fieldOf(versions, 'old', $853_32), emptySet, $853_32b) &&
+                      equals(fieldOf(members_2, 'index', $853_53), 0, $853_53b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $854_40), $854_32) &&
+                      (equals(last, 0, $855_32) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $855_67), $855_44))) {
+                      // raftkvs.tla:708
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-                      // raftkvs.tla:684
+                      // raftkvs.tla:709
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:826
+                  // raftkvs.tla:859
                   reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $826_52),
+                      fieldOf(m, 'mterm', $859_52),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $826_86)
+                      fieldOf(m, 'msource', $859_86)
                     )
                   );
                 } else {
-                  // raftkvs.tla:829
+                  // raftkvs.tla:862
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   reply = makeTuple(
                     appendEntriesAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $829_48),
+                      fieldOf(m, 'mterm', $862_48),
                       false,
                       agreementHint(iface, xlog, prev, commitIndex),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $830_61)
+                      fieldOf(m, 'msource', $863_61)
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1259_40), readIndexRequest(iface), $1259_40b)) {
-                // raftkvs.tla:1259
-                // raftkvs.tla:1260
+              } else if (equals(fieldOf(m, 'mtype', $1346_40), readIndexRequest(iface), $1346_40b)) {
+                // raftkvs.tla:1346
+                // raftkvs.tla:1347
                 reply = makeTuple(
                   readIndexAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $1260_60),
-                    fieldOf(m, 'mround', $1260_69),
+                    fieldOf(m, 'mterm', $1347_60),
+                    fieldOf(m, 'mround', $1347_69),
                     srvId,
-                    fieldOf(m, 'msource', $1260_86)
+                    fieldOf(m, 'msource', $1347_86)
                   )
                 );
               } else {
-                // raftkvs.tla:959
+                // raftkvs.tla:1003
                 const incoming_2 = incoming;
                 const had = lazy(
-                  () => equals(fieldOf(incoming_2, 'index', $960_22), fieldOf(m, 'mindex', $960_39), $960_22b) &&
-                    equals(fieldOf(incoming_2, 'term', $960_51), fieldOf(m, 'mterm', $960_67), $960_51b)
+                  () => equals(
+                    fieldOf(incoming_2, 'index', $1004_22),
+                    fieldOf(m, 'mindex', $1004_39),
+                    $1004_22b
+                  ) &&
+                    equals(fieldOf(incoming_2, 'term', $1004_51), fieldOf(m, 'mterm', $1004_67), $1004_51b)
                     ? incoming_2
-                    : nothingOf(iface, fieldOf(m, 'mindex', $961_34), fieldOf(m, 'mterm', $961_44))
+                    : nothingOf(iface, fieldOf(m, 'mindex', $1005_34), fieldOf(m, 'mterm', $1005_44))
                 );
                 const done = lazy(
                   () => appendEntriesAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $962_40),
+                    fieldOf(m, 'mterm', $1006_40),
                     true,
-                    fieldOf(m, 'mindex', $962_55),
-                    fieldOf(m, 'mindex', $962_65),
+                    fieldOf(m, 'mindex', $1006_55),
+                    fieldOf(m, 'mindex', $1006_65),
                     srvId,
-                    fieldOf(m, 'msource', $962_82)
+                    fieldOf(m, 'msource', $1006_82)
                   )
                 );
-                // raftkvs.tla:964
+                // raftkvs.tla:1008
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (agrees$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $964_36),
-                  lazy(() => fieldOf(m, 'mindexTerm', $964_46))
+                  fieldOf(m, 'mindex', $1008_36),
+                  lazy(() => fieldOf(m, 'mindexTerm', $1008_46))
                 )) {
-                  // raftkvs.tla:965
+                  // raftkvs.tla:1009
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $966_24), emptyTuple, $966_24b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $1010_24), emptyTuple, $1010_24b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $966_45),
-                    add(fieldOf(had(), 'part', $966_55), 1, $966_55b),
-                    $966_45b
+                    fieldOf(m, 'mpart', $1010_45),
+                    add(fieldOf(had(), 'part', $1010_55), 1, $1010_55b),
+                    $1010_45b
                   )) {
-                  // raftkvs.tla:966
-                  // raftkvs.tla:967
+                  // raftkvs.tla:1010
+                  // raftkvs.tla:1011
                   reply = makeTuple(
                     installSnapshotAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $967_50),
+                      fieldOf(m, 'mterm', $1011_50),
                       m,
-                      fieldOf(had(), 'part', $967_62)
+                      fieldOf(had(), 'part', $1011_62)
                     )
                   );
                 } else {
-                  // raftkvs.tla:969
-                  const content = applyFunction(fieldOf(m, 'mcontent', $970_31), 1, $970_31b);
+                  // raftkvs.tla:1013
+                  const content = applyFunction(fieldOf(m, 'mcontent', $1014_31), 1, $1014_31b);
                   const new_ = lazy(
                     () => record$6(
                       /* data: */ mergeFunctions(
-                        fieldOf(had(), 'data', $971_37),
-                        fieldOf(content, 'data', $971_49),
-                        $971_37b
+                        fieldOf(had(), 'data', $1015_37),
+                        fieldOf(content, 'data', $1015_49),
+                        $1015_37b
                       ),
                       /* sessions: */ mergeFunctions(
-                        fieldOf(had(), 'sessions', $971_76),
-                        fieldOf(content, 'sessions', $971_92),
-                        $971_76b
+                        fieldOf(had(), 'sessions', $1015_76),
+                        fieldOf(content, 'sessions', $1015_92),
+                        $1015_76b
                       ),
-                      /* opened: */ fieldOf(m, 'mopened', $972_39)
+                      /* opened: */ fieldOf(m, 'mopened', $1016_39)
                     )
                   );
                   const start = lazy(
-                    () => record$38(
-                      /* index: */ fieldOf(m, 'mindex', $973_40),
-                      /* term: */ fieldOf(m, 'mindexTerm', $973_59)
+                    () => record$40(
+                      /* index: */ fieldOf(m, 'mindex', $1017_40),
+                      /* term: */ fieldOf(m, 'mindexTerm', $1017_59)
                     )
                   );
-                  // raftkvs.tla:975
-                  if (!asBoolean(fieldOf(content, 'isLast', $975_26), $975_26)) {
-                    // raftkvs.tla:976
+                  // raftkvs.tla:1019
+                  if (!asBoolean(fieldOf(content, 'isLast', $1019_26), $1019_26)) {
+                    // raftkvs.tla:1020
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $976_58), $976_37),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $1020_58), $1020_37),
                         'data',
-                        () => fieldOf(new_(), 'data', $976_76),
-                        $976_37
+                        () => fieldOf(new_(), 'data', $1020_76),
+                        $1020_37
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $976_99),
-                      $976_37
+                      () => fieldOf(new_(), 'sessions', $1020_99),
+                      $1020_37
                     );
-                    // raftkvs.tla:977
+                    // raftkvs.tla:1021
                     reply = makeTuple(
                       installSnapshotAnswer(
                         iface,
-                        fieldOf(m, 'mterm', $977_58),
+                        fieldOf(m, 'mterm', $1021_58),
                         m,
-                        fieldOf(m, 'mpart', $977_70)
+                        fieldOf(m, 'mpart', $1021_70)
                       )
                     );
                   } else {
-                    // raftkvs.tla:979
+                    // raftkvs.tla:992
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$39(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(m, 'mindex', $979_71))
+                      record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $992_55))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:980
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$11, $980_39)))
+                    // raftkvs.tla:993
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $993_23)))
                       return BLOCKED;
-                    // raftkvs.tla:981
+                    // raftkvs.tla:994
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
                       mergeFunctions(
                         start(),
-                        record$40(
+                        record$42(
                           /* start: */ start(),
-                          /* members: */ fieldOf(m, 'mmembers', $981_83),
+                          /* members: */ fieldOf(m, 'mmembers', $1023_40),
                           /* sm: */ new_()
                         ),
-                        $981_44
+                        $994_28
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:982
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $982_43))) return BLOCKED;
-                    // raftkvs.tla:983
+                    // raftkvs.tla:995
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $1023_40)))
+                      return BLOCKED;
+                    // raftkvs.tla:996
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:984
+                    // raftkvs.tla:997
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $984_51), $984_44)
+                      domain(fieldOf(new_(), 'data', $997_35), $997_28)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:985
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(m, 'mindex', $985_47)))
+                    // raftkvs.tla:998
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $998_31)))
                       return BLOCKED;
-                    // raftkvs.tla:986
+                    // raftkvs.tla:1024
                     idx = 1;
-                    // raftkvs.tla:987
+                    // raftkvs.tla:1025
                     incoming = nothingOf(iface, 0, 0);
-                    // raftkvs.tla:988
+                    // raftkvs.tla:1026
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1265_32), requestVoteRequest(iface), $1265_32b)) {
-            // raftkvs.tla:1265
-            // raftkvs.tla:902
+          } else if (equals(fieldOf(m, 'mtype', $1352_32), requestVoteRequest(iface), $1352_32b)) {
+            // raftkvs.tla:1352
+            // raftkvs.tla:935
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -3592,111 +3785,118 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $903_24), currentTerm, $903_24b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $904_50)], $904_44), $904_24) &&
+              const grant = equals(fieldOf(m, 'mterm', $936_24), currentTerm, $936_24b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $937_50)], $937_44), $937_24) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:907
+              // raftkvs.tla:940
               if (grant) {
-                // raftkvs.tla:908
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $908_36))) return BLOCKED;
-                // raftkvs.tla:909
+                // raftkvs.tla:941
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $941_36))) return BLOCKED;
+                // raftkvs.tla:942
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:911
+              // raftkvs.tla:944
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
-              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $911_63)));
+              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $944_63)));
             }
-            // raftkvs.tla:913
+            // raftkvs.tla:946
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $913_13)) {
-              // raftkvs.tla:915
+            if (asBoolean(isLearner, $946_13)) {
+              // raftkvs.tla:948
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $915_17), fieldOf(versions, 'old', $915_31), $915_17b)) {
-                // raftkvs.tla:895
+              if (memberOf(fieldOf(m, 'msource', $948_17), fieldOf(versions, 'old', $948_31), $948_17b)) {
+                // raftkvs.tla:928
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $895_13), origins, $895_30, $895_13b) ||
-                  equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $915_61), 0, $915_61b) ? 'new' : 'data',
+                const origins_2 = iface.readAt(frame.origins, srvId);
+                if (origins_2 === undefined) return BLOCKED;
+                if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+                  (equals(
+                    equals(fieldOf(m, 'mlastLogIndex', $948_61), 0, $948_61b) ? 'new' : 'data',
                     'data',
-                    $895_55
-                  )) {
-                  // raftkvs.tla:896
-                  const origins_2 = iface.readAt(frame.origins, srvId);
-                  if (origins_2 === undefined) return BLOCKED;
+                    $928_56
+                  ) &&
+                    notEquals(
+                      applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75),
+                      'data',
+                      $928_75b
+                    ))) {
+                  // raftkvs.tla:929
+                  const origins_3 = iface.readAt(frame.origins, srvId);
+                  if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.origins,
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $896_32),
-                        equals(fieldOf(m, 'mlastLogIndex', $915_61), 0, $915_61b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $929_32),
+                        equals(fieldOf(m, 'mlastLogIndex', $948_61), 0, $948_61b) ? 'new' : 'data'
                       ),
-                      origins_2,
-                      $896_31
+                      origins_3,
+                      $929_31
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:897
+                  // raftkvs.tla:930
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1267_32), requestVoteResponse(iface), $1267_32b)) {
-            // raftkvs.tla:1267
-            // raftkvs.tla:924
+          } else if (equals(fieldOf(m, 'mtype', $1354_32), requestVoteResponse(iface), $1354_32b)) {
+            // raftkvs.tla:1354
+            // raftkvs.tla:957
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $924_13), currentTerm, $924_13b) &&
-              equals(state, candidate(iface), $924_45)) {
-              // raftkvs.tla:925
+            if (equals(fieldOf(m, 'mterm', $957_13), currentTerm, $957_13b) &&
+              equals(state, candidate(iface), $957_45)) {
+              // raftkvs.tla:958
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $925_66), $925_38)
+                unionWith(votesResponded, fieldOf(m, 'msource', $958_66), $958_38)
               ))
                 return BLOCKED;
-              // raftkvs.tla:926
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $926_17), $926_17)) {
-                // raftkvs.tla:920
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $920_13)) {
-                  // raftkvs.tla:920
+              // raftkvs.tla:959
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $959_17), $959_17)) {
+                // raftkvs.tla:953
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $953_13)) {
+                  // raftkvs.tla:953
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $920_88), $920_62)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $953_88), $953_62)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:928
+                // raftkvs.tla:961
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $928_59), $928_33);
-                // raftkvs.tla:929
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $961_59), $961_33);
+                // raftkvs.tla:962
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:930
+                // raftkvs.tla:963
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:931
+                  // raftkvs.tla:964
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1269_32), preVoteRequest(iface), $1269_32b)) {
-            // raftkvs.tla:1269
-            // raftkvs.tla:940
+          } else if (equals(fieldOf(m, 'mtype', $1356_32), preVoteRequest(iface), $1356_32b)) {
+            // raftkvs.tla:1356
+            // raftkvs.tla:973
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -3704,68 +3904,68 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $941_22) &&
-                (equals(leader_2, nil(iface), $941_48) || asBoolean(leaseTimeout, $941_71))
+              () => notEquals(state, leader(iface), $974_22) &&
+                (equals(leader_2, nil(iface), $974_48) || asBoolean(leaseTimeout, $974_71))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $942_31), currentTerm, $942_31b) &&
+            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $975_31), currentTerm, $975_31b) &&
               isUpToDate(iface, m, log);
-            // raftkvs.tla:945
-            if (grant && lessThan(fieldOf(m, 'msource', $945_26), srvId, $945_26b)) {
-              // raftkvs.tla:945
+            // raftkvs.tla:978
+            if (grant && lessThan(fieldOf(m, 'msource', $978_26), srvId, $978_26b)) {
+              // raftkvs.tla:978
               if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
             }
-            // raftkvs.tla:946
+            // raftkvs.tla:979
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteAnswer(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $946_58),
+                fieldOf(m, 'mterm', $979_58),
                 grant,
                 srvId,
-                fieldOf(m, 'msource', $946_81)
+                fieldOf(m, 'msource', $979_81)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1271_32), preVoteResponse(iface), $1271_32b)) {
-            // raftkvs.tla:1271
-            // raftkvs.tla:951
+          } else if (equals(fieldOf(m, 'mtype', $1358_32), preVoteResponse(iface), $1358_32b)) {
+            // raftkvs.tla:1358
+            // raftkvs.tla:984
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $951_13), $951_13) &&
-              equals(fieldOf(m, 'masked', $951_31), add(currentTerm, 1, $951_42), $951_31b) &&
-              notEquals(preVotes, emptySet, $951_68)) {
-              // raftkvs.tla:920
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $920_13)) {
-                // raftkvs.tla:920
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $984_13), $984_13) &&
+              equals(fieldOf(m, 'masked', $984_31), add(currentTerm, 1, $984_42), $984_31b) &&
+              notEquals(preVotes, emptySet, $984_68)) {
+              // raftkvs.tla:953
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $953_13)) {
+                // raftkvs.tla:953
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $920_88), $920_62)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $953_88), $953_62)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:953
+              // raftkvs.tla:986
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $953_54), $953_32)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $986_54), $986_32)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1273_32), joinRequest(iface), $1273_32b)) {
-            // raftkvs.tla:1273
-            // raftkvs.tla:1274
+          } else if (equals(fieldOf(m, 'mtype', $1360_32), joinRequest(iface), $1360_32b)) {
+            // raftkvs.tla:1360
+            // raftkvs.tla:1361
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -3775,69 +3975,76 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1274_81),
+                equals(lastIndex(iface, log), 0, $1361_81),
                 srvId,
-                fieldOf(m, 'msource', $1275_54)
+                fieldOf(m, 'msource', $1362_54)
               )
             );
           } else {
-            // raftkvs.tla:1022
+            // raftkvs.tla:1060
             const isLearner = iface.readAt(frame.isLearner, srvId);
             if (isLearner === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $1022_13) &&
-              equals(fieldOf(m, 'mincarnation', $1022_33), incarnation, $1022_33b)) {
-              // raftkvs.tla:895
+            if (asBoolean(isLearner, $1060_13) &&
+              equals(fieldOf(m, 'mincarnation', $1060_33), incarnation, $1060_33b)) {
+              // raftkvs.tla:928
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $895_13), origins, $895_30, $895_13b) ||
-                equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1023_28), $1023_28)
+              const origins_2 = iface.readAt(frame.origins, srvId);
+              if (origins_2 === undefined) return BLOCKED;
+              if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+                (equals(
+                  !asBoolean(fieldOf(m, 'misEmpty', $1061_28), $1061_28)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1023_59) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $1061_59) ? 'empty' : 'new',
                   'data',
-                  $895_55
-                )) {
-                // raftkvs.tla:896
-                const origins_2 = iface.readAt(frame.origins, srvId);
-                if (origins_2 === undefined) return BLOCKED;
+                  $928_56
+                ) &&
+                  notEquals(
+                    applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75),
+                    'data',
+                    $928_75b
+                  ))) {
+                // raftkvs.tla:929
+                const origins_3 = iface.readAt(frame.origins, srvId);
+                if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.origins,
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $896_32),
-                      !asBoolean(fieldOf(m, 'misEmpty', $1023_28), $1023_28)
+                      fieldOf(m, 'msource', $929_32),
+                      !asBoolean(fieldOf(m, 'misEmpty', $1061_28), $1061_28)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $1023_59) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $1061_59) ? 'empty' : 'new'
                     ),
-                    origins_2,
-                    $896_31
+                    origins_3,
+                    $929_31
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:897
+                // raftkvs.tla:930
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1280
-          if (greaterThan(len(reply, $1280_25), 0, $1280_25b)) {
-            // raftkvs.tla:666
+          // raftkvs.tla:1367
+          if (greaterThan(len(reply, $1367_25), 0, $1367_25b)) {
+            // raftkvs.tla:691
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1281_30));
-              const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
-              // raftkvs.tla:667
+              const plain = lazy(() => applyFunction(reply, 1, $1368_30));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
+              // raftkvs.tla:692
               const isLearner = iface.readAt(frame.isLearner, srvId);
               if (isLearner === undefined) return BLOCKED;
-              if (!asBoolean(isLearner, $667_18)) {
-                // raftkvs.tla:656
-                if (asBoolean(exploreFail(iface), $656_13)) {
-                  // raftkvs.tla:657
+              if (!asBoolean(isLearner, $692_18)) {
+                // raftkvs.tla:681
+                if (asBoolean(exploreFail(iface), $681_13)) {
+                  // raftkvs.tla:682
                   switch (iface.choose(1, 2)) {
                     case 0: {
-                      // raftkvs.tla:657
+                      // raftkvs.tla:682
                       const cluster_2 = iface.readAt(frame.cluster, srvId);
                       if (cluster_2 === undefined) return BLOCKED;
                       if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
@@ -3845,31 +4052,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       break;
                     }
                     default: {
-                      // raftkvs.tla:657
+                      // raftkvs.tla:682
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $657_57)) return BLOCKED;
+                      if (!asBoolean(fd, $682_57)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:659
+                  // raftkvs.tla:684
                   const cluster_2 = iface.readAt(frame.cluster, srvId);
                   if (cluster_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
                     return BLOCKED;
                 }
               } else {
-                // raftkvs.tla:670
+                // raftkvs.tla:695
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // raftkvs.tla:671
+                // raftkvs.tla:696
                 if (isNew(iface, known, to())) {
-                  // raftkvs.tla:656
-                  if (asBoolean(exploreFail(iface), $656_13)) {
-                    // raftkvs.tla:657
+                  // raftkvs.tla:681
+                  if (asBoolean(exploreFail(iface), $681_13)) {
+                    // raftkvs.tla:682
                     switch (iface.choose(2, 2)) {
                       case 0: {
-                        // raftkvs.tla:657
+                        // raftkvs.tla:682
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
                         if (cluster_2 === undefined) return BLOCKED;
                         const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3879,14 +4086,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         break;
                       }
                       default: {
-                        // raftkvs.tla:657
+                        // raftkvs.tla:682
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $657_57)) return BLOCKED;
+                        if (!asBoolean(fd, $682_57)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:659
+                    // raftkvs.tla:684
                     const cluster_2 = iface.readAt(frame.cluster, srvId);
                     if (cluster_2 === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3895,42 +4102,70 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:673
+                  // raftkvs.tla:698
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $673_39), $673_32) &&
-                    equals(fieldOf(members_2, 'index', $673_52), 0, $673_52b) &&
-                    equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
-                    // raftkvs.tla:656
-                    if (asBoolean(exploreFail(iface), $656_13)) {
-                      // raftkvs.tla:657
+                  if (memberOf(to(), fieldOf(known, 'old', $698_39), $698_32) &&
+                    equals(fieldOf(members_2, 'index', $698_52), 0, $698_52b) &&
+                    equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
+                    // raftkvs.tla:681
+                    if (asBoolean(exploreFail(iface), $681_13)) {
+                      // raftkvs.tla:682
                       switch (iface.choose(3, 2)) {
                         case 0: {
-                          // raftkvs.tla:657
+                          // raftkvs.tla:682
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           break;
                         }
                         default: {
-                          // raftkvs.tla:657
+                          // raftkvs.tla:682
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $657_57)) return BLOCKED;
+                          if (!asBoolean(fd, $682_57)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:659
+                      // raftkvs.tla:684
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     }
                   }
                 }
               }
             }
-            // raftkvs.tla:1282
+            // raftkvs.tla:1369
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1287
+      // raftkvs.tla:1374
+      if (notMemberOf(fieldOf(m, 'mtype', $1374_21), clientRequests(iface), $1374_21b)) {
+        // raftkvs.tla:1375
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (asBoolean(isLearner, $1375_25) && notEquals(clusterOf(iface, m), unknown_(iface), $1375_45)) {
+          // raftkvs.tla:928
+          const origins = iface.readAt(frame.origins, srvId);
+          if (origins === undefined) return BLOCKED;
+          const origins_2 = iface.readAt(frame.origins, srvId);
+          if (origins_2 === undefined) return BLOCKED;
+          if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+            (equals('data', 'data', $928_56) &&
+              notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75), 'data', $928_75b))) {
+            // raftkvs.tla:929
+            const origins_3 = iface.readAt(frame.origins, srvId);
+            if (origins_3 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.origins,
+              srvId,
+              mergeFunctions(singletonFunction(fieldOf(m, 'msource', $929_32), 'data'), origins_3, $929_31)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:930
+            if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+          }
+        }
+      }
+      // raftkvs.tla:1379
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -3943,33 +4178,33 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1291
-      if (!notEquals(waiting, emptySet, $1291_23)) return BLOCKED;
-      // raftkvs.tla:1292
+      // raftkvs.tla:1383
+      if (!notEquals(waiting, emptySet, $1383_23)) return BLOCKED;
+      // raftkvs.tla:1384
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
         const hint_set = hints(iface, srvId, leader_2, config);
-        const hint_count = elementCount(hint_set, $1292_57);
+        const hint_count = elementCount(hint_set, $1384_57);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1292_57);
-        // raftkvs.tla:1293
-        if (notEquals(hint, srvId, $1293_25)) {
-          // raftkvs.tla:1293
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1384_57);
+        // raftkvs.tla:1385
+        if (notEquals(hint, srvId, $1385_25)) {
+          // raftkvs.tla:1385
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1293_48)) return BLOCKED;
+          if (!!asBoolean(fd, $1385_48)) return BLOCKED;
         }
-        // raftkvs.tla:1294
-        const request = choose(waiting, () => true, $1294_37);
-        // raftkvs.tla:1295
-        waiting = differenceWith(waiting, request, $1295_36);
-        // raftkvs.tla:1296
+        // raftkvs.tla:1386
+        const request = choose(waiting, () => true, $1386_37);
+        // raftkvs.tla:1387
+        waiting = differenceWith(waiting, request, $1387_36);
+        // raftkvs.tla:1388
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1296_29),
+          fieldOf(request, 'msource', $1388_29),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -3978,26 +4213,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1303
-      if (!(notEquals(reads, emptyTuple, $1303_23) && equals(asked, emptyTuple, $1303_39))) return BLOCKED;
-      // raftkvs.tla:1304
+      // raftkvs.tla:1395
+      if (!(notEquals(reads, emptyTuple, $1395_23) && equals(asked, emptyTuple, $1395_39))) return BLOCKED;
+      // raftkvs.tla:1396
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1305
-        if (!(equals(arrived, 0, $1305_27) ||
-          greaterOrEqual(len(reads, $1305_42), maxAppendEntries(iface), $1305_42b)))
+        // raftkvs.tla:1397
+        if (!(equals(arrived, 0, $1397_27) ||
+          greaterOrEqual(len(reads, $1397_42), maxAppendEntries(iface), $1397_42b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1307
+      // raftkvs.tla:1399
       asked = reads;
-      // raftkvs.tla:1308
+      // raftkvs.tla:1400
       reads = emptyTuple;
-      // raftkvs.tla:1309
-      round = add(round, 1, $1309_26);
-      // raftkvs.tla:1310
-      confirmed = makeSet([srvId], $1310_30);
-      // raftkvs.tla:1311
+      // raftkvs.tla:1401
+      round = add(round, 1, $1401_26);
+      // raftkvs.tla:1402
+      confirmed = makeSet([srvId], $1402_30);
+      // raftkvs.tla:1403
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -4007,40 +4242,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1324
+      // raftkvs.tla:1416
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
-      if (!(notEquals(asked, emptyTuple, $1324_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
+      if (!(notEquals(asked, emptyTuple, $1416_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1339
-      if (!greaterThan(idx, 1, $1339_23)) return BLOCKED;
-      // raftkvs.tla:1340
+      // raftkvs.tla:1431
+      if (!greaterThan(idx, 1, $1431_23)) return BLOCKED;
+      // raftkvs.tla:1432
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1340_62), add(from_, maxApply(iface), $1340_71));
-        // raftkvs.tla:1341
-        if (lessThan(from_, to, $1341_25)) {
-          // raftkvs.tla:1342
+        const to = lesser(iface, subtract(idx, 1, $1432_62), add(from_, maxApply(iface), $1432_71));
+        // raftkvs.tla:1433
+        if (lessThan(from_, to, $1433_25)) {
+          // raftkvs.tla:1434
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1342_62), to, sm, smDomain);
-          // raftkvs.tla:1343
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1343_42))) return BLOCKED;
-          // raftkvs.tla:1344
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1344_48))) return BLOCKED;
-          // raftkvs.tla:1345
+          const applied = applyLog(iface, log, add(from_, 1, $1434_62), to, sm, smDomain);
+          // raftkvs.tla:1435
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1435_42))) return BLOCKED;
+          // raftkvs.tla:1436
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1436_48))) return BLOCKED;
+          // raftkvs.tla:1437
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1348
-        if (equals(to, subtract(idx, 1, $1348_30), $1348_25)) {
-          // raftkvs.tla:1348
+        // raftkvs.tla:1440
+        if (equals(to, subtract(idx, 1, $1440_30), $1440_25)) {
+          // raftkvs.tla:1440
           idx = 1;
         }
       }
@@ -4054,27 +4289,27 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1314
+  // raftkvs.tla:1406
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1314_32), $1314_24)) {
-    // raftkvs.tla:651
-    if (asBoolean(exploreFail(iface), $651_13)) {
-      // raftkvs.tla:651
+  if (lessOrEqual(next, len(matchIndex, $1406_32), $1406_24)) {
+    // raftkvs.tla:676
+    if (asBoolean(exploreFail(iface), $676_13)) {
+      // raftkvs.tla:676
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1316
+    // raftkvs.tla:1408
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1316_25) && memberOf(next, fieldOf(members_2, 'voters', $1316_50), $1316_41)) {
-      // raftkvs.tla:656
-      if (asBoolean(exploreFail(iface), $656_13)) {
-        // raftkvs.tla:657
+    if (notEquals(next, srvId, $1408_25) && memberOf(next, fieldOf(members_2, 'voters', $1408_50), $1408_41)) {
+      // raftkvs.tla:681
+      if (asBoolean(exploreFail(iface), $681_13)) {
+        // raftkvs.tla:682
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:657
+            // raftkvs.tla:682
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const cluster = iface.readAt(frame.cluster, srvId);
@@ -4088,14 +4323,14 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
             break;
           }
           default: {
-            // raftkvs.tla:657
+            // raftkvs.tla:682
             const fd = iface.readAt(frame.fd, next);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $657_57)) return BLOCKED;
+            if (!asBoolean(fd, $682_57)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:659
+        // raftkvs.tla:684
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         const cluster = iface.readAt(frame.cluster, srvId);
@@ -4108,8 +4343,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1320
-    next = add(next, 1, $1320_29);
+    // raftkvs.tla:1412
+    next = add(next, 1, $1412_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4119,39 +4354,39 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1327
-  if (notEquals(asked, emptyTuple, $1327_24)) {
-    // raftkvs.tla:651
-    if (asBoolean(exploreFail(iface), $651_13)) {
-      // raftkvs.tla:651
+  // raftkvs.tla:1419
+  if (notEquals(asked, emptyTuple, $1419_24)) {
+    // raftkvs.tla:676
+    if (asBoolean(exploreFail(iface), $676_13)) {
+      // raftkvs.tla:676
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1329
+    // raftkvs.tla:1421
     {
-      const request = lazy(() => head(asked, $1329_37));
-      // raftkvs.tla:1330
+      const request = lazy(() => head(asked, $1421_37));
+      // raftkvs.tla:1422
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1330_29),
+        fieldOf(request(), 'msource', $1422_29),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1330_62),
+          fieldOf(request(), 'mcmd', $1422_62),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1331_69)
+          fieldOf(request(), 'msource', $1423_69)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1333
-    asked = tail(asked, $1333_30);
+    // raftkvs.tla:1425
+    asked = tail(asked, $1425_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -4192,17 +4427,19 @@ class AServerRequestVoteFrame extends Frame {
   reachable!: Resource;
   preVotes!: Resource;
   learnerVotes!: Resource;
+  origins!: Resource;
+  foundingTimeout!: Resource;
   idx: Value = defaultInitValue;
   term: Value = defaultInitValue;
   isPreVote: Value = defaultInitValue;
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1370
+  // raftkvs.tla:1463
   frame.idx = 1;
-  // raftkvs.tla:1371
+  // raftkvs.tla:1464
   frame.term = 0;
-  // raftkvs.tla:1372
+  // raftkvs.tla:1465
   frame.isPreVote = false;
 }
 
@@ -4211,162 +4448,176 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
   let idx = frame.idx;
   let term = frame.term;
   let isPreVote = frame.isPreVote;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1378
+  // raftkvs.tla:1471
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1378_17)) {
-    // raftkvs.tla:1381
+  if (equals(state, leader(iface), $1471_17)) {
+    // raftkvs.tla:1474
     const quorumTimeout = iface.read(frame.quorumTimeout);
     if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $1381_23) && asBoolean(quorumTimeout, $1381_37))) return BLOCKED;
-    // raftkvs.tla:1382
+    if (!(asBoolean(sendPulses(iface), $1474_23) && asBoolean(quorumTimeout, $1474_37))) return BLOCKED;
+    // raftkvs.tla:1475
     const netLen = iface.readAt(frame.netLen, srvId);
     if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $1382_23)) return BLOCKED;
-    // raftkvs.tla:1383
+    if (!equals(netLen, 0, $1475_23)) return BLOCKED;
+    // raftkvs.tla:1476
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
     const heard = iface.readAt(frame.heard, srvId);
     if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1383_48)))) {
-      // raftkvs.tla:689
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1476_48)))) {
+      // raftkvs.tla:714
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $689_28), false, srvId, srvId)))
+      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $714_28), false, srvId, srvId)))
         return BLOCKED;
     }
-    // raftkvs.tla:1384
+    // raftkvs.tla:1477
     const heard_2 = iface.readAt(frame.heard, srvId);
     if (heard_2 === undefined) return BLOCKED;
     if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:1385
+    // raftkvs.tla:1478
     if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:1386
+    // raftkvs.tla:1479
     if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:1387
+    // raftkvs.tla:1480
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:1389
+    // raftkvs.tla:1482
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:1390
+      // raftkvs.tla:1483
       switch (iface.choose(0, 2)) {
         case 0: {
-          // raftkvs.tla:1392
+          // raftkvs.tla:1485
           if (!isMember(iface, config, srvId)) {
-            // raftkvs.tla:1393
+            // raftkvs.tla:1486
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1393_45), $1393_35) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $1393_84), $1393_63)))
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1486_45), $1486_35) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $1486_84), $1486_63)))
               return BLOCKED;
           }
-          // raftkvs.tla:1395
-          if (asBoolean(learns, $1395_29)) {
-            // raftkvs.tla:1395
+          // raftkvs.tla:1488
+          if (asBoolean(learns, $1488_29)) {
+            // raftkvs.tla:1489
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $1395_45)) return BLOCKED;
+            if (!greaterThan(lastIndex(iface, log), 0, $1489_35)) return BLOCKED;
+            // raftkvs.tla:1491
+            if (equals(
+              union(contacts(iface), fieldOf(config, 'voters', $1491_47), $1491_33),
+              makeSet([srvId], $1491_63),
+              $1491_33b
+            )) {
+              // raftkvs.tla:1492
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              const origins = iface.readAt(frame.origins, srvId);
+              if (origins === undefined) return BLOCKED;
+              if (!(asBoolean(foundingTimeout, $1492_39) && equals(origins, emptyTuple, $1492_58)))
+                return BLOCKED;
+            }
           }
-          // raftkvs.tla:1396
+          // raftkvs.tla:1495
           const leaderTimeout = iface.read(frame.leaderTimeout);
           if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $1396_31)) return BLOCKED;
-          // raftkvs.tla:1398
+          if (!asBoolean(leaderTimeout, $1495_31)) return BLOCKED;
+          // raftkvs.tla:1497
           const netLen = iface.readAt(frame.netLen, srvId);
           if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $1398_31)) return BLOCKED;
-          // raftkvs.tla:1399
+          if (!equals(netLen, 0, $1497_31)) return BLOCKED;
+          // raftkvs.tla:1498
           const versions = iface.read(frame.versions);
           if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $1399_38), 0, $1399_38b) ||
-            asBoolean(learns, $1399_58) ||
-            equals(fieldOf(versions, 'new', $1399_68), founders(iface), $1399_68b);
+          isPreVote = greaterThan(fieldOf(config, 'index', $1498_38), 0, $1498_38b) ||
+            asBoolean(learns, $1498_58) ||
+            equals(fieldOf(versions, 'new', $1498_68), founders(iface), $1498_68b);
           break;
         }
         default: {
-          // raftkvs.tla:1401
+          // raftkvs.tla:1500
           const preVotes = iface.readAt(frame.preVotes, srvId);
           if (preVotes === undefined) return BLOCKED;
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $1401_31) && equals(leader_2, nil(iface), $1401_55) &&
-            equals(term, add(currentTerm, 1, $1401_85), $1401_78)))
+          if (!(notEquals(preVotes, emptySet, $1500_31) && equals(leader_2, nil(iface), $1500_55) &&
+            equals(term, add(currentTerm, 1, $1500_85), $1500_78)))
             return BLOCKED;
-          // raftkvs.tla:1402
+          // raftkvs.tla:1501
           const preVotes_2 = iface.readAt(frame.preVotes, srvId);
           if (preVotes_2 === undefined) return BLOCKED;
           const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
           if (learnerVotes === undefined) return BLOCKED;
           if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:1403
+          // raftkvs.tla:1502
           isPreVote = false;
         }
       }
-      // raftkvs.tla:1406
+      // raftkvs.tla:1505
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $1406_29);
-      // raftkvs.tla:1407
+      term = add(currentTerm, 1, $1505_29);
+      // raftkvs.tla:1506
       idx = 1;
-      // raftkvs.tla:1408
+      // raftkvs.tla:1507
       if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1409
+      // raftkvs.tla:1508
       if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // raftkvs.tla:1411
+      // raftkvs.tla:1510
       if (!iface.writeAt(
         frame.learnerVotes,
         srvId,
         notMemberOf(
           srvId,
-          union(fieldOf(config, 'voters', $1411_60), fieldOf(config, 'leaving', $1411_79), $1411_60b),
-          $1411_47
+          union(fieldOf(config, 'voters', $1510_60), fieldOf(config, 'leaving', $1510_79), $1510_60b),
+          $1510_47
         )
-          ? fieldOf(config, 'voters', $1411_99)
-          : asBoolean(learns, $1412_52) ? makeSet([srvId], $1412_64) : emptySet
+          ? fieldOf(config, 'voters', $1510_99)
+          : asBoolean(learns, $1511_52) ? makeSet([srvId], $1511_64) : emptySet
       ))
         return BLOCKED;
-      // raftkvs.tla:1413
-      if (asBoolean(isPreVote, $1413_25)) {
-        // raftkvs.tla:1414
+      // raftkvs.tla:1512
+      if (asBoolean(isPreVote, $1512_25)) {
+        // raftkvs.tla:1513
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:1415
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1415_44))) return BLOCKED;
+        // raftkvs.tla:1514
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1514_44))) return BLOCKED;
       } else {
-        // raftkvs.tla:1418
+        // raftkvs.tla:1517
         if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:1419
+        // raftkvs.tla:1518
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        // raftkvs.tla:1420
+        // raftkvs.tla:1519
         if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-        // raftkvs.tla:1421
+        // raftkvs.tla:1520
         if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-        // raftkvs.tla:1422
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1422_50))) return BLOCKED;
-        // raftkvs.tla:1423
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1423_48))) return BLOCKED;
-        // raftkvs.tla:1424
+        // raftkvs.tla:1521
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1521_50))) return BLOCKED;
+        // raftkvs.tla:1522
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1522_48))) return BLOCKED;
+        // raftkvs.tla:1523
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1424_50)), () => learnerVotes)) {
-          // raftkvs.tla:1424
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1523_50)), () => learnerVotes)) {
+          // raftkvs.tla:1523
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
-        // raftkvs.tla:646
-        if (asBoolean(debug(iface), $646_13)) {
-          // raftkvs.tla:646
+        // raftkvs.tla:671
+        if (asBoolean(debug(iface), $671_13)) {
+          // raftkvs.tla:671
           iface.print(makeTuple('election', srvId, term));
         }
       }
@@ -4383,38 +4634,38 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:1431
+  // raftkvs.tla:1530
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1431_20)) {
-    // raftkvs.tla:651
-    if (asBoolean(exploreFail(iface), $651_13)) {
-      // raftkvs.tla:651
+  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1530_20)) {
+    // raftkvs.tla:676
+    if (asBoolean(exploreFail(iface), $676_13)) {
+      // raftkvs.tla:676
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1433
+    // raftkvs.tla:1532
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1433_21) && memberOf(idx, everybody(iface, members_3), $1433_36)) {
-      // raftkvs.tla:1434
-      if (asBoolean(isPreVote, $1434_25)) {
-        // raftkvs.tla:666
+    if (notEquals(idx, srvId, $1532_21) && memberOf(idx, everybody(iface, members_3), $1532_36)) {
+      // raftkvs.tla:1533
+      if (asBoolean(isPreVote, $1533_25)) {
+        // raftkvs.tla:691
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
         const plain = lazy(() => preVote(iface, term, log, srvId, idx));
-        const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
-        // raftkvs.tla:667
+        const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
+        // raftkvs.tla:692
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!asBoolean(isLearner, $667_18)) {
-          // raftkvs.tla:656
-          if (asBoolean(exploreFail(iface), $656_13)) {
-            // raftkvs.tla:657
+        if (!asBoolean(isLearner, $692_18)) {
+          // raftkvs.tla:681
+          if (asBoolean(exploreFail(iface), $681_13)) {
+            // raftkvs.tla:682
             switch (iface.choose(0, 2)) {
               case 0: {
-                // raftkvs.tla:657
+                // raftkvs.tla:682
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -4422,31 +4673,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 break;
               }
               default: {
-                // raftkvs.tla:657
+                // raftkvs.tla:682
                 const fd = iface.readAt(frame.fd, to());
                 if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $657_57)) return BLOCKED;
+                if (!asBoolean(fd, $682_57)) return BLOCKED;
               }
             }
           } else {
-            // raftkvs.tla:659
+            // raftkvs.tla:684
             const cluster = iface.readAt(frame.cluster, srvId);
             if (cluster === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
               return BLOCKED;
           }
         } else {
-          // raftkvs.tla:670
+          // raftkvs.tla:695
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
-          // raftkvs.tla:671
+          // raftkvs.tla:696
           if (isNew(iface, known, to())) {
-            // raftkvs.tla:656
-            if (asBoolean(exploreFail(iface), $656_13)) {
-              // raftkvs.tla:657
+            // raftkvs.tla:681
+            if (asBoolean(exploreFail(iface), $681_13)) {
+              // raftkvs.tla:682
               switch (iface.choose(1, 2)) {
                 case 0: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4456,14 +4707,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $657_57)) return BLOCKED;
+                  if (!asBoolean(fd, $682_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:659
+              // raftkvs.tla:684
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4472,57 +4723,57 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:673
+            // raftkvs.tla:698
             const members_4 = iface.readAt(frame.members, srvId);
             if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $673_39), $673_32) &&
-              equals(fieldOf(members_4, 'index', $673_52), 0, $673_52b) &&
-              equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
-              // raftkvs.tla:656
-              if (asBoolean(exploreFail(iface), $656_13)) {
-                // raftkvs.tla:657
+            if (memberOf(to(), fieldOf(known, 'old', $698_39), $698_32) &&
+              equals(fieldOf(members_4, 'index', $698_52), 0, $698_52b) &&
+              equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
+              // raftkvs.tla:681
+              if (asBoolean(exploreFail(iface), $681_13)) {
+                // raftkvs.tla:682
                 switch (iface.choose(2, 2)) {
                   case 0: {
-                    // raftkvs.tla:657
+                    // raftkvs.tla:682
                     if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     break;
                   }
                   default: {
-                    // raftkvs.tla:657
+                    // raftkvs.tla:682
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $657_57)) return BLOCKED;
+                    if (!asBoolean(fd, $682_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:659
+                // raftkvs.tla:684
                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:1436
+        // raftkvs.tla:1535
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1436_32) && equals(currentTerm, term, $1436_60)) {
-          // raftkvs.tla:666
+        if (equals(state, candidate(iface), $1535_32) && equals(currentTerm, term, $1535_60)) {
+          // raftkvs.tla:691
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
-          const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
-          // raftkvs.tla:667
+          const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
+          // raftkvs.tla:692
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (!asBoolean(isLearner, $667_18)) {
-            // raftkvs.tla:656
-            if (asBoolean(exploreFail(iface), $656_13)) {
-              // raftkvs.tla:657
+          if (!asBoolean(isLearner, $692_18)) {
+            // raftkvs.tla:681
+            if (asBoolean(exploreFail(iface), $681_13)) {
+              // raftkvs.tla:682
               switch (iface.choose(3, 2)) {
                 case 0: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
@@ -4530,31 +4781,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $657_57)) return BLOCKED;
+                  if (!asBoolean(fd, $682_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:659
+              // raftkvs.tla:684
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:670
+            // raftkvs.tla:695
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:671
+            // raftkvs.tla:696
             if (isNew(iface, known, to())) {
-              // raftkvs.tla:656
-              if (asBoolean(exploreFail(iface), $656_13)) {
-                // raftkvs.tla:657
+              // raftkvs.tla:681
+              if (asBoolean(exploreFail(iface), $681_13)) {
+                // raftkvs.tla:682
                 switch (iface.choose(4, 2)) {
                   case 0: {
-                    // raftkvs.tla:657
+                    // raftkvs.tla:682
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4564,14 +4815,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                     break;
                   }
                   default: {
-                    // raftkvs.tla:657
+                    // raftkvs.tla:682
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $657_57)) return BLOCKED;
+                    if (!asBoolean(fd, $682_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:659
+                // raftkvs.tla:684
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4580,30 +4831,30 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   return BLOCKED;
               }
             } else {
-              // raftkvs.tla:673
+              // raftkvs.tla:698
               const members_4 = iface.readAt(frame.members, srvId);
               if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $673_39), $673_32) &&
-                equals(fieldOf(members_4, 'index', $673_52), 0, $673_52b) &&
-                equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
-                // raftkvs.tla:656
-                if (asBoolean(exploreFail(iface), $656_13)) {
-                  // raftkvs.tla:657
+              if (memberOf(to(), fieldOf(known, 'old', $698_39), $698_32) &&
+                equals(fieldOf(members_4, 'index', $698_52), 0, $698_52b) &&
+                equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
+                // raftkvs.tla:681
+                if (asBoolean(exploreFail(iface), $681_13)) {
+                  // raftkvs.tla:682
                   switch (iface.choose(5, 2)) {
                     case 0: {
-                      // raftkvs.tla:657
+                      // raftkvs.tla:682
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       break;
                     }
                     default: {
-                      // raftkvs.tla:657
+                      // raftkvs.tla:682
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $657_57)) return BLOCKED;
+                      if (!asBoolean(fd, $682_57)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:659
+                  // raftkvs.tla:684
                   if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                 }
               }
@@ -4612,8 +4863,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:1440
-    idx = add(idx, 1, $1440_24);
+    // raftkvs.tla:1539
+    idx = add(idx, 1, $1539_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -4658,11 +4909,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1461
+  // raftkvs.tla:1560
   frame.isOwing = false;
-  // raftkvs.tla:1462
+  // raftkvs.tla:1561
   frame.inBulk = false;
-  // raftkvs.tla:1463
+  // raftkvs.tla:1562
   frame.heartbeat = false;
 }
 
@@ -4675,53 +4926,53 @@ function AServerAppendEntries_serverAppendEntriesLoop(
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1468
+  // raftkvs.tla:1567
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1468_19)) return BLOCKED;
-  // raftkvs.tla:1469
-  if (asBoolean(isOwing, $1469_17)) {
-    // raftkvs.tla:1469
+  if (!equals(state, leader(iface), $1567_19)) return BLOCKED;
+  // raftkvs.tla:1568
+  if (asBoolean(isOwing, $1568_17)) {
+    // raftkvs.tla:1568
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:1470
-  if (asBoolean(inBulk, $1470_17)) {
-    // raftkvs.tla:1470
+  // raftkvs.tla:1569
+  if (asBoolean(inBulk, $1569_17)) {
+    // raftkvs.tla:1569
     isOwing = false;
   } else {
-    // raftkvs.tla:1470
+    // raftkvs.tla:1569
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:1471
-  if (!asBoolean(heartbeat, $1471_18) && !asBoolean(inBulk, $1471_32)) {
-    // raftkvs.tla:1474
+  // raftkvs.tla:1570
+  if (!asBoolean(heartbeat, $1570_18) && !asBoolean(inBulk, $1570_32)) {
+    // raftkvs.tla:1573
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1475
+    // raftkvs.tla:1574
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1475_27) ||
+    if (!(equals(arrived, 0, $1574_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1475_42),
+        subtract(lastIndex(iface, log), commitIndex, $1574_42),
         maxAppendEntries(iface),
-        $1475_42b
+        $1574_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1478
+  // raftkvs.tla:1577
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -4736,34 +4987,34 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1481
+  // raftkvs.tla:1580
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1481_27), $1481_20)) {
-    // raftkvs.tla:651
-    if (asBoolean(exploreFail(iface), $651_13)) {
-      // raftkvs.tla:651
+  if (lessOrEqual(idx, len(matchIndex, $1580_27), $1580_20)) {
+    // raftkvs.tla:676
+    if (asBoolean(exploreFail(iface), $676_13)) {
+      // raftkvs.tla:676
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1483
+    // raftkvs.tla:1582
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $1483_21) || notEquals(state, leader(iface), $1483_36))) {
-      // raftkvs.tla:1485
+    if (!(equals(idx, srvId, $1582_21) || notEquals(state, leader(iface), $1582_36))) {
+      // raftkvs.tla:1584
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $1485_28) && !asBoolean(heartbeat, $1485_53) && !asBoolean(inBulk, $1485_67)) {
-        // raftkvs.tla:1487
-        if (!asBoolean(isOwing, $1487_26)) {
-          // raftkvs.tla:1488
+      if (memberOf(idx, spare, $1584_28) && !asBoolean(heartbeat, $1584_53) && !asBoolean(inBulk, $1584_67)) {
+        // raftkvs.tla:1586
+        if (!asBoolean(isOwing, $1586_26)) {
+          // raftkvs.tla:1587
           isOwing = true;
-          // raftkvs.tla:1489
+          // raftkvs.tla:1588
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1492
+        // raftkvs.tla:1591
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -4774,22 +5025,22 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $1497_33));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $1596_33));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $1499_32), 1, $1499_32b));
-        // raftkvs.tla:1502
+        const prev = lazy(() => subtract(applyFunction(next, idx, $1598_32), 1, $1598_32b));
+        // raftkvs.tla:1601
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $1502_63), $1502_55) &&
-            lessThan(match(), fieldOf(config, 'index', $1502_89), $1502_81))) {
-          // raftkvs.tla:1503
-          if (asBoolean(heartbeat, $1503_33) && asBoolean(sendPulses(iface), $1503_46)) {
-            // raftkvs.tla:656
-            if (asBoolean(exploreFail(iface), $656_13)) {
-              // raftkvs.tla:657
+          (memberOf(idx, fieldOf(config, 'leaving', $1601_63), $1601_55) &&
+            lessThan(match(), fieldOf(config, 'index', $1601_89), $1601_81))) {
+          // raftkvs.tla:1602
+          if (asBoolean(heartbeat, $1602_33) && asBoolean(sendPulses(iface), $1602_46)) {
+            // raftkvs.tla:681
+            if (asBoolean(exploreFail(iface), $681_13)) {
+              // raftkvs.tla:682
               switch (iface.choose(0, 2)) {
                 case 0: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -4799,14 +5050,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $657_57)) return BLOCKED;
+                  if (!asBoolean(fd, $682_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:659
+              // raftkvs.tla:684
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -4815,33 +5066,33 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:1506
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1506_41), $1506_33)) {
-            // raftkvs.tla:1511
-            const entries = equals(match(), prev(), $1511_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:1512
-            if (notEquals(entries, emptyTuple, $1512_41)) {
-              // raftkvs.tla:1513
+          // raftkvs.tla:1605
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1605_41), $1605_33)) {
+            // raftkvs.tla:1610
+            const entries = equals(match(), prev(), $1610_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:1611
+            if (notEquals(entries, emptyTuple, $1611_41)) {
+              // raftkvs.tla:1612
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $1513_90), $1513_83), 1, $1513_83b),
-                  $1513_61
+                  () => add(add(prev(), len(entries, $1612_90), $1612_83), 1, $1612_83b),
+                  $1612_61
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:1515
-            if (asBoolean(heartbeat, $1515_41) || notEquals(entries, emptyTuple, $1515_54)) {
-              // raftkvs.tla:656
-              if (asBoolean(exploreFail(iface), $656_13)) {
-                // raftkvs.tla:657
+            // raftkvs.tla:1614
+            if (asBoolean(heartbeat, $1614_41) || notEquals(entries, emptyTuple, $1614_54)) {
+              // raftkvs.tla:681
+              if (asBoolean(exploreFail(iface), $681_13)) {
+                // raftkvs.tla:682
                 switch (iface.choose(1, 2)) {
                   case 0: {
-                    // raftkvs.tla:657
+                    // raftkvs.tla:682
                     const commitIndex = iface.readAt(frame.commitIndex, srvId);
                     if (commitIndex === undefined) return BLOCKED;
                     if (!iface.writeAt(
@@ -4858,14 +5109,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                     break;
                   }
                   default: {
-                    // raftkvs.tla:657
+                    // raftkvs.tla:682
                     const fd = iface.readAt(frame.fd, idx);
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $657_57)) return BLOCKED;
+                    if (!asBoolean(fd, $682_57)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:659
+                // raftkvs.tla:684
                 const commitIndex = iface.readAt(frame.commitIndex, srvId);
                 if (commitIndex === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -4881,24 +5132,24 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $1521_40)) {
-            // raftkvs.tla:1521
-            // raftkvs.tla:1523
+          } else if (asBoolean(heartbeat, $1620_40)) {
+            // raftkvs.tla:1620
+            // raftkvs.tla:1622
             const under = iface.readAt(frame.transfers, srvId);
             if (under === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent = lazy(
-              () => inDomain(idx, under, $1525_55, $1525_47)
-                ? applyFunction(under, idx, $1525_73)
+              () => inDomain(idx, under, $1624_55, $1624_47)
+                ? applyFunction(under, idx, $1624_73)
                 : newTransfer(iface, snapshot)
             );
-            // raftkvs.tla:656
-            if (asBoolean(exploreFail(iface), $656_13)) {
-              // raftkvs.tla:657
+            // raftkvs.tla:681
+            if (asBoolean(exploreFail(iface), $681_13)) {
+              // raftkvs.tla:682
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -4907,8 +5158,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent(), 'snapshot', $1528_71),
-                        fieldOf(sent(), 'part', $1528_86),
+                        fieldOf(sent(), 'snapshot', $1627_71),
+                        fieldOf(sent(), 'part', $1627_86),
                         emptyTuple,
                         srvId,
                         idx
@@ -4921,14 +5172,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:657
+                  // raftkvs.tla:682
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $657_57)) return BLOCKED;
+                  if (!asBoolean(fd, $682_57)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:659
+              // raftkvs.tla:684
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -4937,8 +5188,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent(), 'snapshot', $1528_71),
-                    fieldOf(sent(), 'part', $1528_86),
+                    fieldOf(sent(), 'snapshot', $1627_71),
+                    fieldOf(sent(), 'part', $1627_86),
                     emptyTuple,
                     srvId,
                     idx
@@ -4953,51 +5204,51 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:1535
-    idx = add(idx, 1, $1535_24);
+    // raftkvs.tla:1634
+    idx = add(idx, 1, $1634_24);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1537
+  // raftkvs.tla:1636
   heartbeat = false;
-  // raftkvs.tla:1538
+  // raftkvs.tla:1637
   inBulk = false;
-  // raftkvs.tla:1540
+  // raftkvs.tla:1639
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1540_17)) {
-    // raftkvs.tla:1541
+  if (equals(state, leader(iface), $1639_17)) {
+    // raftkvs.tla:1640
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1542
-    if (lessThan(applyFunction(matched, srvId, $1542_25), lastIndex(iface, xlog), $1542_25b)) {
-      // raftkvs.tla:1544
+    // raftkvs.tla:1641
+    if (lessThan(applyFunction(matched, srvId, $1641_25), lastIndex(iface, xlog), $1641_25b)) {
+      // raftkvs.tla:1643
       const isAnswering = iface.readAt(frame.isAnswering, srvId);
       if (isAnswering === undefined) return BLOCKED;
-      if (!!asBoolean(isAnswering, $1544_32)) return BLOCKED;
-      // raftkvs.tla:1545
+      if (!!asBoolean(isAnswering, $1643_32)) return BLOCKED;
+      // raftkvs.tla:1644
       if (!iface.writeAt(
         frame.plog,
         srvId,
-        record$35(
+        record$37(
           /* cmd: */ logConcat(iface),
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1546_71), 1, $1546_71b),
+            add(applyFunction(matched, srvId, $1645_71), 1, $1645_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1547
+      // raftkvs.tla:1646
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1547_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1646_46)
       ))
         return BLOCKED;
     }
@@ -5039,7 +5290,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1569
+  // raftkvs.tla:1668
   frame.newCommitIndex = 0;
 }
 
@@ -5049,18 +5300,18 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1574
+  // raftkvs.tla:1673
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1574_19)) return BLOCKED;
-  // raftkvs.tla:1575
+  if (!equals(state, leader(iface), $1673_19)) return BLOCKED;
+  // raftkvs.tla:1674
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -5070,53 +5321,53 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1577_35), matchIndex, joining);
-    // raftkvs.tla:1580
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1676_35), matchIndex, joining);
+    // raftkvs.tla:1679
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $1580_42),
-          (k) => greaterThan(applyFunction(matched, k, $1580_59), committed, $1580_59b),
-          $1580_35,
-          $1580_23
+          domain(matched, $1679_42),
+          (k) => greaterThan(applyFunction(matched, k, $1679_59), committed, $1679_59b),
+          $1679_35,
+          $1679_23
         ),
         2,
-        $1580_23b
+        $1679_23b
       ),
-      cardinality(domain(matched, $1580_103), $1580_91),
-      $1580_23c
+      cardinality(domain(matched, $1679_103), $1679_91),
+      $1679_23c
     ))
       return BLOCKED;
-    // raftkvs.tla:1581
+    // raftkvs.tla:1680
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:1582
-    if (!greaterThan(agreed, committed, $1582_27)) return BLOCKED;
-    // raftkvs.tla:1584
+    // raftkvs.tla:1681
+    if (!greaterThan(agreed, committed, $1681_27)) return BLOCKED;
+    // raftkvs.tla:1683
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1584_27)) return BLOCKED;
-    // raftkvs.tla:1585
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1683_27)) return BLOCKED;
+    // raftkvs.tla:1684
     newCommitIndex = agreed;
-    // raftkvs.tla:1586
-    if (asBoolean(thrifty(iface), $1586_25)) {
-      // raftkvs.tla:1587
+    // raftkvs.tla:1685
+    if (asBoolean(thrifty(iface), $1685_25)) {
+      // raftkvs.tla:1686
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $1587_48),
-          (k) => lessThan(applyFunction(matched, k, $1587_65), agreed, $1587_65b),
-          $1587_41
+          domain(matched, $1686_48),
+          (k) => lessThan(applyFunction(matched, k, $1686_65), agreed, $1686_65b),
+          $1686_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1588
+      // raftkvs.tla:1687
       if (!iface.writeAt(
         frame.isAnswering,
         srvId,
-        lessOrEqual(subtract(agreed, committed, $1588_47), maxAppendEntries(iface), $1588_47b)
+        lessOrEqual(subtract(agreed, committed, $1687_47), maxAppendEntries(iface), $1687_47b)
       ))
         return BLOCKED;
     }
@@ -5128,78 +5379,78 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1596
+  // raftkvs.tla:1695
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1596_20)) {
-    // raftkvs.tla:651
-    if (asBoolean(exploreFail(iface), $651_13)) {
-      // raftkvs.tla:651
+  if (lessThan(commitIndex, newCommitIndex, $1695_20)) {
+    // raftkvs.tla:676
+    if (asBoolean(exploreFail(iface), $676_13)) {
+      // raftkvs.tla:676
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1598
+    // raftkvs.tla:1697
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1602_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1701_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1603_29) ? far() : add(from_, 1, $1603_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1702_29) ? far() : add(from_, 1, $1702_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1604_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1703_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1607
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1607_34))) return BLOCKED;
-      // raftkvs.tla:1608
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1608_40))) return BLOCKED;
-      // raftkvs.tla:1609
+      // raftkvs.tla:1706
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1706_34))) return BLOCKED;
+      // raftkvs.tla:1707
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1707_40))) return BLOCKED;
+      // raftkvs.tla:1708
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1610
-      if (equals(fieldOf(entry(), 'term', $1610_25), ownTerm(), $1610_25b)) {
-        // raftkvs.tla:1611
+      // raftkvs.tla:1709
+      if (equals(fieldOf(entry(), 'term', $1709_25), ownTerm(), $1709_25b)) {
+        // raftkvs.tla:1710
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1611_63)),
-          lazy(() => applyFunction(applied, 2, $1611_75)),
+          lazy(() => applyFunction(applied, 1, $1710_63)),
+          lazy(() => applyFunction(applied, 2, $1710_75)),
           () => srvId
         );
-        // raftkvs.tla:1612
-        if (greaterThan(len(answer_2, $1612_33), 0, $1612_33b)) {
-          // raftkvs.tla:1613
+        // raftkvs.tla:1711
+        if (greaterThan(len(answer_2, $1711_33), 0, $1711_33b)) {
+          // raftkvs.tla:1712
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1613_37), 'type', $1613_37b),
+            fieldOf(fieldOf(entry(), 'cmd', $1712_37), 'type', $1712_37b),
             openSession(iface),
-            $1613_37c
+            $1712_37c
           ) ||
             equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1613_69), 'type', $1613_69b),
+              fieldOf(fieldOf(entry(), 'cmd', $1712_69), 'type', $1712_69b),
               changeServer(iface),
-              $1613_69c
+              $1712_69c
             )) {
-            // raftkvs.tla:1614
+            // raftkvs.tla:1713
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1614_41),
-              withServers(iface, applyFunction(answer_2, 1, $1614_70), members_2)
+              fieldOf(entry(), 'client', $1713_41),
+              withServers(iface, applyFunction(answer_2, 1, $1713_70), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:1616
+            // raftkvs.tla:1715
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1616_41),
-              applyFunction(answer_2, 1, $1616_58)
+              fieldOf(entry(), 'client', $1715_41),
+              applyFunction(answer_2, 1, $1715_58)
             ))
               return BLOCKED;
           }
@@ -5208,9 +5459,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1623
+  // raftkvs.tla:1722
   if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
-  // raftkvs.tla:1626
+  // raftkvs.tla:1725
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5219,13 +5470,13 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1626_20) &&
+  if (equals(state, leader(iface), $1725_20) &&
     isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1628_20), commitIndex_2, $1628_20b)) {
-    // raftkvs.tla:689
+    lessOrEqual(fieldOf(members_3, 'index', $1727_20), commitIndex_2, $1727_20b)) {
+    // raftkvs.tla:714
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $689_28), false, srvId, srvId)))
+    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $714_28), false, srvId, srvId)))
       return BLOCKED;
   }
   return label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop;
@@ -5269,14 +5520,14 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1652
+  // raftkvs.tla:1751
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5284,55 +5535,55 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1654
+    // raftkvs.tla:1753
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1654_24) &&
-      equals(state, candidate(iface), $1655_24) &&
+    if (asBoolean(signal, $1753_24) &&
+      equals(state, candidate(iface), $1754_24) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1657
+      // raftkvs.tla:1756
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1657_55), $1657_48),
-          () => add(lastIndex(iface, xlog), 1, $1657_74),
-          $1657_41
+          domain(fieldOf(config, 'servers', $1756_55), $1756_48),
+          () => add(lastIndex(iface, xlog), 1, $1756_74),
+          $1756_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1658
+      // raftkvs.tla:1757
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1658_56), $1658_49),
-          (j) => equals(j, srvId, $1658_78) ? lastIndex(iface, xlog) : 0,
-          $1658_42
+          domain(fieldOf(config, 'servers', $1757_56), $1757_49),
+          (j) => equals(j, srvId, $1757_78) ? lastIndex(iface, xlog) : 0,
+          $1757_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1659
+      // raftkvs.tla:1758
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1660
+      // raftkvs.tla:1759
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1662
+      // raftkvs.tla:1761
       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1663
+      // raftkvs.tla:1762
       if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1664
+      // raftkvs.tla:1763
       if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1665
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1665_41))) return BLOCKED;
-      // raftkvs.tla:1666
+      // raftkvs.tla:1764
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1764_41))) return BLOCKED;
+      // raftkvs.tla:1765
       if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1667
-      if (greaterThan(fieldOf(config, 'index', $1667_25), 0, $1667_25b)) {
-        // raftkvs.tla:1669
+      // raftkvs.tla:1766
+      if (greaterThan(fieldOf(config, 'index', $1766_25), 0, $1766_25b)) {
+        // raftkvs.tla:1768
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5342,11 +5593,11 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1671
+      // raftkvs.tla:1770
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:646
-      if (asBoolean(debug(iface), $646_13)) {
-        // raftkvs.tla:646
+      // raftkvs.tla:671
+      if (asBoolean(debug(iface), $671_13)) {
+        // raftkvs.tla:671
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -5380,57 +5631,57 @@ class AServerReconfigureFrame extends Frame {
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1691
+  // raftkvs.tla:1790
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1691_28));
-    // raftkvs.tla:1692
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1790_28));
+    // raftkvs.tla:1791
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1692_21)) {
-      // raftkvs.tla:1694
+    if (notEquals(state, leader(iface), $1791_21)) {
+      // raftkvs.tla:1793
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1694_27), nil(iface), $1694_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1695_28), 0, $1695_28b)) {
-      // raftkvs.tla:1695
-      // raftkvs.tla:1698
+      if (!notEquals(fieldOf(changesCh, 'msource', $1793_27), nil(iface), $1793_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1794_28), 0, $1794_28b)) {
+      // raftkvs.tla:1794
+      // raftkvs.tla:1797
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1699
-        if (!equals(fieldOf(known, 'old', $1699_31), emptySet, $1699_31b)) return BLOCKED;
-        // raftkvs.tla:1700
-        if (notEquals(fieldOf(known, 'new', $1700_29), founders(iface), $1700_29b)) {
-          // raftkvs.tla:1700
+        // raftkvs.tla:1798
+        if (!equals(fieldOf(known, 'old', $1798_31), emptySet, $1798_31b)) return BLOCKED;
+        // raftkvs.tla:1799
+        if (notEquals(fieldOf(known, 'new', $1799_29), founders(iface), $1799_29b)) {
+          // raftkvs.tla:1799
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1700_59)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1799_59)) return BLOCKED;
         }
       }
-      // raftkvs.tla:738
+      // raftkvs.tla:763
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $1702_35),
+          except(config(), 'cluster', incarnation, $1801_35),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $738_69),
-          $738_44
+          () => add(lastIndex(iface, xlog), 1, $763_69),
+          $763_44
         );
-        // raftkvs.tla:739
+        // raftkvs.tla:764
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:740
+        // raftkvs.tla:765
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5445,58 +5696,58 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* client: */ nil(iface),
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
-                  record$34(/* members: */ indexed),
-                  $741_49
+                  record$36(/* members: */ indexed),
+                  $766_49
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:742
+        // raftkvs.tla:767
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:743
+        // raftkvs.tla:768
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:745
+      // raftkvs.tla:770
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1704
+      // raftkvs.tla:1803
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:1705
+          // raftkvs.tla:1804
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1705_65));
-          // raftkvs.tla:732
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1804_65));
+          // raftkvs.tla:757
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $732_15), 0, $732_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $732_35), commitIndex, $732_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $757_15), 0, $757_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $757_35), commitIndex, $757_35b)))
             return BLOCKED;
-          // raftkvs.tla:733
+          // raftkvs.tla:758
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1707
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
+          // raftkvs.tla:1806
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -5505,41 +5756,41 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (heard === undefined) return BLOCKED;
           const working = lazy(
             () => setFilter(
-              unionWith(union(reachable, heard, $1709_50), srvId, $1709_50b),
-              (j) => !inDomain(j, learners, $1710_54, $1710_48) ||
+              unionWith(union(reachable, heard, $1808_50), srvId, $1808_50b),
+              (j) => !inDomain(j, learners, $1809_54, $1809_48) ||
                 equals(
-                  fieldOf(applyFunction(learners, j, $1710_73), 'name', $1710_73b),
+                  fieldOf(applyFunction(learners, j, $1809_73), 'name', $1809_73b),
                   fieldOf(
-                    applyFunction(fieldOf(config(), 'incarnations', $1710_92), j, $1710_92b),
+                    applyFunction(fieldOf(config(), 'incarnations', $1809_92), j, $1809_92b),
                     'name',
-                    $1710_92c
+                    $1809_92c
                   ),
-                  $1710_73c
+                  $1809_73c
                 ),
-              $1709_43
+              $1808_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1711_59),
-              lazy(() => fieldOf(cmd(), 'value', $1711_71)),
+              fieldOf(cmd(), 'server', $1810_59),
+              lazy(() => fieldOf(cmd(), 'value', $1810_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1712_41) &&
+            () => equals(refusal_2(), noValue(iface), $1811_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1712_80),
-                fieldOf(sm, 'sessions', $1712_97)
+                fieldOf(request, 'msource', $1811_80),
+                fieldOf(sm, 'sessions', $1811_97)
               )
           );
-          // raftkvs.tla:738
+          // raftkvs.tla:763
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -5548,17 +5799,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1714_80)),
-                  fieldOf(cmd(), 'value', $1714_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1813_80)),
+                  fieldOf(cmd(), 'value', $1813_92)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $738_69),
-              $738_44
+              () => add(lastIndex(iface, xlog), 1, $763_69),
+              $763_44
             );
-            // raftkvs.tla:739
+            // raftkvs.tla:764
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:740
+            // raftkvs.tla:765
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5570,96 +5821,109 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1715_47),
+                    /* client: */ fieldOf(request, 'msource', $1814_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$41(/* refusal: */ refusal_2()), $1715_64),
-                      record$34(/* members: */ indexed),
-                      $741_49
+                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $1814_64),
+                      record$36(/* members: */ indexed),
+                      $766_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:742
+            // raftkvs.tla:767
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:768
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:745
+          // raftkvs.tla:770
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:1720
+          // raftkvs.tla:1819
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1720_37);
-          const j_count = elementCount(j_set, $1720_37);
+          const j_set = domain(joining, $1819_37);
+          const j_count = elementCount(j_set, $1819_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1720_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1819_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1720_67), 'name', $1720_67b));
-          // raftkvs.tla:1721
-          if (!(isMember(iface, config(), j) &&
-            notEquals(
-              fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1721_58), j, $1721_58b),
-                'name',
-                $1721_58c
-              ),
-              name(),
-              $1721_58d
-            )))
-            return BLOCKED;
-          // raftkvs.tla:732
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1819_67), 'name', $1819_67b));
+          // raftkvs.tla:1820
+          if (!isMember(iface, config(), j)) return BLOCKED;
+          // raftkvs.tla:1821
+          if (equals(
+            fieldOf(
+              applyFunction(fieldOf(config(), 'incarnations', $1821_33), j, $1821_33b),
+              'name',
+              $1821_33c
+            ),
+            name(),
+            $1821_33d
+          )) {
+            // raftkvs.tla:1823
+            const joining_3 = iface.readAt(frame.joining, srvId);
+            if (joining_3 === undefined) return BLOCKED;
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $1823_48), $1823_39) &&
+              equals(
+                fieldOf(applyFunction(joining_3, j, $1823_65), 'since', $1823_65b),
+                lastIndex(iface, log),
+                $1823_65c
+              )))
+              return BLOCKED;
+          }
+          // raftkvs.tla:757
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $732_15), 0, $732_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $732_35), commitIndex, $732_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $757_15), 0, $757_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $757_35), commitIndex, $757_35b)))
             return BLOCKED;
-          // raftkvs.tla:733
+          // raftkvs.tla:758
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1723
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
+          // raftkvs.tla:1826
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1723_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1826_72))
           );
-          // raftkvs.tla:738
+          // raftkvs.tla:763
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1724_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1827_47),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $738_69),
-              $738_44
+              () => add(lastIndex(iface, xlog), 1, $763_69),
+              $763_44
             );
-            // raftkvs.tla:739
+            // raftkvs.tla:764
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:740
+            // raftkvs.tla:765
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5674,113 +5938,101 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$34(/* members: */ indexed),
-                      $741_49
+                      record$36(/* members: */ indexed),
+                      $766_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:742
+            // raftkvs.tla:767
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:768
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:745
+          // raftkvs.tla:770
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:1729
+          // raftkvs.tla:1833
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1729_51), $1729_44),
-              fieldOf(config(), 'voters', $1729_68),
-              $1729_44b
+              domain(fieldOf(config(), 'servers', $1833_51), $1833_44),
+              fieldOf(config(), 'voters', $1833_68),
+              $1833_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1729_37
+            $1833_37
           );
-          const j_count = elementCount(j_set, $1729_37);
+          const j_count = elementCount(j_set, $1833_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1729_37);
-          // raftkvs.tla:732
+          const j = elementAt(j_set, iface.choose(2, j_count), $1833_37);
+          // raftkvs.tla:757
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $732_15), 0, $732_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $732_35), commitIndex, $732_35b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $757_15), 0, $757_15b) &&
+            lessOrEqual(fieldOf(config(), 'index', $757_35), commitIndex, $757_35b)))
             return BLOCKED;
-          // raftkvs.tla:733
+          // raftkvs.tla:758
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_15)) return BLOCKED;
-          // raftkvs.tla:1731
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
+          // raftkvs.tla:1835
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const joining_2 = iface.readAt(frame.joining, srvId);
-          if (joining_2 === undefined) return BLOCKED;
-          if (!(!inDomain(j, joining, $1731_41, $1731_35) ||
-            equals(
-              fieldOf(applyFunction(joining_2, j, $1731_66), 'name', $1731_66b),
-              fieldOf(
-                applyFunction(fieldOf(config(), 'incarnations', $1731_91), j, $1731_91b),
-                'name',
-                $1731_91c
-              ),
-              $1731_66c
-            )))
-            return BLOCKED;
-          // raftkvs.tla:1732
+          if (!!inDomain(j, joining, $1835_44, $1835_35)) return BLOCKED;
+          // raftkvs.tla:1836
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1732_35),
+            applyFunction(matchIndex, j, $1836_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1732_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1732_81)
+              fieldOf(config(), 'index', $1836_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1836_81)
             ),
-            $1732_35b
+            $1836_35b
           ))
             return BLOCKED;
-          // raftkvs.tla:1733
+          // raftkvs.tla:1837
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1733_45))) return BLOCKED;
-          // raftkvs.tla:738
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1837_45))) return BLOCKED;
+          // raftkvs.tla:763
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1734_69), $1734_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1838_69), $1838_43),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $738_69),
-              $738_44
+              () => add(lastIndex(iface, xlog), 1, $763_69),
+              $763_44
             );
-            // raftkvs.tla:739
+            // raftkvs.tla:764
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:740
+            // raftkvs.tla:765
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5795,34 +6047,34 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$34(/* members: */ indexed),
-                      $741_49
+                      record$36(/* members: */ indexed),
+                      $766_49
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:742
+            // raftkvs.tla:767
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $742_64), $742_60), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:768
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_62), $743_58), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:745
+          // raftkvs.tla:770
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -5851,283 +6103,576 @@ class AServerJoinFrame extends Frame {
   members!: Resource;
   origins!: Resource;
   isVouchedFor!: Resource;
+  plog!: Resource;
+  snapshot!: Resource;
+  sm!: Resource;
+  smDomain!: Resource;
   greeted: Value = defaultInitValue;
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1750
+  // raftkvs.tla:1855
   frame.greeted = emptySet;
 }
 
 function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
   const srvId = frame.srvId;
   let greeted = frame.greeted;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1755
+  // raftkvs.tla:1860
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1756
+    // raftkvs.tla:1861
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1758
+        // raftkvs.tla:1863
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1758_27) &&
-          notEquals(fieldOf(config, 'cluster', $1758_55), unknown_(iface), $1758_55b)))
+        if (!(equals(cluster, unknown_(iface), $1863_27) &&
+          notEquals(fieldOf(config, 'cluster', $1863_55), unknown_(iface), $1863_55b)))
           return BLOCKED;
-        // raftkvs.tla:1759
+        // raftkvs.tla:1864
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1759_49), $1759_27)) return BLOCKED;
-        // raftkvs.tla:1760
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1760_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1864_49), $1864_27)) return BLOCKED;
+        // raftkvs.tla:1865
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1865_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1763
+        // raftkvs.tla:1868
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1763_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1763_64), $1763_57, $1763_47)))
+        if (!(asBoolean(isLearner, $1868_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1868_64), $1868_57, $1868_47)))
           return BLOCKED;
-        // raftkvs.tla:1764
+        // raftkvs.tla:1869
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1764_27), srvId, $1764_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1869_27), srvId, $1869_27b),
             'name',
-            $1764_27c
+            $1869_27c
           ),
           incarnation,
-          $1764_27d
+          $1869_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1765
+        // raftkvs.tla:1870
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1765_49), srvId, $1765_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1870_49), srvId, $1870_49b),
             'index',
-            $1765_49c
+            $1870_49c
           ),
-          $1765_27
+          $1870_27
         ))
           return BLOCKED;
-        // raftkvs.tla:683
+        // raftkvs.tla:708
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:684
+        // raftkvs.tla:709
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       case 2: {
-        // raftkvs.tla:1769
+        // raftkvs.tla:1874
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1769_27) && asBoolean(isVouchedFor, $1769_47))) return BLOCKED;
-        // raftkvs.tla:683
-        if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:684
-        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        break;
-      }
-      default: {
-        // raftkvs.tla:1774
-        const isLearner = iface.readAt(frame.isLearner, srvId);
-        if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1774_27) && memberOf(srvId, founders(iface), $1774_47))) return BLOCKED;
-        // raftkvs.tla:1775
-        const log = iface.readAt(frame.log, srvId);
-        if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1775_27)) return BLOCKED;
-        // raftkvs.tla:1776
-        const origins = iface.readAt(frame.origins, srvId);
-        if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1776_35);
-        // raftkvs.tla:1777
-        if (!forAll(
-          domain(known, $1777_40),
-          (j) => notEquals(applyFunction(known, j, $1777_55), 'data', $1777_55b),
-          $1777_31
-        ))
-          return BLOCKED;
-        // raftkvs.tla:1778
-        if (subsetOf(contacts(iface), domain(known, $1778_48), $1778_29)) {
-          // raftkvs.tla:683
+        if (!(asBoolean(isLearner, $1874_27) && asBoolean(isVouchedFor, $1874_47))) return BLOCKED;
+        // raftkvs.tla:1875
+        const known = iface.readAt(frame.origins, srvId);
+        if (known === undefined) return BLOCKED;
+        // raftkvs.tla:1876
+        if (equals(fieldOf(config, 'index', $1876_32), 0, $1876_32b) ||
+          hasQuorum$lazy(
+            iface,
+            config,
+            lazy(
+              () => unionWith(
+                setFilter(
+                  domain(known, $1877_57),
+                  (j) => notEquals(applyFunction(known, j, $1877_72), 'new', $1877_72b),
+                  $1877_50
+                ),
+                srvId,
+                $1877_50b
+              )
+            )
+          )) {
+          // raftkvs.tla:708
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:684
+          // raftkvs.tla:709
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1780
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1782
-          switch (iface.choose(1, 3)) {
+          // raftkvs.tla:1880
+          switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:1783
-              if (!hasQuorum$lazy(
-                iface,
-                config,
-                lazy(
-                  () => setFilter(
-                    domain(known, $1783_64),
-                    (j) => equals(applyFunction(known, j, $1783_79), 'new', $1783_79b),
-                    $1783_57
-                  )
+              // raftkvs.tla:1881
+              if (!(isMember(iface, config, srvId) &&
+                forAll(
+                  domain(known, $1881_75),
+                  (j) => notEquals(applyFunction(known, j, $1881_90), 'data', $1881_90b),
+                  $1881_66
+                )))
+                return BLOCKED;
+              // raftkvs.tla:1882
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1882_39)) return BLOCKED;
+              // raftkvs.tla:1083
+              const xlog = iface.readAt(frame.log, srvId);
+              if (xlog === undefined) return BLOCKED;
+              const start = lazy(
+                () => record$40(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
+              );
+              const commitIndex = iface.readAt(frame.commitIndex, srvId);
+              if (commitIndex === undefined) return BLOCKED;
+              const sm = iface.readAt(frame.sm, srvId);
+              if (sm === undefined) return BLOCKED;
+              const smDomain = iface.readAt(frame.smDomain, srvId);
+              if (smDomain === undefined) return BLOCKED;
+              const applied = lazy(
+                () => applyLog(
+                  iface,
+                  xlog,
+                  add(commitIndex, 1, $1086_38),
+                  fieldOf(start(), 'index', $1086_62),
+                  sm,
+                  smDomain
+                )
+              );
+              const incarnation = iface.readAt(frame.incarnation, srvId);
+              if (incarnation === undefined) return BLOCKED;
+              const alone = lazy(
+                () => except(
+                  except(
+                    except(config, 'cluster', incarnation, $1087_21),
+                    'voters',
+                    () => makeSet([srvId], $1087_79),
+                    $1087_21
+                  ),
+                  'leaving',
+                  emptySet,
+                  $1087_21
+                )
+              );
+              // raftkvs.tla:992
+              if (!iface.writeAt(
+                frame.plog,
+                srvId,
+                record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $992_55))
+              ))
+                return BLOCKED;
+              // raftkvs.tla:993
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $993_23)))
+                return BLOCKED;
+              // raftkvs.tla:994
+              if (!iface.writeAt(
+                frame.snapshot,
+                srvId,
+                mergeFunctions(
+                  start(),
+                  record$42(
+                    /* start: */ start(),
+                    /* members: */ alone(),
+                    /* sm: */ applyFunction(applied(), 1, $1089_35)
+                  ),
+                  $994_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1784
-              const foundingTimeout = iface.read(frame.foundingTimeout);
-              if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1784_39)) return BLOCKED;
-              // raftkvs.tla:683
+              // raftkvs.tla:995
+              if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
+              // raftkvs.tla:996
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $1089_35))) return BLOCKED;
+              // raftkvs.tla:997
+              if (!iface.writeAt(
+                frame.smDomain,
+                srvId,
+                domain(fieldOf(applyFunction(applied(), 1, $1089_35), 'data', $997_35), $997_28)
+              ))
+                return BLOCKED;
+              // raftkvs.tla:998
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $998_31)))
+                return BLOCKED;
+              // raftkvs.tla:1090
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $1090_31))) return BLOCKED;
+              // raftkvs.tla:708
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:684
+              // raftkvs.tla:709
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1786
-              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
-            case 1: {
-              // raftkvs.tla:1788
-              const j_set = difference(
-                contacts(iface),
-                union(domain(known, $1788_57), greeted, $1788_57b),
-                $1788_45
-              );
-              const j_count = elementCount(j_set, $1788_45);
-              if (j_count === 0) return BLOCKED;
-              const j = elementAt(j_set, iface.choose(2, j_count), $1788_45);
-              // raftkvs.tla:1789
-              const versions = iface.read(frame.versions);
-              if (versions === undefined) return BLOCKED;
-              if (!isNew(iface, versions, j)) return BLOCKED;
-              // raftkvs.tla:666
-              {
-                const plain = lazy(() => join(iface, srvId, j));
-                const to = lazy(() => fieldOf(plain(), 'mdest', $666_37));
-                // raftkvs.tla:667
-                const isLearner_2 = iface.readAt(frame.isLearner, srvId);
-                if (isLearner_2 === undefined) return BLOCKED;
-                if (!asBoolean(isLearner_2, $667_18)) {
-                  // raftkvs.tla:656
-                  if (asBoolean(exploreFail(iface), $656_13)) {
-                    // raftkvs.tla:657
-                    switch (iface.choose(3, 2)) {
-                      case 0: {
-                        // raftkvs.tla:657
+            default: {
+              // raftkvs.tla:1067
+              switch (iface.choose(2, 2)) {
+                case 0: {
+                  // raftkvs.tla:1068
+                  const j_set = difference(
+                    difference(
+                      everybody(iface, config),
+                      unionWith(domain(known, $1885_60), srvId, $1885_60b),
+                      $1885_39
+                    ),
+                    greeted,
+                    $1068_25
+                  );
+                  const j_count = elementCount(j_set, $1068_25);
+                  if (j_count === 0) return BLOCKED;
+                  const j = elementAt(j_set, iface.choose(3, j_count), $1068_25);
+                  // raftkvs.tla:1069
+                  const versions = iface.read(frame.versions);
+                  if (versions === undefined) return BLOCKED;
+                  if (!isNew(iface, versions, j)) return BLOCKED;
+                  // raftkvs.tla:691
+                  {
+                    const plain = lazy(() => join(iface, srvId, j));
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
+                    // raftkvs.tla:692
+                    const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+                    if (isLearner_2 === undefined) return BLOCKED;
+                    if (!asBoolean(isLearner_2, $692_18)) {
+                      // raftkvs.tla:681
+                      if (asBoolean(exploreFail(iface), $681_13)) {
+                        // raftkvs.tla:682
+                        switch (iface.choose(4, 2)) {
+                          case 0: {
+                            // raftkvs.tla:682
+                            const cluster = iface.readAt(frame.cluster, srvId);
+                            if (cluster === undefined) return BLOCKED;
+                            if (!iface.writeAt(
+                              frame.net,
+                              to(),
+                              signed(iface, plain(), cluster, unknown_(iface))
+                            ))
+                              return BLOCKED;
+                            break;
+                          }
+                          default: {
+                            // raftkvs.tla:682
+                            const fd = iface.readAt(frame.fd, to());
+                            if (fd === undefined) return BLOCKED;
+                            if (!asBoolean(fd, $682_57)) return BLOCKED;
+                          }
+                        }
+                      } else {
+                        // raftkvs.tla:684
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
                           return BLOCKED;
-                        break;
                       }
-                      default: {
-                        // raftkvs.tla:657
-                        const fd = iface.readAt(frame.fd, to());
-                        if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $657_57)) return BLOCKED;
-                      }
-                    }
-                  } else {
-                    // raftkvs.tla:659
-                    const cluster = iface.readAt(frame.cluster, srvId);
-                    if (cluster === undefined) return BLOCKED;
-                    if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-                      return BLOCKED;
-                  }
-                } else {
-                  // raftkvs.tla:670
-                  const known_2 = iface.read(frame.versions);
-                  if (known_2 === undefined) return BLOCKED;
-                  // raftkvs.tla:671
-                  if (isNew(iface, known_2, to())) {
-                    // raftkvs.tla:656
-                    if (asBoolean(exploreFail(iface), $656_13)) {
-                      // raftkvs.tla:657
-                      switch (iface.choose(4, 2)) {
-                        case 0: {
-                          // raftkvs.tla:657
+                    } else {
+                      // raftkvs.tla:695
+                      const known_2 = iface.read(frame.versions);
+                      if (known_2 === undefined) return BLOCKED;
+                      // raftkvs.tla:696
+                      if (isNew(iface, known_2, to())) {
+                        // raftkvs.tla:681
+                        if (asBoolean(exploreFail(iface), $681_13)) {
+                          // raftkvs.tla:682
+                          switch (iface.choose(5, 2)) {
+                            case 0: {
+                              // raftkvs.tla:682
+                              const cluster = iface.readAt(frame.cluster, srvId);
+                              if (cluster === undefined) return BLOCKED;
+                              const incarnation = iface.readAt(frame.incarnation, srvId);
+                              if (incarnation === undefined) return BLOCKED;
+                              if (!iface.writeAt(
+                                frame.net,
+                                to(),
+                                signed(iface, plain(), cluster, incarnation)
+                              ))
+                                return BLOCKED;
+                              break;
+                            }
+                            default: {
+                              // raftkvs.tla:682
+                              const fd = iface.readAt(frame.fd, to());
+                              if (fd === undefined) return BLOCKED;
+                              if (!asBoolean(fd, $682_57)) return BLOCKED;
+                            }
+                          }
+                        } else {
+                          // raftkvs.tla:684
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
                           if (incarnation === undefined) return BLOCKED;
                           if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
                             return BLOCKED;
-                          break;
-                        }
-                        default: {
-                          // raftkvs.tla:657
-                          const fd = iface.readAt(frame.fd, to());
-                          if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $657_57)) return BLOCKED;
-                        }
-                      }
-                    } else {
-                      // raftkvs.tla:659
-                      const cluster = iface.readAt(frame.cluster, srvId);
-                      if (cluster === undefined) return BLOCKED;
-                      const incarnation = iface.readAt(frame.incarnation, srvId);
-                      if (incarnation === undefined) return BLOCKED;
-                      if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                        return BLOCKED;
-                    }
-                  } else {
-                    // raftkvs.tla:673
-                    const members_2 = iface.readAt(frame.members, srvId);
-                    if (members_2 === undefined) return BLOCKED;
-                    if (memberOf(to(), fieldOf(known_2, 'old', $673_39), $673_32) &&
-                      equals(fieldOf(members_2, 'index', $673_52), 0, $673_52b) &&
-                      equals(fieldOf(plain(), 'mtype', $673_80), appendEntriesResponse(iface), $673_80b)) {
-                      // raftkvs.tla:656
-                      if (asBoolean(exploreFail(iface), $656_13)) {
-                        // raftkvs.tla:657
-                        switch (iface.choose(5, 2)) {
-                          case 0: {
-                            // raftkvs.tla:657
-                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                            break;
-                          }
-                          default: {
-                            // raftkvs.tla:657
-                            const fd = iface.readAt(frame.fd, to());
-                            if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $657_57)) return BLOCKED;
-                          }
                         }
                       } else {
-                        // raftkvs.tla:659
-                        if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                        // raftkvs.tla:698
+                        const members_2 = iface.readAt(frame.members, srvId);
+                        if (members_2 === undefined) return BLOCKED;
+                        if (memberOf(to(), fieldOf(known_2, 'old', $698_39), $698_32) &&
+                          equals(fieldOf(members_2, 'index', $698_52), 0, $698_52b) &&
+                          equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
+                          // raftkvs.tla:681
+                          if (asBoolean(exploreFail(iface), $681_13)) {
+                            // raftkvs.tla:682
+                            switch (iface.choose(6, 2)) {
+                              case 0: {
+                                // raftkvs.tla:682
+                                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                                break;
+                              }
+                              default: {
+                                // raftkvs.tla:682
+                                const fd = iface.readAt(frame.fd, to());
+                                if (fd === undefined) return BLOCKED;
+                                if (!asBoolean(fd, $682_57)) return BLOCKED;
+                              }
+                            }
+                          } else {
+                            // raftkvs.tla:684
+                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                          }
+                        }
                       }
                     }
                   }
+                  // raftkvs.tla:1071
+                  greeted = unionWith(greeted, j, $1071_28);
+                  // raftkvs.tla:1072
+                  if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:1075
+                  const joinTimeout = iface.read(frame.joinTimeout);
+                  if (joinTimeout === undefined) return BLOCKED;
+                  if (!(notEquals(greeted, emptySet, $1075_19) && asBoolean(joinTimeout, $1075_35)))
+                    return BLOCKED;
+                  // raftkvs.tla:1076
+                  greeted = emptySet;
                 }
               }
-              // raftkvs.tla:1791
-              greeted = unionWith(greeted, j, $1791_48);
-              // raftkvs.tla:1792
-              if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+            }
+          }
+        }
+        break;
+      }
+      default: {
+        // raftkvs.tla:1891
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $1891_27) && memberOf(srvId, founders(iface), $1891_47))) return BLOCKED;
+        // raftkvs.tla:1892
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        if (!equals(lastIndex(iface, log), 0, $1892_27)) return BLOCKED;
+        // raftkvs.tla:1893
+        const origins = iface.readAt(frame.origins, srvId);
+        if (origins === undefined) return BLOCKED;
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1893_35);
+        // raftkvs.tla:1894
+        if (!forAll(
+          domain(known, $1894_40),
+          (j) => notEquals(applyFunction(known, j, $1894_55), 'data', $1894_55b),
+          $1894_31
+        ))
+          return BLOCKED;
+        // raftkvs.tla:1895
+        if (equals(contacts(iface), makeSet([srvId], $1895_40), $1895_29)) {
+          // raftkvs.tla:1897
+          const foundingTimeout = iface.read(frame.foundingTimeout);
+          if (foundingTimeout === undefined) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $1897_35)) return BLOCKED;
+          // raftkvs.tla:708
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:709
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        } else if (subsetOf(contacts(iface), domain(known, $1899_55), $1899_36)) {
+          // raftkvs.tla:1899
+          // raftkvs.tla:708
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:709
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+          // raftkvs.tla:1901
+          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        } else {
+          // raftkvs.tla:1903
+          switch (iface.choose(7, 2)) {
+            case 0: {
+              // raftkvs.tla:1904
+              if (!mayFound(
+                iface,
+                setFilter(
+                  domain(known, $1904_55),
+                  (j) => equals(applyFunction(known, j, $1904_70), 'new', $1904_70b),
+                  $1904_48
+                )
+              ))
+                return BLOCKED;
+              // raftkvs.tla:1905
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1905_39)) return BLOCKED;
+              // raftkvs.tla:708
+              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+              // raftkvs.tla:709
+              if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+              // raftkvs.tla:1907
+              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1795
-              const joinTimeout = iface.read(frame.joinTimeout);
-              if (joinTimeout === undefined) return BLOCKED;
-              if (!(notEquals(greeted, emptySet, $1795_39) && asBoolean(joinTimeout, $1795_55)))
-                return BLOCKED;
-              // raftkvs.tla:1796
-              greeted = emptySet;
+              // raftkvs.tla:1067
+              switch (iface.choose(8, 2)) {
+                case 0: {
+                  // raftkvs.tla:1068
+                  const j_set = difference(
+                    difference(contacts(iface), domain(known, $1909_50), $1909_39),
+                    greeted,
+                    $1068_25
+                  );
+                  const j_count = elementCount(j_set, $1068_25);
+                  if (j_count === 0) return BLOCKED;
+                  const j = elementAt(j_set, iface.choose(9, j_count), $1068_25);
+                  // raftkvs.tla:1069
+                  const versions = iface.read(frame.versions);
+                  if (versions === undefined) return BLOCKED;
+                  if (!isNew(iface, versions, j)) return BLOCKED;
+                  // raftkvs.tla:691
+                  {
+                    const plain = lazy(() => join(iface, srvId, j));
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
+                    // raftkvs.tla:692
+                    const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+                    if (isLearner_2 === undefined) return BLOCKED;
+                    if (!asBoolean(isLearner_2, $692_18)) {
+                      // raftkvs.tla:681
+                      if (asBoolean(exploreFail(iface), $681_13)) {
+                        // raftkvs.tla:682
+                        switch (iface.choose(10, 2)) {
+                          case 0: {
+                            // raftkvs.tla:682
+                            const cluster = iface.readAt(frame.cluster, srvId);
+                            if (cluster === undefined) return BLOCKED;
+                            if (!iface.writeAt(
+                              frame.net,
+                              to(),
+                              signed(iface, plain(), cluster, unknown_(iface))
+                            ))
+                              return BLOCKED;
+                            break;
+                          }
+                          default: {
+                            // raftkvs.tla:682
+                            const fd = iface.readAt(frame.fd, to());
+                            if (fd === undefined) return BLOCKED;
+                            if (!asBoolean(fd, $682_57)) return BLOCKED;
+                          }
+                        }
+                      } else {
+                        // raftkvs.tla:684
+                        const cluster = iface.readAt(frame.cluster, srvId);
+                        if (cluster === undefined) return BLOCKED;
+                        if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
+                          return BLOCKED;
+                      }
+                    } else {
+                      // raftkvs.tla:695
+                      const known_2 = iface.read(frame.versions);
+                      if (known_2 === undefined) return BLOCKED;
+                      // raftkvs.tla:696
+                      if (isNew(iface, known_2, to())) {
+                        // raftkvs.tla:681
+                        if (asBoolean(exploreFail(iface), $681_13)) {
+                          // raftkvs.tla:682
+                          switch (iface.choose(11, 2)) {
+                            case 0: {
+                              // raftkvs.tla:682
+                              const cluster = iface.readAt(frame.cluster, srvId);
+                              if (cluster === undefined) return BLOCKED;
+                              const incarnation = iface.readAt(frame.incarnation, srvId);
+                              if (incarnation === undefined) return BLOCKED;
+                              if (!iface.writeAt(
+                                frame.net,
+                                to(),
+                                signed(iface, plain(), cluster, incarnation)
+                              ))
+                                return BLOCKED;
+                              break;
+                            }
+                            default: {
+                              // raftkvs.tla:682
+                              const fd = iface.readAt(frame.fd, to());
+                              if (fd === undefined) return BLOCKED;
+                              if (!asBoolean(fd, $682_57)) return BLOCKED;
+                            }
+                          }
+                        } else {
+                          // raftkvs.tla:684
+                          const cluster = iface.readAt(frame.cluster, srvId);
+                          if (cluster === undefined) return BLOCKED;
+                          const incarnation = iface.readAt(frame.incarnation, srvId);
+                          if (incarnation === undefined) return BLOCKED;
+                          if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
+                            return BLOCKED;
+                        }
+                      } else {
+                        // raftkvs.tla:698
+                        const members_2 = iface.readAt(frame.members, srvId);
+                        if (members_2 === undefined) return BLOCKED;
+                        if (memberOf(to(), fieldOf(known_2, 'old', $698_39), $698_32) &&
+                          equals(fieldOf(members_2, 'index', $698_52), 0, $698_52b) &&
+                          equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
+                          // raftkvs.tla:681
+                          if (asBoolean(exploreFail(iface), $681_13)) {
+                            // raftkvs.tla:682
+                            switch (iface.choose(12, 2)) {
+                              case 0: {
+                                // raftkvs.tla:682
+                                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                                break;
+                              }
+                              default: {
+                                // raftkvs.tla:682
+                                const fd = iface.readAt(frame.fd, to());
+                                if (fd === undefined) return BLOCKED;
+                                if (!asBoolean(fd, $682_57)) return BLOCKED;
+                              }
+                            }
+                          } else {
+                            // raftkvs.tla:684
+                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                          }
+                        }
+                      }
+                    }
+                  }
+                  // raftkvs.tla:1071
+                  greeted = unionWith(greeted, j, $1071_28);
+                  // raftkvs.tla:1072
+                  if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:1075
+                  const joinTimeout = iface.read(frame.joinTimeout);
+                  if (joinTimeout === undefined) return BLOCKED;
+                  if (!(notEquals(greeted, emptySet, $1075_19) && asBoolean(joinTimeout, $1075_35)))
+                    return BLOCKED;
+                  // raftkvs.tla:1076
+                  greeted = emptySet;
+                }
+              }
             }
           }
         }
@@ -6161,22 +6706,22 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
   frame: AServerTakeSnapshotFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:651
-  if (asBoolean(exploreFail(iface), $651_13)) {
-    // raftkvs.tla:651
+  // raftkvs.tla:676
+  if (asBoolean(exploreFail(iface), $676_13)) {
+    // raftkvs.tla:676
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $651_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1815
+  // raftkvs.tla:1928
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1817
-    if (!greaterThan(fieldOf(config, 'index', $1817_23), 0, $1817_23b)) return BLOCKED;
-    // raftkvs.tla:1818
+    // raftkvs.tla:1930
+    if (!greaterThan(fieldOf(config, 'index', $1930_23), 0, $1930_23b)) return BLOCKED;
+    // raftkvs.tla:1931
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6184,7 +6729,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1821_34) ? applyFunction(matchIndex, srvId, $1821_61) : committed
+      () => equals(state, leader(iface), $1934_34) ? applyFunction(matchIndex, srvId, $1934_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6193,44 +6738,44 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1828
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1828_35), $1828_27) &&
-      greaterOrEqual(written(), committed, $1828_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1828_73), committed, $1828_73b)))
+    // raftkvs.tla:1941
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1941_35), $1941_27) &&
+      greaterOrEqual(written(), committed, $1941_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1941_73), committed, $1941_73b)))
       return BLOCKED;
-    // raftkvs.tla:1829
+    // raftkvs.tla:1942
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
       record$7(
         /* index: */ committed,
         /* term: */ termAt(iface, xlog, committed),
-        /* start: */ record$38(/* index: */ start(), /* term: */ termAt(iface, xlog, start())),
+        /* start: */ record$40(/* index: */ start(), /* term: */ termAt(iface, xlog, start())),
         /* members: */ config,
         /* sm: */ now
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1834
+    // raftkvs.tla:1947
     if (!iface.writeAt(
       frame.plog,
       srvId,
-      record$37(
+      record$39(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1834_70), $1834_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1947_70), $1947_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1835
+    // raftkvs.tla:1948
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1835_25) &&
+    if (equals(state_2, leader(iface), $1948_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1835_69), $1835_62), $1835_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1948_69), $1948_62), $1948_50),
         maxSessions(iface),
-        $1835_50b
+        $1948_50b
       )) {
-      // raftkvs.tla:1837
+      // raftkvs.tla:1950
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6243,16 +6788,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1838_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1951_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1839
+      // raftkvs.tla:1952
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1841
+      // raftkvs.tla:1954
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6269,14 +6814,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1851
+  // raftkvs.tla:1964
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1853
+  // raftkvs.tla:1966
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6290,187 +6835,175 @@ class AClientFrame extends Frame {
   reqCh!: Resource;
   respCh!: Resource;
   timeout!: Resource;
-  versions!: Resource;
-  servers: Value = defaultInitValue;
+  servers!: Resource;
+  isAbandoned!: Resource;
   leader: Value = defaultInitValue;
   req: Value = defaultInitValue;
   resp: Value = defaultInitValue;
   reqIdx: Value = defaultInitValue;
+  isInDoubt: Value = defaultInitValue;
   session: Value = defaultInitValue;
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1858
-  frame.servers = contacts(iface);
-  // raftkvs.tla:1859
+  // raftkvs.tla:1975
   frame.leader = nil(iface);
-  // raftkvs.tla:1862
+  // raftkvs.tla:1978
   frame.reqIdx = 0;
-  // raftkvs.tla:1863
+  // raftkvs.tla:1979
+  frame.isInDoubt = false;
+  // raftkvs.tla:1980
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1867
+  // raftkvs.tla:1984
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1868
-  reqIdx = add(reqIdx, 1, $1868_23);
+  // raftkvs.tla:1985
+  reqIdx = add(reqIdx, 1, $1985_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
 }
 
 function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): number {
-  const servers = frame.servers;
   let leader_2 = frame.leader;
-  const req = frame.req;
+  let req = frame.req;
   const reqIdx = frame.reqIdx;
+  let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:1871
-  if (equals(leader_2, nil(iface), $1871_17)) {
-    // raftkvs.tla:1872
-    const i_set = servers;
-    const i_count = elementCount(i_set, $1872_29);
-    if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $1872_29);
-    // raftkvs.tla:1874
-    switch (iface.choose(1, 2)) {
-      case 0: {
-        // raftkvs.tla:1874
-        const fd = iface.readAt(frame.fd, i);
-        if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $1874_37)) return BLOCKED;
-        break;
-      }
-      default: {
-        // raftkvs.tla:1874
-        const timeout = iface.read(frame.timeout);
-        if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $1874_57)) return BLOCKED;
-      }
-    }
-    // raftkvs.tla:1875
-    leader_2 = i;
-  }
-  // raftkvs.tla:1878
-  if (equals(session, nil(iface), $1878_17)) {
-    // raftkvs.tla:1879
-    const versions = iface.read(frame.versions);
-    if (versions === undefined) return BLOCKED;
-    if (memberOf(leader_2, fieldOf(versions, 'old', $1879_32), $1879_21)) {
-      // raftkvs.tla:1879
-      session = fieldOf(req, 'session', $1879_59);
-    }
-  }
-  // raftkvs.tla:1881
-  if (notEquals(session, nil(iface), $1881_17) && isOfFirstVersion(iface, req)) {
-    // raftkvs.tla:656
-    if (asBoolean(exploreFail(iface), $656_13)) {
-      // raftkvs.tla:657
-      switch (iface.choose(2, 2)) {
+  // raftkvs.tla:1988
+  const isAbandoned = iface.read(frame.isAbandoned);
+  if (isAbandoned === undefined) return BLOCKED;
+  if (asBoolean(isAbandoned, $1988_17)) {
+    // raftkvs.tla:1097
+    if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
+      return BLOCKED;
+    // raftkvs.tla:1098
+    req = nil(iface);
+    // raftkvs.tla:1099
+    isInDoubt = false;
+    // raftkvs.tla:1990
+    frame.req = req;
+    frame.isInDoubt = isInDoubt;
+    return label$AClient_clientLoop;
+  } else {
+    // raftkvs.tla:1992
+    const known = iface.read(frame.servers);
+    if (known === undefined) return BLOCKED;
+    // raftkvs.tla:1993
+    if (equals(leader_2, nil(iface), $1993_25)) {
+      // raftkvs.tla:1994
+      const i_set = setFilter(
+        domain(known, $1994_44),
+        (j) => fieldOf(applyFunction(known, j, $1994_59), 'isMember', $1994_59b),
+        $1994_37
+      );
+      const i_count = elementCount(i_set, $1994_37);
+      if (i_count === 0) return BLOCKED;
+      const i = elementAt(i_set, iface.choose(0, i_count), $1994_37);
+      // raftkvs.tla:1996
+      switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:657
-          if (!iface.writeAt(
-            frame.net,
-            leader_2,
-            clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
-          ))
-            return BLOCKED;
+          // raftkvs.tla:1996
+          const fd = iface.readAt(frame.fd, i);
+          if (fd === undefined) return BLOCKED;
+          if (!!asBoolean(fd, $1996_45)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:657
-          const fd = iface.readAt(frame.fd, leader_2);
-          if (fd === undefined) return BLOCKED;
-          if (!asBoolean(fd, $657_57)) return BLOCKED;
+          // raftkvs.tla:1996
+          const timeout = iface.read(frame.timeout);
+          if (timeout === undefined) return BLOCKED;
+          if (!asBoolean(timeout, $1996_65)) return BLOCKED;
         }
       }
-    } else {
-      // raftkvs.tla:659
-      if (!iface.writeAt(
-        frame.net,
-        leader_2,
-        clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
-      ))
-        return BLOCKED;
+      // raftkvs.tla:1997
+      leader_2 = i;
     }
-    // raftkvs.tla:1883
-    if (!iface.write(frame.timeout, true)) return BLOCKED;
-    frame.leader = leader_2;
-    frame.session = session;
-    return label$AClient_receiveResponse;
-  } else {
-    // raftkvs.tla:1884
-    const versions = iface.read(frame.versions);
-    if (versions === undefined) return BLOCKED;
-    if (isNew(iface, versions, leader_2)) {
-      // raftkvs.tla:656
-      if (asBoolean(exploreFail(iface), $656_13)) {
-        // raftkvs.tla:657
-        switch (iface.choose(3, 2)) {
-          case 0: {
-            // raftkvs.tla:657
-            if (!iface.writeAt(
-              frame.net,
-              leader_2,
-              equals(session, nil(iface), $1886_25)
-                ? clientRequest(
-                  iface,
-                  openSessionCommand(iface, req),
-                  nil(iface),
-                  fieldOf(req, 'nonce', $1886_88),
-                  iface.self,
-                  leader_2
-                )
-                : clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
-            ))
-              return BLOCKED;
-            break;
+    // raftkvs.tla:2000
+    if (equals(session, nil(iface), $2000_25) && inDomain(leader_2, known, $2000_53, $2000_42) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $2000_69), 'isOld', $2000_69b), $2000_69b)) {
+      // raftkvs.tla:2000
+      session = fieldOf(req, 'session', $2000_103);
+    }
+    // raftkvs.tla:2001
+    if (inDomain(leader_2, known, $2001_36, $2001_25) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $2001_53), 'isOld', $2001_53b), $2001_53b) ||
+        notEquals(session, nil(iface), $2001_76) && isOfFirstVersion(iface, req))) {
+      // raftkvs.tla:2002
+      {
+        const name = lazy(() => fieldOf(applyFunction(known, leader_2, $2002_38), 'cluster', $2002_38b));
+        // raftkvs.tla:681
+        if (asBoolean(exploreFail(iface), $681_13)) {
+          // raftkvs.tla:682
+          switch (iface.choose(2, 2)) {
+            case 0: {
+              // raftkvs.tla:682
+              if (!iface.writeAt(
+                frame.net,
+                leader_2,
+                notEquals(session, nil(iface), $2004_37)
+                  ? clientRequest(iface, req, session, reqIdx, name(), iface.self, leader_2)
+                  : clientRequest(
+                    iface,
+                    openSessionCommand(iface, req),
+                    nil(iface),
+                    fieldOf(req, 'nonce', $2005_83),
+                    name(),
+                    iface.self,
+                    leader_2
+                  )
+              ))
+                return BLOCKED;
+              break;
+            }
+            default: {
+              // raftkvs.tla:682
+              const fd = iface.readAt(frame.fd, leader_2);
+              if (fd === undefined) return BLOCKED;
+              if (!asBoolean(fd, $682_57)) return BLOCKED;
+            }
           }
-          default: {
-            // raftkvs.tla:657
-            const fd = iface.readAt(frame.fd, leader_2);
-            if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $657_57)) return BLOCKED;
-          }
+        } else {
+          // raftkvs.tla:684
+          if (!iface.writeAt(
+            frame.net,
+            leader_2,
+            notEquals(session, nil(iface), $2004_37)
+              ? clientRequest(iface, req, session, reqIdx, name(), iface.self, leader_2)
+              : clientRequest(
+                iface,
+                openSessionCommand(iface, req),
+                nil(iface),
+                fieldOf(req, 'nonce', $2005_83),
+                name(),
+                iface.self,
+                leader_2
+              )
+          ))
+            return BLOCKED;
         }
-      } else {
-        // raftkvs.tla:659
-        if (!iface.writeAt(
-          frame.net,
-          leader_2,
-          equals(session, nil(iface), $1886_25)
-            ? clientRequest(
-              iface,
-              openSessionCommand(iface, req),
-              nil(iface),
-              fieldOf(req, 'nonce', $1886_88),
-              iface.self,
-              leader_2
-            )
-            : clientRequest(iface, req, session, reqIdx, iface.self, leader_2)
-        ))
-          return BLOCKED;
       }
-      // raftkvs.tla:1888
+      // raftkvs.tla:2007
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:1891
+      // raftkvs.tla:2010
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1891_23)) return BLOCKED;
-      // raftkvs.tla:1892
+      if (!asBoolean(timeout, $2010_31)) return BLOCKED;
+      // raftkvs.tla:2011
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:1893
+      // raftkvs.tla:2012
       leader_2 = nil(iface);
-      // raftkvs.tla:1894
+      // raftkvs.tla:2013
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6479,117 +7012,130 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
 }
 
 function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame): number {
-  let servers = frame.servers;
   let leader_2 = frame.leader;
   let req = frame.req;
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
+  let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:1898
+  // raftkvs.tla:2019
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs.tla:1899
+      // raftkvs.tla:2020
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:1900
+      // raftkvs.tla:2021
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $1900_48);
-      // raftkvs.tla:1901
+      const result = fieldOf(message, 'mresponse', $2021_48);
+      // raftkvs.tla:2022
       resp = nil(iface);
-      // raftkvs.tla:1902
-      if (notEquals(fieldOf(result, 'session', $1902_25), session, $1902_25b) ||
+      // raftkvs.tla:2023
+      if (notEquals(fieldOf(result, 'session', $2023_25), session, $2023_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $1902_53),
-          equals(session, nil(iface), $1902_70) ? fieldOf(req, 'nonce', $1902_89) : reqIdx,
-          $1902_53b
+          fieldOf(result, 'idx', $2023_53),
+          equals(session, nil(iface), $2023_70) ? fieldOf(req, 'nonce', $2023_89) : reqIdx,
+          $2023_53b
         )) {
-        // raftkvs.tla:1904
+        // raftkvs.tla:2025
         frame.resp = resp;
         return label$AClient_receiveResponse;
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $2026_33), $2026_33) &&
+        equals(fieldOf(result, 'value', $2026_53), storeFull(iface), $2026_53b)) {
+        // raftkvs.tla:2026
+        // raftkvs.tla:1097
+        if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
+          return BLOCKED;
+        // raftkvs.tla:1098
+        req = nil(iface);
+        // raftkvs.tla:1099
+        isInDoubt = false;
+        frame.req = req;
+        frame.resp = resp;
+        frame.isInDoubt = isInDoubt;
+        return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:1906
-        leader_2 = fieldOf(message, 'mleaderHint', $1906_35);
-        // raftkvs.tla:1907
-        if (inDomain('mservers', message, $1907_44, $1907_29)) {
-          // raftkvs.tla:1908
-          servers = union(
-            servers,
-            setFilter(
-              domain(fieldOf(message, 'mservers', $1908_67), $1908_60),
-              (j) => notEquals(
-                applyFunction(fieldOf(message, 'mservers', $1908_86), j, $1908_86b),
-                removed(iface),
-                $1908_86c
-              ),
-              $1908_53
-            ),
-            $1908_40
-          );
-        }
-        // raftkvs.tla:1910
-        if (!asBoolean(fieldOf(message, 'msuccess', $1910_30), $1910_30) &&
-          notEquals(leader_2, nil(iface), $1910_50)) {
-          // raftkvs.tla:1911
-          frame.servers = servers;
+        // raftkvs.tla:2029
+        leader_2 = fieldOf(message, 'mleaderHint', $2029_35);
+        // raftkvs.tla:2030
+        if (!asBoolean(fieldOf(message, 'msuccess', $2030_30), $2030_30) &&
+          (notEquals(leader_2, nil(iface), $2030_51) || equals(session, nil(iface), $2030_67))) {
+          // raftkvs.tla:2031
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $1912_36)) {
-          // raftkvs.tla:1912
-          // raftkvs.tla:1913
-          session = equals(fieldOf(result, 'opened', $1913_43), nil(iface), $1913_43b)
-            ? fieldOf(req, 'session', $1913_68)
-            : fieldOf(result, 'opened', $1913_85);
-          // raftkvs.tla:1914
-          frame.servers = servers;
+        } else if (equals(session, nil(iface), $2032_36)) {
+          // raftkvs.tla:2032
+          // raftkvs.tla:2033
+          session = equals(fieldOf(result, 'opened', $2033_43), nil(iface), $2033_43b)
+            ? fieldOf(req, 'session', $2033_68)
+            : fieldOf(result, 'opened', $2033_85);
+          // raftkvs.tla:2034
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:1916
-          if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-          // raftkvs.tla:1917
-          if (!asBoolean(fieldOf(message, 'msuccess', $1917_34), $1917_34)) {
-            // raftkvs.tla:1917
+          // raftkvs.tla:2035
+          if (asBoolean(fieldOf(message, 'msuccess', $2035_36), $2035_36)) {
+            // raftkvs.tla:1097
+            if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
+            // raftkvs.tla:1098
+            req = nil(iface);
+            // raftkvs.tla:1099
+            isInDoubt = false;
+          } else {
+            // raftkvs.tla:1097
+            if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
+              return BLOCKED;
+            // raftkvs.tla:1098
+            req = nil(iface);
+            // raftkvs.tla:1099
+            isInDoubt = false;
+            // raftkvs.tla:2039
             session = nil(iface);
           }
-          // raftkvs.tla:1918
-          req = nil(iface);
-          frame.servers = servers;
           frame.leader = leader_2;
           frame.req = req;
           frame.resp = resp;
+          frame.isInDoubt = isInDoubt;
           frame.session = session;
           return label$AClient_clientLoop;
         }
       }
     }
     case 1: {
-      // raftkvs.tla:1923
+      // raftkvs.tla:2044
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $1923_23)) return BLOCKED;
-      // raftkvs.tla:1924
+      if (!asBoolean(fd, $2044_23)) return BLOCKED;
+      // raftkvs.tla:2045
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $1924_23)) return BLOCKED;
-      // raftkvs.tla:1925
+      if (!equals(netLen, 0, $2045_23)) return BLOCKED;
+      // raftkvs.tla:1104
+      isInDoubt = notEquals(session, nil(iface), $1104_22);
+      // raftkvs.tla:1105
       leader_2 = nil(iface);
-      // raftkvs.tla:1926
+      // raftkvs.tla:2047
       frame.leader = leader_2;
+      frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs.tla:1928
+      // raftkvs.tla:2049
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $1928_23)) return BLOCKED;
-      // raftkvs.tla:1929
+      const isAbandoned = iface.read(frame.isAbandoned);
+      if (isAbandoned === undefined) return BLOCKED;
+      if (!(asBoolean(timeout, $2049_23) || asBoolean(isAbandoned, $2049_34))) return BLOCKED;
+      // raftkvs.tla:1104
+      isInDoubt = notEquals(session, nil(iface), $1104_22);
+      // raftkvs.tla:1105
       leader_2 = nil(iface);
-      // raftkvs.tla:1930
+      // raftkvs.tla:2051
       frame.leader = leader_2;
+      frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
     }
   }
@@ -6656,7 +7202,8 @@ export const AServer: MPCalArchetype = {
     'AServer.snapshot',
     'AServer.transfers',
     'AServer.preVotes',
-    'AServer.learnerVotes'
+    'AServer.learnerVotes',
+    'AServer.isFull'
   ],
   requiredValParams: ['AServer.srvId'],
   module: mpcalModule,
@@ -6700,7 +7247,9 @@ export const AServerRequestVote: MPCalArchetype = {
     'AServerRequestVote.heard',
     'AServerRequestVote.reachable',
     'AServerRequestVote.preVotes',
-    'AServerRequestVote.learnerVotes'
+    'AServerRequestVote.learnerVotes',
+    'AServerRequestVote.origins',
+    'AServerRequestVote.foundingTimeout'
   ],
   requiredValParams: ['AServerRequestVote.srvId'],
   module: mpcalModule,
@@ -6880,7 +7429,11 @@ export const AServerJoin: MPCalArchetype = {
     'AServerJoin.versions',
     'AServerJoin.members',
     'AServerJoin.origins',
-    'AServerJoin.isVouchedFor'
+    'AServerJoin.isVouchedFor',
+    'AServerJoin.plog',
+    'AServerJoin.snapshot',
+    'AServerJoin.sm',
+    'AServerJoin.smDomain'
   ],
   requiredValParams: ['AServerJoin.srvId'],
   module: mpcalModule,
@@ -6940,13 +7493,14 @@ export const AClient: MPCalArchetype = {
     'AClient.reqCh',
     'AClient.respCh',
     'AClient.timeout',
-    'AClient.versions'
+    'AClient.servers',
+    'AClient.isAbandoned'
   ],
   requiredValParams: [],
   module: mpcalModule,
   jumpTable,
   procTable,
-  locals: ['servers', 'leader', 'req', 'resp', 'reqIdx', 'session'],
+  locals: ['leader', 'req', 'resp', 'reqIdx', 'isInDoubt', 'session'],
   newFrame: () => new AClientFrame(),
   preAmble: AClient_preAmble,
 };
@@ -7027,6 +7581,7 @@ export interface AServerBindings {
     readonly transfers: Resource;
     readonly preVotes: Resource;
     readonly learnerVotes: Resource;
+    readonly isFull: Resource;
   };
 }
 
@@ -7070,6 +7625,8 @@ export interface AServerRequestVoteBindings {
     readonly reachable: Resource;
     readonly preVotes: Resource;
     readonly learnerVotes: Resource;
+    readonly origins: Resource;
+    readonly foundingTimeout: Resource;
   };
 }
 
@@ -7245,6 +7802,10 @@ export interface AServerJoinBindings {
     readonly members: Resource;
     readonly origins: Resource;
     readonly isVouchedFor: Resource;
+    readonly plog: Resource;
+    readonly snapshot: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
   };
 }
 
@@ -7303,7 +7864,8 @@ export interface AClientBindings {
     readonly reqCh: Resource;
     readonly respCh: Resource;
     readonly timeout: Resource;
-    readonly versions: Resource;
+    readonly servers: Resource;
+    readonly isAbandoned: Resource;
   };
 }
 
@@ -7554,1050 +8116,1142 @@ const $318_23b = site('raftkvs.tla', 318, 23, 'members.voters \\cup {j \\in Cont
 const $318_43 = site('raftkvs.tla', 318, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
 const $322_24 = site('raftkvs.tla', 322, 24, 'granted \\ learners');
 const $322_47 = site('raftkvs.tla', 322, 47, 'Everybody(members) \\subseteq granted');
-const $326_8 = site('raftkvs.tla', 326, 8, 'Len(matched)');
-const $326_8b = site('raftkvs.tla', 326, 8, 'Len(matched) = Cardinality(voters)');
-const $326_23 = site('raftkvs.tla', 326, 23, 'Cardinality(voters)');
-const $326_46 = site('raftkvs.tla', 326, 46, 'joining = <<>>');
-const $327_10 = site('raftkvs.tla', 327, 10, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
-const $327_31 = site('raftkvs.tla', 327, 31, 'k \\in DOMAIN joining');
-const $327_37 = site('raftkvs.tla', 327, 37, 'DOMAIN joining');
-const $327_61 = site('raftkvs.tla', 327, 61, '{matched[j] : j \\in voters}');
-const $327_62 = site('raftkvs.tla', 327, 62, 'matched[j]');
-const $327_95 = site('raftkvs.tla', 327, 95, 'matched[k]');
-const $331_8 = site('raftkvs.tla', 331, 8, 'address = Removed');
-const $332_10 = site('raftkvs.tla', 332, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
-const $332_66 = site('raftkvs.tla', 332, 66, '@ \\ {server}');
-const $332_92 = site('raftkvs.tla', 332, 92, '{server}');
-const $333_10 = site('raftkvs.tla', 333, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
-const $333_43 = site('raftkvs.tla', 333, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $338_8 = site('raftkvs.tla', 338, 8, 'server \\notin 1..MaxServerId');
-const $338_22 = site('raftkvs.tla', 338, 22, '1..MaxServerId');
-const $339_13 = site('raftkvs.tla', 339, 13, 'address # Removed');
-const $345_28 = site('raftkvs.tla', 345, 28, 'server \\in versions.new');
-const $345_39 = site('raftkvs.tla', 345, 39, 'versions.new');
-const $345_55 = site('raftkvs.tla', 345, 55, 'server \\notin Founders');
-const $361_8 = site('raftkvs.tla', 361, 8, 'client \\in DOMAIN sessions');
-const $361_19 = site('raftkvs.tla', 361, 19, 'DOMAIN sessions');
-const $362_22 = site('raftkvs.tla', 362, 22, 'sessions[client]');
-const $363_16 = site('raftkvs.tla', 363, 16, 'cmd.session');
-const $363_16b = site('raftkvs.tla', 363, 16, 'cmd.session = last.session');
-const $363_30 = site('raftkvs.tla', 363, 30, 'last.session');
-const $363_46 = site('raftkvs.tla', 363, 46, 'cmd.idx');
-const $363_46b = site('raftkvs.tla', 363, 46, 'cmd.idx > last.idx');
-const $363_56 = site('raftkvs.tla', 363, 56, 'last.idx');
-const $364_16 = site('raftkvs.tla', 364, 16, 'cmd.session');
-const $364_16b = site('raftkvs.tla', 364, 16, 'cmd.session > last.session');
-const $364_30 = site('raftkvs.tla', 364, 30, 'last.session');
-const $364_46 = site('raftkvs.tla', 364, 46, 'cmd.session');
-const $364_46b = site('raftkvs.tla', 364, 46, 'cmd.session >= 0');
-const $365_10 = site('raftkvs.tla', 365, 10, 'cmd.session');
-const $365_10b = site('raftkvs.tla', 365, 10, 'cmd.session >= 0');
-const $369_20 = site('raftkvs.tla', 369, 20, 'client \\in DOMAIN xsm.sessions');
-const $369_31 = site('raftkvs.tla', 369, 31, 'DOMAIN xsm.sessions');
-const $369_38 = site('raftkvs.tla', 369, 38, 'xsm.sessions');
-const $370_23 = site('raftkvs.tla', 370, 23, 'cmd.value');
-const $370_23b = site('raftkvs.tla', 370, 23, 'cmd.value = "guest"');
-const $370_48 = site('raftkvs.tla', 370, 48, '-(xsm.opened + 1)');
-const $370_50 = site('raftkvs.tla', 370, 50, 'xsm.opened');
-const $370_50b = site('raftkvs.tla', 370, 50, 'xsm.opened + 1');
-const $371_41 = site('raftkvs.tla', 371, 41, 'xsm.sessions');
-const $371_41b = site('raftkvs.tla', 371, 41, 'xsm.sessions[client]');
-const $371_41c = site('raftkvs.tla', 371, 41, 'xsm.sessions[client].session');
-const $371_41d = site('raftkvs.tla', 371, 41, 'xsm.sessions[client].session + 1');
-const $372_75 = site('raftkvs.tla', 372, 75, 'cmd.idx');
-const $373_22 = site('raftkvs.tla', 373, 22, 'xsm.sessions');
-const $373_22b = site('raftkvs.tla', 373, 22, 'xsm.sessions[client]');
-const $373_22c = site('raftkvs.tla', 373, 22, 'xsm.sessions[client].nonce');
-const $373_22d = site('raftkvs.tla', 373, 22, 'xsm.sessions[client].nonce = cmd.idx');
-const $373_51 = site('raftkvs.tla', 373, 51, 'cmd.idx');
-const $374_13 = site('raftkvs.tla', 374, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $374_38 = site('raftkvs.tla', 374, 38, '(client :> session) @@ @');
-const $374_75 = site('raftkvs.tla', 374, 75, '@ + 1');
-const $377_17 = site('raftkvs.tla', 377, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
-const $377_24 = site('raftkvs.tla', 377, 24, 'DOMAIN xsm.sessions');
-const $377_31 = site('raftkvs.tla', 377, 31, 'xsm.sessions');
-const $377_46 = site('raftkvs.tla', 377, 46, 'c \\in DOMAIN unused');
-const $377_52 = site('raftkvs.tla', 377, 52, 'DOMAIN unused');
-const $377_69 = site('raftkvs.tla', 377, 69, 'xsm.sessions');
-const $377_69b = site('raftkvs.tla', 377, 69, 'xsm.sessions[c]');
-const $377_69c = site('raftkvs.tla', 377, 69, 'xsm.sessions[c].idx');
-const $377_69d = site('raftkvs.tla', 377, 69, 'xsm.sessions[c].idx # unused[c]');
-const $377_91 = site('raftkvs.tla', 377, 91, 'unused[c]');
-const $378_8 = site('raftkvs.tla', 378, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $378_33 = site('raftkvs.tla', 378, 33, '[c \\in kept |-> xsm.sessions[c]]');
-const $378_49 = site('raftkvs.tla', 378, 49, 'xsm.sessions');
-const $378_49b = site('raftkvs.tla', 378, 49, 'xsm.sessions[c]');
-const $382_19 = site('raftkvs.tla', 382, 19, 'xentry.client');
-const $383_22 = site('raftkvs.tla', 383, 22, 'client \\in DOMAIN xsm.sessions');
-const $383_33 = site('raftkvs.tla', 383, 33, 'DOMAIN xsm.sessions');
-const $383_40 = site('raftkvs.tla', 383, 40, 'xsm.sessions');
-const $383_58 = site('raftkvs.tla', 383, 58, 'xsm.sessions');
-const $383_58b = site('raftkvs.tla', 383, 58, 'xsm.sessions[client]');
-const $383_58c = site('raftkvs.tla', 383, 58, 'xsm.sessions[client].nonce');
-const $385_22 = site('raftkvs.tla', 385, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
-const $385_46 = site('raftkvs.tla', 385, 46, 'xentry.cmd');
-const $385_46b = site('raftkvs.tla', 385, 46, 'xentry.cmd.session');
-const $385_74 = site('raftkvs.tla', 385, 74, 'xentry.cmd');
-const $385_74b = site('raftkvs.tla', 385, 74, 'xentry.cmd.idx');
-const $386_66 = site('raftkvs.tla', 386, 66, 'xsm.sessions');
-const $387_22 = site('raftkvs.tla', 387, 22, 'xsm.opened');
-const $389_28 = site('raftkvs.tla', 389, 28, 'cmd.expected');
-const $389_28b = site('raftkvs.tla', 389, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
-const $389_47 = site('raftkvs.tla', 389, 47, 'cmd.key');
-const $389_47b = site('raftkvs.tla', 389, 47, 'cmd.key \\in DOMAIN data');
-const $389_59 = site('raftkvs.tla', 389, 59, 'DOMAIN data');
-const $389_78 = site('raftkvs.tla', 389, 78, 'data[cmd.key]');
-const $389_83 = site('raftkvs.tla', 389, 83, 'cmd.key');
-const $393_16 = site('raftkvs.tla', 393, 16, 'xentry.cmd');
-const $394_11 = site('raftkvs.tla', 394, 11, 'xentry.client');
-const $394_11b = site('raftkvs.tla', 394, 11, 'xentry.client = Nil');
-const $395_18 = site('raftkvs.tla', 395, 18, 'cmd.type');
-const $395_18b = site('raftkvs.tla', 395, 18, 'cmd.type = EndSessions');
-const $395_62 = site('raftkvs.tla', 395, 62, 'cmd.unused');
-const $396_16 = site('raftkvs.tla', 396, 16, 'cmd.type');
-const $396_16b = site('raftkvs.tla', 396, 16, 'cmd.type = OpenSession');
-const $397_32 = site('raftkvs.tla', 397, 32, 'xentry.client');
-const $398_35 = site('raftkvs.tla', 398, 35, 'xentry.client');
-const $398_50 = site('raftkvs.tla', 398, 50, 'xsm.sessions');
-const $400_16 = site('raftkvs.tla', 400, 16, 'cmd.type');
-const $400_16b = site('raftkvs.tla', 400, 16, 'cmd.type = Put');
-const $400_35 = site('raftkvs.tla', 400, 35, 'cmd.type');
-const $400_35b = site('raftkvs.tla', 400, 35, 'cmd.type = CompareAndSet');
-const $400_81 = site('raftkvs.tla', 400, 81, 'xsm.data');
-const $401_41 = site('raftkvs.tla', 401, 41, '(cmd.key :> cmd.value) @@ xsm.data');
-const $401_42 = site('raftkvs.tla', 401, 42, 'cmd.key');
-const $401_53 = site('raftkvs.tla', 401, 53, 'cmd.value');
-const $401_67 = site('raftkvs.tla', 401, 67, 'xsm.data');
-const $402_18 = site('raftkvs.tla', 402, 18, 'cmd.key');
-const $402_18b = site('raftkvs.tla', 402, 18, 'cmd.key \\in DOMAIN xsm.data');
-const $402_30 = site('raftkvs.tla', 402, 30, 'DOMAIN xsm.data');
-const $402_37 = site('raftkvs.tla', 402, 37, 'xsm.data');
-const $402_66 = site('raftkvs.tla', 402, 66, 'xsmDomain \\cup {cmd.key}');
-const $402_82 = site('raftkvs.tla', 402, 82, 'cmd.key');
-const $403_16 = site('raftkvs.tla', 403, 16, 'cmd.type');
-const $403_16b = site('raftkvs.tla', 403, 16, 'cmd.type = Delete');
-const $403_37 = site('raftkvs.tla', 403, 37, 'cmd.key');
-const $403_37b = site('raftkvs.tla', 403, 37, 'cmd.key \\in xsmDomain');
-const $404_52 = site('raftkvs.tla', 404, 52, 'xsm.data');
-const $404_62 = site('raftkvs.tla', 404, 62, 'cmd.key');
-const $404_79 = site('raftkvs.tla', 404, 79, 'xsmDomain \\ {cmd.key}');
-const $404_92 = site('raftkvs.tla', 404, 92, 'cmd.key');
-const $405_41 = site('raftkvs.tla', 405, 41, 'xsm.data');
-const $405_51 = site('raftkvs.tla', 405, 51, 'cmd.type');
-const $405_51b = site('raftkvs.tla', 405, 51, 'cmd.type = ChangeServer');
-const $405_78 = site('raftkvs.tla', 405, 78, 'cmd.refusal');
-const $405_78b = site('raftkvs.tla', 405, 78, 'cmd.refusal = NoValue');
-const $409_8 = site('raftkvs.tla', 409, 8, 'start > end');
-const $411_28 = site('raftkvs.tla', 411, 28, 'start + 1');
-const $411_44 = site('raftkvs.tla', 411, 44, 'applied[1]');
-const $411_56 = site('raftkvs.tla', 411, 56, 'applied[2]');
-const $414_36 = site('raftkvs.tla', 414, 36, 'key \\in xsmDomain');
-const $414_59 = site('raftkvs.tla', 414, 59, 'xsm.data');
-const $414_59b = site('raftkvs.tla', 414, 59, 'xsm.data[key]');
-const $432_19 = site('raftkvs.tla', 432, 19, '[i \\in ServerSet |-> EmptyLog]');
-const $441_28 = site('raftkvs.tla', 441, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
-const $441_70 = site('raftkvs.tla', 441, 70, 'req.session');
-const $441_70b = site('raftkvs.tla', 441, 70, 'req.session = Nil');
-const $445_19 = site('raftkvs.tla', 445, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
-const $445_26 = site('raftkvs.tla', 445, 26, 'DOMAIN before.sessions');
-const $445_26b = site('raftkvs.tla', 445, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $445_33 = site('raftkvs.tla', 445, 33, 'before.sessions');
-const $445_54 = site('raftkvs.tla', 445, 54, 'DOMAIN now.sessions');
-const $445_61 = site('raftkvs.tla', 445, 61, 'now.sessions');
-const $446_23 = site('raftkvs.tla', 446, 23, 'now.sessions');
-const $446_23b = site('raftkvs.tla', 446, 23, 'now.sessions[c]');
-const $446_23c = site('raftkvs.tla', 446, 23, 'now.sessions[c].session');
-const $446_23d = site('raftkvs.tla', 446, 23, 'now.sessions[c].session < 0');
-const $446_54 = site('raftkvs.tla', 446, 54, 'now.sessions');
-const $446_54b = site('raftkvs.tla', 446, 54, 'now.sessions[c]');
-const $446_54c = site('raftkvs.tla', 446, 54, 'now.sessions[c] = before.sessions[c]');
-const $446_72 = site('raftkvs.tla', 446, 72, 'before.sessions');
-const $446_72b = site('raftkvs.tla', 446, 72, 'before.sessions[c]');
-const $447_8 = site('raftkvs.tla', 447, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $447_44 = site('raftkvs.tla', 447, 44, '[c \\in unused |-> now.sessions[c].idx]');
-const $447_62 = site('raftkvs.tla', 447, 62, 'now.sessions');
-const $447_62b = site('raftkvs.tla', 447, 62, 'now.sessions[c]');
-const $447_62c = site('raftkvs.tla', 447, 62, 'now.sessions[c].idx');
-const $456_8 = site('raftkvs.tla', 456, 8, 'cluster = Unknown');
-const $456_29 = site('raftkvs.tla', 456, 29, 'learner = Unknown');
-const $457_10 = site('raftkvs.tla', 457, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
-const $459_26 = site('raftkvs.tla', 459, 26, '"mlearner" \\in DOMAIN message');
-const $459_41 = site('raftkvs.tla', 459, 41, 'DOMAIN message');
-const $459_61 = site('raftkvs.tla', 459, 61, 'message.mlearner');
-const $462_5 = site('raftkvs.tla', 462, 5, '"mcluster" \\in DOMAIN message');
-const $462_20 = site('raftkvs.tla', 462, 20, 'DOMAIN message');
-const $462_38 = site('raftkvs.tla', 462, 38, 'message.mcluster');
-const $462_38b = site('raftkvs.tla', 462, 38, 'message.mcluster # cluster');
-const $462_68 = site('raftkvs.tla', 462, 68, 'Unknown \\notin {message.mcluster, cluster}');
-const $462_83 = site('raftkvs.tla', 462, 83, '{message.mcluster, cluster}');
-const $462_84 = site('raftkvs.tla', 462, 84, 'message.mcluster');
-const $501_17 = site('raftkvs.tla', 501, 17, 'snapshot.index');
-const $501_48 = site('raftkvs.tla', 501, 48, 'snapshot.term');
-const $501_76 = site('raftkvs.tla', 501, 76, 'snapshot.members');
-const $502_18 = site('raftkvs.tla', 502, 18, 'snapshot.sm');
-const $502_18b = site('raftkvs.tla', 502, 18, 'snapshot.sm.opened');
-const $507_68 = site('raftkvs.tla', 507, 68, 'request.mindex');
-const $508_33 = site('raftkvs.tla', 508, 33, 'request.mpart');
-const $508_60 = site('raftkvs.tla', 508, 60, 'request.mdest');
-const $508_85 = site('raftkvs.tla', 508, 85, 'request.msource');
-const $529_63 = site('raftkvs.tla', 529, 63, 'req.type');
-const $529_81 = site('raftkvs.tla', 529, 81, 'req.key');
-const $529_100 = site('raftkvs.tla', 529, 100, 'req.value');
-const $530_24 = site('raftkvs.tla', 530, 24, 'req.type');
-const $530_24b = site('raftkvs.tla', 530, 24, 'req.type = Put');
-const $531_24 = site('raftkvs.tla', 531, 24, 'req.type');
-const $531_24b = site('raftkvs.tla', 531, 24, 'req.type = Get');
-const $533_61 = site('raftkvs.tla', 533, 61, 'common @@ Without(req, "nonce")');
-const $537_10 = site('raftkvs.tla', 537, 10, 'type = Put');
-const $537_45 = site('raftkvs.tla', 537, 45, 'type = Get');
-const $541_28 = site('raftkvs.tla', 541, 28, 'cmd.type');
-const $543_33 = site('raftkvs.tla', 543, 33, 'cmd.session');
-const $543_54 = site('raftkvs.tla', 543, 54, 'cmd.idx');
-const $544_29 = site('raftkvs.tla', 544, 29, 'cmd.key');
-const $550_19 = site('raftkvs.tla', 550, 19, 'response.mresponse');
-const $551_51 = site('raftkvs.tla', 551, 51, 'result.session');
-const $551_75 = site('raftkvs.tla', 551, 75, 'result.idx');
-const $552_29 = site('raftkvs.tla', 552, 29, 'req.type');
-const $552_47 = site('raftkvs.tla', 552, 47, 'req.key');
-const $552_63 = site('raftkvs.tla', 552, 63, 'result.ok');
-const $553_33 = site('raftkvs.tla', 553, 33, 'req.type');
-const $553_33b = site('raftkvs.tla', 553, 33, 'req.type = Put');
-const $553_53 = site('raftkvs.tla', 553, 53, 'req.value');
-const $553_68 = site('raftkvs.tla', 553, 68, 'result.value');
-const $554_12 = site('raftkvs.tla', 554, 12, 'response.msuccess');
-const $554_35 = site('raftkvs.tla', 554, 35, 'common @@ [ended |-> TRUE]');
-const $555_16 = site('raftkvs.tla', 555, 16, 'req.type');
-const $555_16b = site('raftkvs.tla', 555, 16, 'req.type = List');
-const $555_37 = site('raftkvs.tla', 555, 37, 'common @@ [found |-> result.found]');
-const $555_58 = site('raftkvs.tla', 555, 58, 'result.found');
-const $560_21 = site('raftkvs.tla', 560, 21, 'cmd.type');
-const $560_21b = site('raftkvs.tla', 560, 21, 'cmd.type = Get');
-const $560_39 = site('raftkvs.tla', 560, 39, 'cmd.key');
-const $560_39b = site('raftkvs.tla', 560, 39, 'cmd.key \\in DOMAIN xsm.data');
-const $560_51 = site('raftkvs.tla', 560, 51, 'DOMAIN xsm.data');
-const $560_58 = site('raftkvs.tla', 560, 58, 'xsm.data');
-const $561_61 = site('raftkvs.tla', 561, 61, 'xsm.data');
-const $561_61b = site('raftkvs.tla', 561, 61, 'xsm.data[cmd.key]');
-const $561_70 = site('raftkvs.tla', 561, 70, 'cmd.key');
-const $563_11 = site('raftkvs.tla', 563, 11, 'cmd.type');
-const $563_11b = site('raftkvs.tla', 563, 11, 'cmd.type = List');
-const $564_13 = site('raftkvs.tla', 564, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
-const $564_44 = site('raftkvs.tla', 564, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
-const $564_73 = site('raftkvs.tla', 564, 73, 'xsm.data');
-const $569_8 = site('raftkvs.tla', 569, 8, 'DOMAIN members.servers');
-const $569_8b = site('raftkvs.tla', 569, 8, 'DOMAIN members.servers = Founders');
-const $569_15 = site('raftkvs.tla', 569, 15, 'members.servers');
-const $569_61 = site('raftkvs.tla', 569, 61, 'response @@ [mservers |-> members.servers]');
-const $569_87 = site('raftkvs.tla', 569, 87, 'members.servers');
-const $572_69 = site('raftkvs.tla', 572, 69, 'members.voters');
-const $572_89 = site('raftkvs.tla', 572, 89, '{known}');
-const $572_89b = site('raftkvs.tla', 572, 89, '{known} \\ {Nil}');
-const $576_36 = site('raftkvs.tla', 576, 36, 'request.mcmd');
-const $576_79 = site('raftkvs.tla', 576, 79, 'request.mdest');
-const $576_94 = site('raftkvs.tla', 576, 94, 'request.msource');
-const $577_11 = site('raftkvs.tla', 577, 11, 'hint \\in Founders');
-const $581_5 = site('raftkvs.tla', 581, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
-const $581_90 = site('raftkvs.tla', 581, 90, '@ @@ [opened |-> session]');
-const $585_19 = site('raftkvs.tla', 585, 19, 'entry.cmd');
-const $586_19 = site('raftkvs.tla', 586, 19, 'entry.client');
-const $588_11 = site('raftkvs.tla', 588, 11, 'client = Nil');
-const $590_16 = site('raftkvs.tla', 590, 16, 'client \\notin DOMAIN xsm.sessions');
-const $590_30 = site('raftkvs.tla', 590, 30, 'DOMAIN xsm.sessions');
-const $590_37 = site('raftkvs.tla', 590, 37, 'xsm.sessions');
-const $591_26 = site('raftkvs.tla', 591, 26, 'xsm.sessions');
-const $591_26b = site('raftkvs.tla', 591, 26, 'xsm.sessions[client]');
-const $593_29 = site('raftkvs.tla', 593, 29, 'cmd.type');
-const $593_29b = site('raftkvs.tla', 593, 29, 'cmd.type = ChangeServer');
-const $593_58 = site('raftkvs.tla', 593, 58, 'cmd.refusal');
-const $594_34 = site('raftkvs.tla', 594, 34, 'last.nonce');
-const $594_34b = site('raftkvs.tla', 594, 34, 'last.nonce = Nil');
-const $594_54 = site('raftkvs.tla', 594, 54, 'cmd.session');
-const $594_54b = site('raftkvs.tla', 594, 54, 'cmd.session > xsm.opened');
-const $594_68 = site('raftkvs.tla', 594, 68, 'xsm.opened');
-const $594_84 = site('raftkvs.tla', 594, 84, 'cmd.value');
-const $595_19 = site('raftkvs.tla', 595, 19, 'cmd.type');
-const $595_19b = site('raftkvs.tla', 595, 19, 'cmd.type = OpenSession');
-const $595_69 = site('raftkvs.tla', 595, 69, 'last.session');
-const $596_24 = site('raftkvs.tla', 596, 24, 'last.session');
-const $596_24b = site('raftkvs.tla', 596, 24, 'last.session # cmd.session');
-const $596_39 = site('raftkvs.tla', 596, 39, 'cmd.session');
-const $596_60 = site('raftkvs.tla', 596, 60, 'xsm.opened');
-const $596_60b = site('raftkvs.tla', 596, 60, 'xsm.opened > 0');
-const $597_24 = site('raftkvs.tla', 597, 24, 'last.idx');
-const $597_24b = site('raftkvs.tla', 597, 24, 'last.idx = cmd.idx');
-const $597_35 = site('raftkvs.tla', 597, 35, 'cmd.idx');
-const $597_83 = site('raftkvs.tla', 597, 83, 'last.ok');
-const $616_26 = site('raftkvs.tla', 616, 26, 'Len(entries)');
-const $620_8 = site('raftkvs.tla', 620, 8, 'after = <<>>');
-const $621_20 = site('raftkvs.tla', 621, 20, 'xsm.data');
-const $622_39 = site('raftkvs.tla', 622, 39, 'xsm.sessions');
-const $626_17 = site('raftkvs.tla', 626, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $626_54 = site('raftkvs.tla', 626, 54, 'k \\in xsmDomain');
-const $626_74 = site('raftkvs.tla', 626, 74, 'k = Key1');
-const $626_86 = site('raftkvs.tla', 626, 86, 'cmd.from');
-const $626_86b = site('raftkvs.tla', 626, 86, 'cmd.from # Key2');
-const $627_8 = site('raftkvs.tla', 627, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $627_15 = site('raftkvs.tla', 627, 15, '1..Lesser(cmd.limit, Len(keys))');
-const $627_25 = site('raftkvs.tla', 627, 25, 'cmd.limit');
-const $627_36 = site('raftkvs.tla', 627, 36, 'Len(keys)');
-const $627_53 = site('raftkvs.tla', 627, 53, 'keys[k]');
-const $627_62 = site('raftkvs.tla', 627, 62, 'data[keys[k]]');
-const $627_67 = site('raftkvs.tla', 627, 67, 'keys[k]');
-const $634_34 = site('raftkvs.tla', 634, 34, 'type \\in {Put, CompareAndSet}');
-const $634_43 = site('raftkvs.tla', 634, 43, '{Put, CompareAndSet}');
-const $634_69 = site('raftkvs.tla', 634, 69, 'Value1 \\o ToString(n)');
-const $635_13 = site('raftkvs.tla', 635, 13, 'type = CompareAndSet');
-const $635_37 = site('raftkvs.tla', 635, 37, 'request @@ [expected |-> <<>>]');
-const $636_13 = site('raftkvs.tla', 636, 13, 'type = List');
-const $636_28 = site('raftkvs.tla', 636, 28, '[request EXCEPT !.key = NoValue]');
-const $636_28b = site('raftkvs.tla', 636, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $637_13 = site('raftkvs.tla', 637, 13, 'type = ChangeServer');
-const $637_39 = site('raftkvs.tla', 637, 39, 'n = 1');
-const $637_48 = site('raftkvs.tla', 637, 48, 'NumServers \\notin Founders');
-const $638_41 = site('raftkvs.tla', 638, 41, '[value |-> "address", server |-> NumServers] @@ request');
-const $639_41 = site('raftkvs.tla', 639, 41, '[value |-> Removed, server |-> 1] @@ request');
-const $646_13 = site('raftkvs.tla', 646, 13, 'Debug');
-const $651_13 = site('raftkvs.tla', 651, 13, 'ExploreFail');
-const $651_34 = site('raftkvs.tla', 651, 34, 'netEnabled[i]');
-const $656_13 = site('raftkvs.tla', 656, 13, 'ExploreFail');
-const $657_57 = site('raftkvs.tla', 657, 57, 'fd[dest]');
-const $666_37 = site('raftkvs.tla', 666, 37, 'plain.mdest');
-const $667_18 = site('raftkvs.tla', 667, 18, 'isLearner[srvId]');
-const $673_32 = site('raftkvs.tla', 673, 32, 'to \\in known.old');
-const $673_39 = site('raftkvs.tla', 673, 39, 'known.old');
-const $673_52 = site('raftkvs.tla', 673, 52, 'members[srvId].index');
-const $673_52b = site('raftkvs.tla', 673, 52, 'members[srvId].index = 0');
-const $673_80 = site('raftkvs.tla', 673, 80, 'plain.mtype');
-const $673_80b = site('raftkvs.tla', 673, 80, 'plain.mtype = AppendEntriesResponse');
-const $689_28 = site('raftkvs.tla', 689, 28, 'currentTerm[srvId] + 1');
-const $694_13 = site('raftkvs.tla', 694, 13, 'term > currentTerm[srvId]');
-const $695_17 = site('raftkvs.tla', 695, 17, 'state[srvId] = Leader');
-const $699_52 = site('raftkvs.tla', 699, 52, 'matchIndex[srvId][srvId]');
-const $700_25 = site('raftkvs.tla', 700, 25, 'written < LastIndex(xlog)');
-const $702_71 = site('raftkvs.tla', 702, 71, 'written + 1');
-const $706_28 = site('raftkvs.tla', 706, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $706_28b = site('raftkvs.tla', 706, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $706_41 = site('raftkvs.tla', 706, 41, '{reads[k] : k \\in 1..Len(reads)}');
-const $706_42 = site('raftkvs.tla', 706, 42, 'reads[k]');
-const $706_59 = site('raftkvs.tla', 706, 59, '1..Len(reads)');
-const $706_62 = site('raftkvs.tla', 706, 62, 'Len(reads)');
-const $707_41 = site('raftkvs.tla', 707, 41, '{asked[k] : k \\in 1..Len(asked)}');
-const $707_42 = site('raftkvs.tla', 707, 42, 'asked[k]');
-const $707_59 = site('raftkvs.tla', 707, 59, '1..Len(asked)');
-const $707_62 = site('raftkvs.tla', 707, 62, 'Len(asked)');
-const $722_16 = site('raftkvs.tla', 722, 16, 'state[srvId] # Leader');
-const $723_13 = site('raftkvs.tla', 723, 13, 'state[srvId] = Candidate');
-const $724_13 = site('raftkvs.tla', 724, 13, 'leader[srvId] # source');
-const $732_15 = site('raftkvs.tla', 732, 15, 'config.index');
-const $732_15b = site('raftkvs.tla', 732, 15, 'config.index > 0');
-const $732_35 = site('raftkvs.tla', 732, 35, 'config.index');
-const $732_35b = site('raftkvs.tla', 732, 35, 'config.index <= commitIndex[srvId]');
-const $733_15 = site('raftkvs.tla', 733, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $738_44 = site('raftkvs.tla', 738, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $738_69 = site('raftkvs.tla', 738, 69, 'LastIndex(xlog) + 1');
-const $741_49 = site('raftkvs.tla', 741, 49, 'command @@ [members |-> indexed]');
-const $742_60 = site('raftkvs.tla', 742, 60, 'Len(indexed.servers)');
-const $742_64 = site('raftkvs.tla', 742, 64, 'indexed.servers');
-const $743_58 = site('raftkvs.tla', 743, 58, 'Len(indexed.servers)');
-const $743_62 = site('raftkvs.tla', 743, 62, 'indexed.servers');
-const $751_13 = site('raftkvs.tla', 751, 13, 'state[srvId] # Leader');
-const $753_17 = site('raftkvs.tla', 753, 17, 'Cardinality(waiting)');
-const $753_17b = site('raftkvs.tla', 753, 17, 'Cardinality(waiting) <= MaxSessions');
-const $753_67 = site('raftkvs.tla', 753, 67, 'waiting \\cup {m}');
-const $754_20 = site('raftkvs.tla', 754, 20, 'm.mtype');
-const $754_20b = site('raftkvs.tla', 754, 20, 'm.mtype = ClientCommandRequest');
-const $754_54 = site('raftkvs.tla', 754, 54, 'members[srvId].index');
-const $754_54b = site('raftkvs.tla', 754, 54, 'members[srvId].index = 0');
-const $758_21 = site('raftkvs.tla', 758, 21, 'm.mcmd');
-const $758_21b = site('raftkvs.tla', 758, 21, 'm.mcmd.type');
-const $758_21c = site('raftkvs.tla', 758, 21, 'm.mcmd.type = OpenSession');
-const $758_50 = site('raftkvs.tla', 758, 50, 'm.mcmd');
-const $758_50b = site('raftkvs.tla', 758, 50, 'm.mcmd.value');
-const $758_50c = site('raftkvs.tla', 758, 50, 'm.mcmd.value # "guest"');
-const $758_76 = site('raftkvs.tla', 758, 76, 'known.new');
-const $758_76b = site('raftkvs.tla', 758, 76, 'known.new # Founders');
-const $759_25 = site('raftkvs.tla', 759, 25, 'm.msource');
-const $759_54 = site('raftkvs.tla', 759, 54, 'm.mcmd');
-const $759_74 = site('raftkvs.tla', 759, 74, 'm.msource');
-const $762_20 = site('raftkvs.tla', 762, 20, 'm.mcmd');
-const $762_20b = site('raftkvs.tla', 762, 20, 'm.mcmd.type');
-const $762_20c = site('raftkvs.tla', 762, 20, 'm.mcmd.type = ChangeServer');
-const $766_28 = site('raftkvs.tla', 766, 28, 'm.mcmd');
-const $766_39 = site('raftkvs.tla', 766, 39, 'TermAt(xlog, committed) = currentTerm[srvId]');
-const $769_30 = site('raftkvs.tla', 769, 30, 'Append(reads, m)');
-const $770_28 = site('raftkvs.tla', 770, 28, 'Len(m.mcmd.value)');
-const $770_28b = site('raftkvs.tla', 770, 28, 'Len(m.mcmd.value) < LongValue');
-const $770_32 = site('raftkvs.tla', 770, 32, 'm.mcmd');
-const $770_32b = site('raftkvs.tla', 770, 32, 'm.mcmd.value');
-const $773_74 = site('raftkvs.tla', 773, 74, 'm.msource');
-const $773_93 = site('raftkvs.tla', 773, 93, 'm.mcmd');
-const $775_39 = site('raftkvs.tla', 775, 39, 'Cardinality(members[srvId].voters)');
-const $775_39b = site('raftkvs.tla', 775, 39, 'Cardinality(members[srvId].voters) = 1');
-const $775_51 = site('raftkvs.tla', 775, 51, 'members[srvId].voters');
-const $778_29 = site('raftkvs.tla', 778, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
-const $778_38 = site('raftkvs.tla', 778, 38, '1..Len(matched)');
-const $778_41 = site('raftkvs.tla', 778, 41, 'Len(matched)');
-const $778_56 = site('raftkvs.tla', 778, 56, 'matched[j]');
-const $778_56b = site('raftkvs.tla', 778, 56, 'matched[j] = LastIndex(xlog)');
-const $778_89 = site('raftkvs.tla', 778, 89, 'j # srvId');
-const $789_41 = site('raftkvs.tla', 789, 41, 'm.mprevLogIndex');
-const $789_68 = site('raftkvs.tla', 789, 68, 'm.mentries');
-const $790_36 = site('raftkvs.tla', 790, 36, 'm.mprevLogTerm');
-const $794_28 = site('raftkvs.tla', 794, 28, 'prev + Len(entries)');
-const $794_35 = site('raftkvs.tla', 794, 35, 'Len(entries)');
-const $796_40 = site('raftkvs.tla', 796, 40, 'm.mcommitIndex');
-const $798_25 = site('raftkvs.tla', 798, 25, 'agreed < last');
-const $800_35 = site('raftkvs.tla', 800, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $800_51 = site('raftkvs.tla', 800, 51, 'agreed - prev');
-const $800_51b = site('raftkvs.tla', 800, 51, 'agreed - prev + 1');
-const $800_70 = site('raftkvs.tla', 800, 70, 'Len(entries)');
-const $803_33 = site('raftkvs.tla', 803, 33, 'agreed < LastIndex(xlog)');
-const $804_73 = site('raftkvs.tla', 804, 73, 'LastIndex(xlog) - agreed');
-const $808_33 = site('raftkvs.tla', 808, 33, 'members[srvId].index');
-const $808_33b = site('raftkvs.tla', 808, 33, 'members[srvId].index > agreed');
-const $809_71 = site('raftkvs.tla', 809, 71, 'snapshot[srvId].members');
-const $814_25 = site('raftkvs.tla', 814, 25, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
-const $814_51 = site('raftkvs.tla', 814, 51, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
-const $814_75 = site('raftkvs.tla', 814, 75, 'Len(entries)');
-const $814_75b = site('raftkvs.tla', 814, 75, 'Len(entries) = 0');
-const $815_32 = site('raftkvs.tla', 815, 32, 'committed + 1');
-const $817_25 = site('raftkvs.tla', 817, 25, 'isLearner[srvId]');
-const $820_32 = site('raftkvs.tla', 820, 32, 'versions.old');
-const $820_32b = site('raftkvs.tla', 820, 32, 'versions.old # {}');
-const $820_53 = site('raftkvs.tla', 820, 53, 'members[srvId].index');
-const $820_53b = site('raftkvs.tla', 820, 53, 'members[srvId].index = 0');
-const $821_32 = site('raftkvs.tla', 821, 32, 'last >= m.mcommitIndex');
-const $821_40 = site('raftkvs.tla', 821, 40, 'm.mcommitIndex');
-const $822_32 = site('raftkvs.tla', 822, 32, 'last = 0');
-const $822_44 = site('raftkvs.tla', 822, 44, 'LastTerm(log[srvId]) = m.mterm');
-const $822_67 = site('raftkvs.tla', 822, 67, 'm.mterm');
-const $826_52 = site('raftkvs.tla', 826, 52, 'm.mterm');
-const $826_86 = site('raftkvs.tla', 826, 86, 'm.msource');
-const $829_48 = site('raftkvs.tla', 829, 48, 'm.mterm');
-const $830_61 = site('raftkvs.tla', 830, 61, 'm.msource');
-const $839_17 = site('raftkvs.tla', 839, 17, 'name # Unknown');
-const $840_21 = site('raftkvs.tla', 840, 21, 'j \\in DOMAIN learners');
-const $840_27 = site('raftkvs.tla', 840, 27, 'DOMAIN learners');
-const $840_46 = site('raftkvs.tla', 840, 46, 'learners[j]');
-const $840_46b = site('raftkvs.tla', 840, 46, 'learners[j].name');
-const $840_46c = site('raftkvs.tla', 840, 46, 'learners[j].name # name');
-const $841_39 = site('raftkvs.tla', 841, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $842_42 = site('raftkvs.tla', 842, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $844_24 = site('raftkvs.tla', 844, 24, 'j \\in DOMAIN learners');
-const $844_30 = site('raftkvs.tla', 844, 30, 'DOMAIN learners');
-const $844_49 = site('raftkvs.tla', 844, 49, 'm.msuccess');
-const $844_63 = site('raftkvs.tla', 844, 63, 'm.mmatchIndex');
-const $844_63b = site('raftkvs.tla', 844, 63, 'm.mmatchIndex > learners[j].since');
-const $844_79 = site('raftkvs.tla', 844, 79, 'learners[j]');
-const $844_79b = site('raftkvs.tla', 844, 79, 'learners[j].since');
-const $851_21 = site('raftkvs.tla', 851, 21, 'm.msource');
-const $852_19 = site('raftkvs.tla', 852, 19, 'm.msource');
-const $853_17 = site('raftkvs.tla', 853, 17, 'm.msuccess');
-const $855_25 = site('raftkvs.tla', 855, 25, 'j \\in DOMAIN under');
-const $855_31 = site('raftkvs.tla', 855, 31, 'DOMAIN under');
-const $855_47 = site('raftkvs.tla', 855, 47, 'm.mmatchIndex');
-const $855_47b = site('raftkvs.tla', 855, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
-const $855_71 = site('raftkvs.tla', 855, 71, 'under[j]');
-const $855_71b = site('raftkvs.tla', 855, 71, 'under[j].snapshot');
-const $855_71c = site('raftkvs.tla', 855, 71, 'under[j].snapshot.index');
-const $855_96 = site('raftkvs.tla', 855, 96, 'xlog.index');
-const $860_21 = site('raftkvs.tla', 860, 21, 'm.mmatchIndex');
-const $860_21b = site('raftkvs.tla', 860, 21, 'm.mmatchIndex > matched[j]');
-const $860_37 = site('raftkvs.tla', 860, 37, 'matched[j]');
-const $861_42 = site('raftkvs.tla', 861, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $861_65 = site('raftkvs.tla', 861, 65, 'm.mmatchIndex');
-const $862_25 = site('raftkvs.tla', 862, 25, 'm.mmatchIndex');
-const $862_25b = site('raftkvs.tla', 862, 25, 'm.mmatchIndex >= nexts[j] - 1');
-const $862_42 = site('raftkvs.tla', 862, 42, 'nexts[j]');
-const $862_42b = site('raftkvs.tla', 862, 42, 'nexts[j] - 1');
-const $864_29 = site('raftkvs.tla', 864, 29, 'm.mmatchIndex');
-const $864_29b = site('raftkvs.tla', 864, 29, 'm.mmatchIndex >= nexts[j]');
-const $864_46 = site('raftkvs.tla', 864, 46, 'nexts[j]');
-const $865_49 = site('raftkvs.tla', 865, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
-const $865_70 = site('raftkvs.tla', 865, 70, 'm.mmatchIndex');
-const $865_70b = site('raftkvs.tla', 865, 70, 'm.mmatchIndex + 1');
-const $867_29 = site('raftkvs.tla', 867, 29, 'LastIndex(xlog) > m.mmatchIndex');
-const $867_47 = site('raftkvs.tla', 867, 47, 'm.mmatchIndex');
-const $869_28 = site('raftkvs.tla', 869, 28, 'asked # <<>>');
-const $869_44 = site('raftkvs.tla', 869, 44, 'j \\notin confirmed');
-const $871_42 = site('raftkvs.tla', 871, 42, 'm.mterm');
-const $873_24 = site('raftkvs.tla', 873, 24, 'm.mprevLogIndex');
-const $873_24b = site('raftkvs.tla', 873, 24, 'm.mprevLogIndex > 0');
-const $877_32 = site('raftkvs.tla', 877, 32, 'm.mprevLogIndex');
-const $877_32b = site('raftkvs.tla', 877, 32, 'm.mprevLogIndex > matched[j]');
-const $877_50 = site('raftkvs.tla', 877, 50, 'matched[j]');
-const $877_66 = site('raftkvs.tla', 877, 66, 'matched[j]');
-const $878_36 = site('raftkvs.tla', 878, 36, 'm.mmatchIndex');
-const $879_34 = site('raftkvs.tla', 879, 34, 'prev < xlog.index');
-const $879_41 = site('raftkvs.tla', 879, 41, 'xlog.index');
-const $881_25 = site('raftkvs.tla', 881, 25, 'known < matched[j]');
-const $881_33 = site('raftkvs.tla', 881, 33, 'matched[j]');
-const $881_68 = site('raftkvs.tla', 881, 68, '[matched EXCEPT ![j] = known]');
-const $882_41 = site('raftkvs.tla', 882, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
-const $882_62 = site('raftkvs.tla', 882, 62, 'prev + Len(entries)');
-const $882_62b = site('raftkvs.tla', 882, 62, 'prev + Len(entries) + 1');
-const $882_69 = site('raftkvs.tla', 882, 69, 'Len(entries)');
-const $883_25 = site('raftkvs.tla', 883, 25, 'prev >= xlog.index');
-const $883_33 = site('raftkvs.tla', 883, 33, 'xlog.index');
-const $884_50 = site('raftkvs.tla', 884, 50, 'm.mterm');
-const $885_32 = site('raftkvs.tla', 885, 32, 'j \\notin DOMAIN transfers[srvId]');
-const $885_41 = site('raftkvs.tla', 885, 41, 'DOMAIN transfers[srvId]');
-const $886_52 = site('raftkvs.tla', 886, 52, 'm.mterm');
-const $895_13 = site('raftkvs.tla', 895, 13, 'm.msource');
-const $895_13b = site('raftkvs.tla', 895, 13, 'm.msource \\notin DOMAIN origins[srvId]');
-const $895_30 = site('raftkvs.tla', 895, 30, 'DOMAIN origins[srvId]');
-const $895_55 = site('raftkvs.tla', 895, 55, 'origin = "data"');
-const $896_31 = site('raftkvs.tla', 896, 31, '(m.msource :> origin) @@ origins[srvId]');
-const $896_32 = site('raftkvs.tla', 896, 32, 'm.msource');
-const $903_24 = site('raftkvs.tla', 903, 24, 'm.mterm');
-const $903_24b = site('raftkvs.tla', 903, 24, 'm.mterm = currentTerm[srvId]');
-const $904_24 = site('raftkvs.tla', 904, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $904_44 = site('raftkvs.tla', 904, 44, '{Nil, m.msource}');
-const $904_50 = site('raftkvs.tla', 904, 50, 'm.msource');
-const $908_36 = site('raftkvs.tla', 908, 36, 'm.msource');
-const $911_63 = site('raftkvs.tla', 911, 63, 'm.msource');
-const $913_13 = site('raftkvs.tla', 913, 13, 'isLearner[srvId]');
-const $915_17 = site('raftkvs.tla', 915, 17, 'm.msource');
-const $915_17b = site('raftkvs.tla', 915, 17, 'm.msource \\in versions.old');
-const $915_31 = site('raftkvs.tla', 915, 31, 'versions.old');
-const $915_61 = site('raftkvs.tla', 915, 61, 'm.mlastLogIndex');
-const $915_61b = site('raftkvs.tla', 915, 61, 'm.mlastLogIndex = 0');
-const $920_13 = site('raftkvs.tla', 920, 13, 'LearnerOf(m) # Unknown');
-const $920_62 = site('raftkvs.tla', 920, 62, 'learnerVotes[srvId] \\cup {m.msource}');
-const $920_88 = site('raftkvs.tla', 920, 88, 'm.msource');
-const $924_13 = site('raftkvs.tla', 924, 13, 'm.mterm');
-const $924_13b = site('raftkvs.tla', 924, 13, 'm.mterm = currentTerm[srvId]');
-const $924_45 = site('raftkvs.tla', 924, 45, 'state[srvId] = Candidate');
-const $925_38 = site('raftkvs.tla', 925, 38, 'votesResponded[srvId] \\cup {m.msource}');
-const $925_66 = site('raftkvs.tla', 925, 66, 'm.msource');
-const $926_17 = site('raftkvs.tla', 926, 17, 'm.mvoteGranted');
-const $928_33 = site('raftkvs.tla', 928, 33, 'votesGranted[srvId] \\cup {m.msource}');
-const $928_59 = site('raftkvs.tla', 928, 59, 'm.msource');
-const $941_22 = site('raftkvs.tla', 941, 22, 'state[srvId] # Leader');
-const $941_48 = site('raftkvs.tla', 941, 48, 'leader[srvId] = Nil');
-const $941_71 = site('raftkvs.tla', 941, 71, 'leaseTimeout');
-const $942_31 = site('raftkvs.tla', 942, 31, 'm.mterm');
-const $942_31b = site('raftkvs.tla', 942, 31, 'm.mterm > currentTerm[srvId]');
-const $945_26 = site('raftkvs.tla', 945, 26, 'm.msource');
-const $945_26b = site('raftkvs.tla', 945, 26, 'm.msource < srvId');
-const $946_58 = site('raftkvs.tla', 946, 58, 'm.mterm');
-const $946_81 = site('raftkvs.tla', 946, 81, 'm.msource');
-const $951_13 = site('raftkvs.tla', 951, 13, 'm.mvoteGranted');
-const $951_31 = site('raftkvs.tla', 951, 31, 'm.masked');
-const $951_31b = site('raftkvs.tla', 951, 31, 'm.masked = currentTerm[srvId] + 1');
-const $951_42 = site('raftkvs.tla', 951, 42, 'currentTerm[srvId] + 1');
-const $951_68 = site('raftkvs.tla', 951, 68, 'preVotes[srvId] # {}');
-const $953_32 = site('raftkvs.tla', 953, 32, 'preVotes[srvId] \\cup {m.msource}');
-const $953_54 = site('raftkvs.tla', 953, 54, 'm.msource');
-const $960_22 = site('raftkvs.tla', 960, 22, 'incoming.index');
-const $960_22b = site('raftkvs.tla', 960, 22, 'incoming.index = m.mindex');
-const $960_39 = site('raftkvs.tla', 960, 39, 'm.mindex');
-const $960_51 = site('raftkvs.tla', 960, 51, 'incoming.term');
-const $960_51b = site('raftkvs.tla', 960, 51, 'incoming.term = m.mterm');
-const $960_67 = site('raftkvs.tla', 960, 67, 'm.mterm');
-const $961_34 = site('raftkvs.tla', 961, 34, 'm.mindex');
-const $961_44 = site('raftkvs.tla', 961, 44, 'm.mterm');
-const $962_40 = site('raftkvs.tla', 962, 40, 'm.mterm');
-const $962_55 = site('raftkvs.tla', 962, 55, 'm.mindex');
-const $962_65 = site('raftkvs.tla', 962, 65, 'm.mindex');
-const $962_82 = site('raftkvs.tla', 962, 82, 'm.msource');
-const $964_36 = site('raftkvs.tla', 964, 36, 'm.mindex');
-const $964_46 = site('raftkvs.tla', 964, 46, 'm.mindexTerm');
-const $966_24 = site('raftkvs.tla', 966, 24, 'm.mcontent');
-const $966_24b = site('raftkvs.tla', 966, 24, 'm.mcontent = <<>>');
-const $966_45 = site('raftkvs.tla', 966, 45, 'm.mpart');
-const $966_45b = site('raftkvs.tla', 966, 45, 'm.mpart # had.part + 1');
-const $966_55 = site('raftkvs.tla', 966, 55, 'had.part');
-const $966_55b = site('raftkvs.tla', 966, 55, 'had.part + 1');
-const $967_50 = site('raftkvs.tla', 967, 50, 'm.mterm');
-const $967_62 = site('raftkvs.tla', 967, 62, 'had.part');
-const $970_31 = site('raftkvs.tla', 970, 31, 'm.mcontent');
-const $970_31b = site('raftkvs.tla', 970, 31, 'm.mcontent[1]');
-const $971_37 = site('raftkvs.tla', 971, 37, 'had.data');
-const $971_37b = site('raftkvs.tla', 971, 37, 'had.data @@ content.data');
-const $971_49 = site('raftkvs.tla', 971, 49, 'content.data');
-const $971_76 = site('raftkvs.tla', 971, 76, 'had.sessions');
-const $971_76b = site('raftkvs.tla', 971, 76, 'had.sessions @@ content.sessions');
-const $971_92 = site('raftkvs.tla', 971, 92, 'content.sessions');
-const $972_39 = site('raftkvs.tla', 972, 39, 'm.mopened');
-const $973_40 = site('raftkvs.tla', 973, 40, 'm.mindex');
-const $973_59 = site('raftkvs.tla', 973, 59, 'm.mindexTerm');
-const $975_26 = site('raftkvs.tla', 975, 26, 'content.isLast');
-const $976_37 = site('raftkvs.tla', 976, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $976_58 = site('raftkvs.tla', 976, 58, 'm.mpart');
-const $976_76 = site('raftkvs.tla', 976, 76, 'new.data');
-const $976_99 = site('raftkvs.tla', 976, 99, 'new.sessions');
-const $977_58 = site('raftkvs.tla', 977, 58, 'm.mterm');
-const $977_70 = site('raftkvs.tla', 977, 70, 'm.mpart');
-const $979_71 = site('raftkvs.tla', 979, 71, 'm.mindex');
-const $980_39 = site('raftkvs.tla', 980, 39, 'start @@ [entries |-> <<>>]');
-const $981_44 = site('raftkvs.tla', 981, 44, 'start @@ [start |-> start, members |-> m.mmembers, sm |-> new]');
-const $981_83 = site('raftkvs.tla', 981, 83, 'm.mmembers');
-const $982_43 = site('raftkvs.tla', 982, 43, 'm.mmembers');
-const $984_44 = site('raftkvs.tla', 984, 44, 'DOMAIN new.data');
-const $984_51 = site('raftkvs.tla', 984, 51, 'new.data');
-const $985_47 = site('raftkvs.tla', 985, 47, 'm.mindex');
-const $998_17 = site('raftkvs.tla', 998, 17, 'm.msource');
-const $1001_22 = site('raftkvs.tla', 1001, 22, 'j \\in DOMAIN under');
-const $1001_28 = site('raftkvs.tla', 1001, 28, 'DOMAIN under');
-const $1001_46 = site('raftkvs.tla', 1001, 46, 'under[j]');
-const $1003_17 = site('raftkvs.tla', 1003, 17, 'nextIndex[srvId][j]');
-const $1003_17b = site('raftkvs.tla', 1003, 17, 'nextIndex[srvId][j] <= log[srvId].index');
-const $1003_40 = site('raftkvs.tla', 1003, 40, 'log[srvId].index');
-const $1003_60 = site('raftkvs.tla', 1003, 60, 'm.mindex');
-const $1003_60b = site('raftkvs.tla', 1003, 60, 'm.mindex = was.snapshot.index');
-const $1003_71 = site('raftkvs.tla', 1003, 71, 'was.snapshot');
-const $1003_71b = site('raftkvs.tla', 1003, 71, 'was.snapshot.index');
-const $1003_93 = site('raftkvs.tla', 1003, 93, 'm.masked');
-const $1003_93b = site('raftkvs.tla', 1003, 93, 'm.masked = was.part');
-const $1003_104 = site('raftkvs.tla', 1003, 104, 'was.part');
-const $1006_34 = site('raftkvs.tla', 1006, 34, 'm.mpart');
-const $1006_34b = site('raftkvs.tla', 1006, 34, 'm.mpart >= was.part');
-const $1006_45 = site('raftkvs.tla', 1006, 45, 'was.part');
-const $1006_58 = site('raftkvs.tla', 1006, 58, 'was.isLast');
-const $1007_39 = site('raftkvs.tla', 1007, 39, 'm.mpart');
-const $1007_39b = site('raftkvs.tla', 1007, 39, 'm.mpart = was.part - 1');
-const $1007_49 = site('raftkvs.tla', 1007, 49, 'was.part');
-const $1007_49b = site('raftkvs.tla', 1007, 49, 'was.part - 1');
-const $1007_65 = site('raftkvs.tla', 1007, 65, 'm.mpart');
-const $1007_65b = site('raftkvs.tla', 1007, 65, 'm.mpart > 0');
-const $1008_36 = site('raftkvs.tla', 1008, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
-const $1008_57 = site('raftkvs.tla', 1008, 57, 'm.mpart');
-const $1008_73 = site('raftkvs.tla', 1008, 73, 'was.from');
-const $1010_44 = site('raftkvs.tla', 1010, 44, 'arrived.snapshot');
-const $1010_44b = site('raftkvs.tla', 1010, 44, 'arrived.snapshot.sm');
-const $1010_65 = site('raftkvs.tla', 1010, 65, 'arrived.to');
-const $1011_28 = site('raftkvs.tla', 1011, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
-const $1011_53 = site('raftkvs.tla', 1011, 53, '@ + 1');
-const $1011_69 = site('raftkvs.tla', 1011, 69, 'arrived.to');
-const $1012_51 = site('raftkvs.tla', 1012, 51, 'content.last');
-const $1012_76 = site('raftkvs.tla', 1012, 76, 'content.isLast');
-const $1014_41 = site('raftkvs.tla', 1014, 41, '(j :> sent) @@ under');
-const $1015_48 = site('raftkvs.tla', 1015, 48, 'm.mterm');
-const $1015_57 = site('raftkvs.tla', 1015, 57, 'sent.snapshot');
-const $1015_72 = site('raftkvs.tla', 1015, 72, 'sent.part');
-const $1022_13 = site('raftkvs.tla', 1022, 13, 'isLearner[srvId]');
-const $1022_33 = site('raftkvs.tla', 1022, 33, 'm.mincarnation');
-const $1022_33b = site('raftkvs.tla', 1022, 33, 'm.mincarnation = incarnation[srvId]');
-const $1023_28 = site('raftkvs.tla', 1023, 28, 'm.misEmpty');
-const $1023_59 = site('raftkvs.tla', 1023, 59, 'LearnerOf(m) = Unknown');
-const $1232_21 = site('raftkvs.tla', 1232, 21, 'm.mtype');
-const $1232_21b = site('raftkvs.tla', 1232, 21, 'm.mtype \\in ClientRequests');
-const $1235_25 = site('raftkvs.tla', 1235, 25, 'm.mtype');
-const $1235_25b = site('raftkvs.tla', 1235, 25, 'm.mtype # PreVoteRequest');
-const $1235_64 = site('raftkvs.tla', 1235, 64, 'm.mterm');
-const $1237_25 = site('raftkvs.tla', 1237, 25, 'm.mtype');
-const $1237_25b = site('raftkvs.tla', 1237, 25, 'm.mtype \\in LeaderResponses');
-const $1238_32 = site('raftkvs.tla', 1238, 32, 'm.mterm');
-const $1238_32b = site('raftkvs.tla', 1238, 32, 'm.mterm = currentTerm[srvId]');
-const $1239_32 = site('raftkvs.tla', 1239, 32, 'state[srvId] = Leader');
-const $1240_32 = site('raftkvs.tla', 1240, 32, 'm.msource');
-const $1240_32b = site('raftkvs.tla', 1240, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1240_46 = site('raftkvs.tla', 1240, 46, 'DOMAIN matchIndex[srvId]');
-const $1241_33 = site('raftkvs.tla', 1241, 33, 'm.mtype');
-const $1241_33b = site('raftkvs.tla', 1241, 33, 'm.mtype = AppendEntriesResponse');
-const $1242_37 = site('raftkvs.tla', 1242, 37, 'm.mmatchIndex');
-const $1242_37b = site('raftkvs.tla', 1242, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1243_40 = site('raftkvs.tla', 1243, 40, 'm.mtype');
-const $1243_40b = site('raftkvs.tla', 1243, 40, 'm.mtype = InstallSnapshotResponse');
-const $1245_40 = site('raftkvs.tla', 1245, 40, 'm.mround');
-const $1245_40b = site('raftkvs.tla', 1245, 40, 'm.mround = 0');
-const $1246_49 = site('raftkvs.tla', 1246, 49, 'heard[srvId] \\cup {m.msource}');
-const $1246_68 = site('raftkvs.tla', 1246, 68, 'm.msource');
-const $1247_40 = site('raftkvs.tla', 1247, 40, 'm.mround');
-const $1247_40b = site('raftkvs.tla', 1247, 40, 'm.mround = round');
-const $1247_60 = site('raftkvs.tla', 1247, 60, 'LearnerOf(m) = Unknown');
-const $1248_46 = site('raftkvs.tla', 1248, 46, 'confirmed \\cup {m.msource}');
-const $1248_62 = site('raftkvs.tla', 1248, 62, 'm.msource');
-const $1251_32 = site('raftkvs.tla', 1251, 32, 'm.mtype');
-const $1251_32b = site('raftkvs.tla', 1251, 32, 'm.mtype \\in LeaderRequests');
-const $1252_29 = site('raftkvs.tla', 1252, 29, 'm.mterm');
-const $1252_29b = site('raftkvs.tla', 1252, 29, 'm.mterm < currentTerm[srvId]');
-const $1254_100 = site('raftkvs.tla', 1254, 100, 'm.msource');
-const $1256_39 = site('raftkvs.tla', 1256, 39, 'm.msource');
-const $1257_33 = site('raftkvs.tla', 1257, 33, 'm.mtype');
-const $1257_33b = site('raftkvs.tla', 1257, 33, 'm.mtype = AppendEntriesRequest');
-const $1259_40 = site('raftkvs.tla', 1259, 40, 'm.mtype');
-const $1259_40b = site('raftkvs.tla', 1259, 40, 'm.mtype = ReadIndexRequest');
-const $1260_60 = site('raftkvs.tla', 1260, 60, 'm.mterm');
-const $1260_69 = site('raftkvs.tla', 1260, 69, 'm.mround');
-const $1260_86 = site('raftkvs.tla', 1260, 86, 'm.msource');
-const $1265_32 = site('raftkvs.tla', 1265, 32, 'm.mtype');
-const $1265_32b = site('raftkvs.tla', 1265, 32, 'm.mtype = RequestVoteRequest');
-const $1267_32 = site('raftkvs.tla', 1267, 32, 'm.mtype');
-const $1267_32b = site('raftkvs.tla', 1267, 32, 'm.mtype = RequestVoteResponse');
-const $1269_32 = site('raftkvs.tla', 1269, 32, 'm.mtype');
-const $1269_32b = site('raftkvs.tla', 1269, 32, 'm.mtype = PreVoteRequest');
-const $1271_32 = site('raftkvs.tla', 1271, 32, 'm.mtype');
-const $1271_32b = site('raftkvs.tla', 1271, 32, 'm.mtype = PreVoteResponse');
-const $1273_32 = site('raftkvs.tla', 1273, 32, 'm.mtype');
-const $1273_32b = site('raftkvs.tla', 1273, 32, 'm.mtype = JoinRequest');
-const $1274_81 = site('raftkvs.tla', 1274, 81, 'LastIndex(log[srvId]) = 0');
-const $1275_54 = site('raftkvs.tla', 1275, 54, 'm.msource');
-const $1280_25 = site('raftkvs.tla', 1280, 25, 'Len(reply)');
-const $1280_25b = site('raftkvs.tla', 1280, 25, 'Len(reply) > 0');
-const $1281_30 = site('raftkvs.tla', 1281, 30, 'reply[1]');
-const $1291_23 = site('raftkvs.tla', 1291, 23, 'waiting # {}');
-const $1292_57 = site('raftkvs.tla', 1292, 57, 'Hints(srvId, leader[srvId], config)');
-const $1293_25 = site('raftkvs.tla', 1293, 25, 'hint # srvId');
-const $1293_48 = site('raftkvs.tla', 1293, 48, 'fd[hint]');
-const $1294_37 = site('raftkvs.tla', 1294, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1295_36 = site('raftkvs.tla', 1295, 36, 'waiting \\ {request}');
-const $1296_29 = site('raftkvs.tla', 1296, 29, 'request.msource');
-const $1303_23 = site('raftkvs.tla', 1303, 23, 'reads # <<>>');
-const $1303_39 = site('raftkvs.tla', 1303, 39, 'asked = <<>>');
-const $1305_27 = site('raftkvs.tla', 1305, 27, 'arrived = 0');
-const $1305_42 = site('raftkvs.tla', 1305, 42, 'Len(reads)');
-const $1305_42b = site('raftkvs.tla', 1305, 42, 'Len(reads) >= MaxAppendEntries');
-const $1309_26 = site('raftkvs.tla', 1309, 26, 'round + 1');
-const $1310_30 = site('raftkvs.tla', 1310, 30, '{srvId}');
-const $1314_24 = site('raftkvs.tla', 1314, 24, 'next <= Len(matchIndex[srvId])');
-const $1314_32 = site('raftkvs.tla', 1314, 32, 'Len(matchIndex[srvId])');
-const $1316_25 = site('raftkvs.tla', 1316, 25, 'next # srvId');
-const $1316_41 = site('raftkvs.tla', 1316, 41, 'next \\in members[srvId].voters');
-const $1316_50 = site('raftkvs.tla', 1316, 50, 'members[srvId].voters');
-const $1320_29 = site('raftkvs.tla', 1320, 29, 'next + 1');
-const $1324_23 = site('raftkvs.tla', 1324, 23, 'asked # <<>>');
-const $1327_24 = site('raftkvs.tla', 1327, 24, 'asked # <<>>');
-const $1329_37 = site('raftkvs.tla', 1329, 37, 'Head(asked)');
-const $1330_29 = site('raftkvs.tla', 1330, 29, 'request.msource');
-const $1330_62 = site('raftkvs.tla', 1330, 62, 'request.mcmd');
-const $1331_69 = site('raftkvs.tla', 1331, 69, 'request.msource');
-const $1333_30 = site('raftkvs.tla', 1333, 30, 'Tail(asked)');
-const $1339_23 = site('raftkvs.tla', 1339, 23, 'idx > 1');
-const $1340_62 = site('raftkvs.tla', 1340, 62, 'idx - 1');
-const $1340_71 = site('raftkvs.tla', 1340, 71, 'from + MaxApply');
-const $1341_25 = site('raftkvs.tla', 1341, 25, 'from < to');
-const $1342_62 = site('raftkvs.tla', 1342, 62, 'from + 1');
-const $1343_42 = site('raftkvs.tla', 1343, 42, 'applied[1]');
-const $1344_48 = site('raftkvs.tla', 1344, 48, 'applied[2]');
-const $1348_25 = site('raftkvs.tla', 1348, 25, 'to = idx - 1');
-const $1348_30 = site('raftkvs.tla', 1348, 30, 'idx - 1');
-const $1378_17 = site('raftkvs.tla', 1378, 17, 'state[srvId] = Leader');
-const $1381_23 = site('raftkvs.tla', 1381, 23, 'SendPulses');
-const $1381_37 = site('raftkvs.tla', 1381, 37, 'quorumTimeout');
-const $1382_23 = site('raftkvs.tla', 1382, 23, 'netLen[srvId] = 0');
-const $1383_48 = site('raftkvs.tla', 1383, 48, 'heard[srvId] \\cup {srvId}');
-const $1393_35 = site('raftkvs.tla', 1393, 35, 'srvId \\in config.leaving');
-const $1393_45 = site('raftkvs.tla', 1393, 45, 'config.leaving');
-const $1393_63 = site('raftkvs.tla', 1393, 63, 'commitIndex[srvId] < config.index');
-const $1393_84 = site('raftkvs.tla', 1393, 84, 'config.index');
-const $1395_29 = site('raftkvs.tla', 1395, 29, 'learns');
-const $1395_45 = site('raftkvs.tla', 1395, 45, 'LastIndex(log[srvId]) > 0');
-const $1396_31 = site('raftkvs.tla', 1396, 31, 'leaderTimeout');
-const $1398_31 = site('raftkvs.tla', 1398, 31, 'netLen[srvId] = 0');
-const $1399_38 = site('raftkvs.tla', 1399, 38, 'config.index');
-const $1399_38b = site('raftkvs.tla', 1399, 38, 'config.index > 0');
-const $1399_58 = site('raftkvs.tla', 1399, 58, 'learns');
-const $1399_68 = site('raftkvs.tla', 1399, 68, 'versions.new');
-const $1399_68b = site('raftkvs.tla', 1399, 68, 'versions.new = Founders');
-const $1401_31 = site('raftkvs.tla', 1401, 31, 'preVotes[srvId] # {}');
-const $1401_55 = site('raftkvs.tla', 1401, 55, 'leader[srvId] = Nil');
-const $1401_78 = site('raftkvs.tla', 1401, 78, 'term = currentTerm[srvId] + 1');
-const $1401_85 = site('raftkvs.tla', 1401, 85, 'currentTerm[srvId] + 1');
-const $1406_29 = site('raftkvs.tla', 1406, 29, 'currentTerm[srvId] + 1');
-const $1411_47 = site('raftkvs.tla', 1411, 47, 'srvId \\notin config.voters \\cup config.leaving');
-const $1411_60 = site('raftkvs.tla', 1411, 60, 'config.voters');
-const $1411_60b = site('raftkvs.tla', 1411, 60, 'config.voters \\cup config.leaving');
-const $1411_79 = site('raftkvs.tla', 1411, 79, 'config.leaving');
-const $1411_99 = site('raftkvs.tla', 1411, 99, 'config.voters');
-const $1412_52 = site('raftkvs.tla', 1412, 52, 'learns');
-const $1412_64 = site('raftkvs.tla', 1412, 64, '{srvId}');
-const $1413_25 = site('raftkvs.tla', 1413, 25, 'isPreVote');
-const $1415_44 = site('raftkvs.tla', 1415, 44, '{srvId}');
-const $1422_50 = site('raftkvs.tla', 1422, 50, '{srvId}');
-const $1423_48 = site('raftkvs.tla', 1423, 48, '{srvId}');
-const $1424_50 = site('raftkvs.tla', 1424, 50, '{srvId}');
-const $1431_20 = site('raftkvs.tla', 1431, 20, 'idx <= Max(Everybody(members[srvId]))');
-const $1433_21 = site('raftkvs.tla', 1433, 21, 'idx # srvId');
-const $1433_36 = site('raftkvs.tla', 1433, 36, 'idx \\in Everybody(members[srvId])');
-const $1434_25 = site('raftkvs.tla', 1434, 25, 'isPreVote');
-const $1436_32 = site('raftkvs.tla', 1436, 32, 'state[srvId] = Candidate');
-const $1436_60 = site('raftkvs.tla', 1436, 60, 'currentTerm[srvId] = term');
-const $1440_24 = site('raftkvs.tla', 1440, 24, 'idx + 1');
-const $1468_19 = site('raftkvs.tla', 1468, 19, 'state[srvId] = Leader');
-const $1469_17 = site('raftkvs.tla', 1469, 17, 'isOwing');
-const $1470_17 = site('raftkvs.tla', 1470, 17, 'inBulk');
-const $1471_18 = site('raftkvs.tla', 1471, 18, 'heartbeat');
-const $1471_32 = site('raftkvs.tla', 1471, 32, 'inBulk');
-const $1475_27 = site('raftkvs.tla', 1475, 27, 'arrived = 0');
-const $1475_42 = site('raftkvs.tla', 1475, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1475_42b = site('raftkvs.tla', 1475, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1481_20 = site('raftkvs.tla', 1481, 20, 'idx <= Len(matchIndex[srvId])');
-const $1481_27 = site('raftkvs.tla', 1481, 27, 'Len(matchIndex[srvId])');
-const $1483_21 = site('raftkvs.tla', 1483, 21, 'idx = srvId');
-const $1483_36 = site('raftkvs.tla', 1483, 36, 'state[srvId] # Leader');
-const $1485_28 = site('raftkvs.tla', 1485, 28, 'idx \\in spare[srvId]');
-const $1485_53 = site('raftkvs.tla', 1485, 53, 'heartbeat');
-const $1485_67 = site('raftkvs.tla', 1485, 67, 'inBulk');
-const $1487_26 = site('raftkvs.tla', 1487, 26, 'isOwing');
-const $1497_33 = site('raftkvs.tla', 1497, 33, 'matchIndex[srvId][idx]');
-const $1499_32 = site('raftkvs.tla', 1499, 32, 'next[idx]');
-const $1499_32b = site('raftkvs.tla', 1499, 32, 'next[idx] - 1');
-const $1502_55 = site('raftkvs.tla', 1502, 55, 'idx \\in config.leaving');
-const $1502_63 = site('raftkvs.tla', 1502, 63, 'config.leaving');
-const $1502_81 = site('raftkvs.tla', 1502, 81, 'match < config.index');
-const $1502_89 = site('raftkvs.tla', 1502, 89, 'config.index');
-const $1503_33 = site('raftkvs.tla', 1503, 33, 'heartbeat');
-const $1503_46 = site('raftkvs.tla', 1503, 46, 'SendPulses');
-const $1506_33 = site('raftkvs.tla', 1506, 33, 'prev >= xlog.index');
-const $1506_41 = site('raftkvs.tla', 1506, 41, 'xlog.index');
-const $1511_52 = site('raftkvs.tla', 1511, 52, 'match = prev');
-const $1512_41 = site('raftkvs.tla', 1512, 41, 'entries # <<>>');
-const $1513_61 = site('raftkvs.tla', 1513, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1513_83 = site('raftkvs.tla', 1513, 83, 'prev + Len(entries)');
-const $1513_83b = site('raftkvs.tla', 1513, 83, 'prev + Len(entries) + 1');
-const $1513_90 = site('raftkvs.tla', 1513, 90, 'Len(entries)');
-const $1515_41 = site('raftkvs.tla', 1515, 41, 'heartbeat');
-const $1515_54 = site('raftkvs.tla', 1515, 54, 'entries # <<>>');
-const $1521_40 = site('raftkvs.tla', 1521, 40, 'heartbeat');
-const $1525_47 = site('raftkvs.tla', 1525, 47, 'idx \\in DOMAIN under');
-const $1525_55 = site('raftkvs.tla', 1525, 55, 'DOMAIN under');
-const $1525_73 = site('raftkvs.tla', 1525, 73, 'under[idx]');
-const $1528_71 = site('raftkvs.tla', 1528, 71, 'sent.snapshot');
-const $1528_86 = site('raftkvs.tla', 1528, 86, 'sent.part');
-const $1535_24 = site('raftkvs.tla', 1535, 24, 'idx + 1');
-const $1540_17 = site('raftkvs.tla', 1540, 17, 'state[srvId] = Leader');
-const $1542_25 = site('raftkvs.tla', 1542, 25, 'matched[srvId]');
-const $1542_25b = site('raftkvs.tla', 1542, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1544_32 = site('raftkvs.tla', 1544, 32, 'isAnswering[srvId]');
-const $1546_71 = site('raftkvs.tla', 1546, 71, 'matched[srvId]');
-const $1546_71b = site('raftkvs.tla', 1546, 71, 'matched[srvId] + 1');
-const $1547_46 = site('raftkvs.tla', 1547, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1574_19 = site('raftkvs.tla', 1574, 19, 'state[srvId] = Leader');
-const $1577_35 = site('raftkvs.tla', 1577, 35, 'members[srvId].voters');
-const $1580_23 = site('raftkvs.tla', 1580, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $1580_23b = site('raftkvs.tla', 1580, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $1580_23c = site('raftkvs.tla', 1580, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $1580_35 = site('raftkvs.tla', 1580, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $1580_42 = site('raftkvs.tla', 1580, 42, 'DOMAIN matched');
-const $1580_59 = site('raftkvs.tla', 1580, 59, 'matched[k]');
-const $1580_59b = site('raftkvs.tla', 1580, 59, 'matched[k] > committed');
-const $1580_91 = site('raftkvs.tla', 1580, 91, 'Cardinality(DOMAIN matched)');
-const $1580_103 = site('raftkvs.tla', 1580, 103, 'DOMAIN matched');
-const $1582_27 = site('raftkvs.tla', 1582, 27, 'agreed > committed');
-const $1584_27 = site('raftkvs.tla', 1584, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1586_25 = site('raftkvs.tla', 1586, 25, 'Thrifty');
-const $1587_41 = site('raftkvs.tla', 1587, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $1587_48 = site('raftkvs.tla', 1587, 48, 'DOMAIN matched');
-const $1587_65 = site('raftkvs.tla', 1587, 65, 'matched[k]');
-const $1587_65b = site('raftkvs.tla', 1587, 65, 'matched[k] < agreed');
-const $1588_47 = site('raftkvs.tla', 1588, 47, 'agreed - committed');
-const $1588_47b = site('raftkvs.tla', 1588, 47, 'agreed - committed <= MaxAppendEntries');
-const $1596_20 = site('raftkvs.tla', 1596, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1602_50 = site('raftkvs.tla', 1602, 50, 'from + MaxApply');
-const $1603_29 = site('raftkvs.tla', 1603, 29, 'TermAt(xlog, far) < ownTerm');
-const $1603_71 = site('raftkvs.tla', 1603, 71, 'from + 1');
-const $1604_46 = site('raftkvs.tla', 1604, 46, 'from + 1');
-const $1607_34 = site('raftkvs.tla', 1607, 34, 'applied[1]');
-const $1608_40 = site('raftkvs.tla', 1608, 40, 'applied[2]');
-const $1610_25 = site('raftkvs.tla', 1610, 25, 'entry.term');
-const $1610_25b = site('raftkvs.tla', 1610, 25, 'entry.term = ownTerm');
-const $1611_63 = site('raftkvs.tla', 1611, 63, 'applied[1]');
-const $1611_75 = site('raftkvs.tla', 1611, 75, 'applied[2]');
-const $1612_33 = site('raftkvs.tla', 1612, 33, 'Len(answer)');
-const $1612_33b = site('raftkvs.tla', 1612, 33, 'Len(answer) > 0');
-const $1613_37 = site('raftkvs.tla', 1613, 37, 'entry.cmd');
-const $1613_37b = site('raftkvs.tla', 1613, 37, 'entry.cmd.type');
-const $1613_37c = site('raftkvs.tla', 1613, 37, 'entry.cmd.type = OpenSession');
-const $1613_69 = site('raftkvs.tla', 1613, 69, 'entry.cmd');
-const $1613_69b = site('raftkvs.tla', 1613, 69, 'entry.cmd.type');
-const $1613_69c = site('raftkvs.tla', 1613, 69, 'entry.cmd.type = ChangeServer');
-const $1614_41 = site('raftkvs.tla', 1614, 41, 'entry.client');
-const $1614_70 = site('raftkvs.tla', 1614, 70, 'answer[1]');
-const $1616_41 = site('raftkvs.tla', 1616, 41, 'entry.client');
-const $1616_58 = site('raftkvs.tla', 1616, 58, 'answer[1]');
-const $1626_20 = site('raftkvs.tla', 1626, 20, 'state[srvId] = Leader');
-const $1628_20 = site('raftkvs.tla', 1628, 20, 'members[srvId].index');
-const $1628_20b = site('raftkvs.tla', 1628, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1654_24 = site('raftkvs.tla', 1654, 24, 'signal');
-const $1655_24 = site('raftkvs.tla', 1655, 24, 'state[srvId] = Candidate');
-const $1657_41 = site('raftkvs.tla', 1657, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1657_48 = site('raftkvs.tla', 1657, 48, 'DOMAIN config.servers');
-const $1657_55 = site('raftkvs.tla', 1657, 55, 'config.servers');
-const $1657_74 = site('raftkvs.tla', 1657, 74, 'LastIndex(xlog) + 1');
-const $1658_42 = site('raftkvs.tla', 1658, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1658_49 = site('raftkvs.tla', 1658, 49, 'DOMAIN config.servers');
-const $1658_56 = site('raftkvs.tla', 1658, 56, 'config.servers');
-const $1658_78 = site('raftkvs.tla', 1658, 78, 'j = srvId');
-const $1665_41 = site('raftkvs.tla', 1665, 41, 'config.voters');
-const $1667_25 = site('raftkvs.tla', 1667, 25, 'config.index');
-const $1667_25b = site('raftkvs.tla', 1667, 25, 'config.index > 0');
-const $1691_28 = site('raftkvs.tla', 1691, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1692_21 = site('raftkvs.tla', 1692, 21, 'state[srvId] # Leader');
-const $1694_27 = site('raftkvs.tla', 1694, 27, 'changesCh[srvId].msource');
-const $1694_27b = site('raftkvs.tla', 1694, 27, 'changesCh[srvId].msource # Nil');
-const $1695_28 = site('raftkvs.tla', 1695, 28, 'config.index');
-const $1695_28b = site('raftkvs.tla', 1695, 28, 'config.index = 0');
-const $1699_31 = site('raftkvs.tla', 1699, 31, 'known.old');
-const $1699_31b = site('raftkvs.tla', 1699, 31, 'known.old = {}');
-const $1700_29 = site('raftkvs.tla', 1700, 29, 'known.new');
-const $1700_29b = site('raftkvs.tla', 1700, 29, 'known.new # Founders');
-const $1700_59 = site('raftkvs.tla', 1700, 59, 'LastIndex(log[srvId]) = 0');
-const $1702_35 = site('raftkvs.tla', 1702, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1705_65 = site('raftkvs.tla', 1705, 65, 'request.mcmd');
-const $1709_43 = site('raftkvs.tla', 1709, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
-const $1709_50 = site('raftkvs.tla', 1709, 50, 'reachable[srvId] \\cup heard[srvId]');
-const $1709_50b = site('raftkvs.tla', 1709, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1710_48 = site('raftkvs.tla', 1710, 48, 'j \\in DOMAIN learners');
-const $1710_54 = site('raftkvs.tla', 1710, 54, 'DOMAIN learners');
-const $1710_73 = site('raftkvs.tla', 1710, 73, 'learners[j]');
-const $1710_73b = site('raftkvs.tla', 1710, 73, 'learners[j].name');
-const $1710_73c = site('raftkvs.tla', 1710, 73, 'learners[j].name = config.incarnations[j].name');
-const $1710_92 = site('raftkvs.tla', 1710, 92, 'config.incarnations');
-const $1710_92b = site('raftkvs.tla', 1710, 92, 'config.incarnations[j]');
-const $1710_92c = site('raftkvs.tla', 1710, 92, 'config.incarnations[j].name');
-const $1711_59 = site('raftkvs.tla', 1711, 59, 'cmd.server');
-const $1711_71 = site('raftkvs.tla', 1711, 71, 'cmd.value');
-const $1712_41 = site('raftkvs.tla', 1712, 41, 'refusal = NoValue');
-const $1712_80 = site('raftkvs.tla', 1712, 80, 'request.msource');
-const $1712_97 = site('raftkvs.tla', 1712, 97, 'sm[srvId].sessions');
-const $1714_80 = site('raftkvs.tla', 1714, 80, 'cmd.server');
-const $1714_92 = site('raftkvs.tla', 1714, 92, 'cmd.value');
-const $1715_47 = site('raftkvs.tla', 1715, 47, 'request.msource');
-const $1715_64 = site('raftkvs.tla', 1715, 64, 'cmd @@ [refusal |-> refusal]');
-const $1720_37 = site('raftkvs.tla', 1720, 37, 'DOMAIN joining[srvId]');
-const $1720_67 = site('raftkvs.tla', 1720, 67, 'joining[srvId][j]');
-const $1720_67b = site('raftkvs.tla', 1720, 67, 'joining[srvId][j].name');
-const $1721_58 = site('raftkvs.tla', 1721, 58, 'config.incarnations');
-const $1721_58b = site('raftkvs.tla', 1721, 58, 'config.incarnations[j]');
-const $1721_58c = site('raftkvs.tla', 1721, 58, 'config.incarnations[j].name');
-const $1721_58d = site('raftkvs.tla', 1721, 58, 'config.incarnations[j].name # name');
-const $1723_72 = site('raftkvs.tla', 1723, 72, 'LastIndex(log[srvId]) + 1');
-const $1724_47 = site('raftkvs.tla', 1724, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1729_37 = site('raftkvs.tla', 1729, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1729_44 = site('raftkvs.tla', 1729, 44, 'DOMAIN config.servers');
-const $1729_44b = site('raftkvs.tla', 1729, 44, 'DOMAIN config.servers \\ config.voters');
-const $1729_51 = site('raftkvs.tla', 1729, 51, 'config.servers');
-const $1729_68 = site('raftkvs.tla', 1729, 68, 'config.voters');
-const $1731_35 = site('raftkvs.tla', 1731, 35, 'j \\in DOMAIN joining[srvId]');
-const $1731_41 = site('raftkvs.tla', 1731, 41, 'DOMAIN joining[srvId]');
-const $1731_66 = site('raftkvs.tla', 1731, 66, 'joining[srvId][j]');
-const $1731_66b = site('raftkvs.tla', 1731, 66, 'joining[srvId][j].name');
-const $1731_66c = site('raftkvs.tla', 1731, 66, 'joining[srvId][j].name = config.incarnations[j].name');
-const $1731_91 = site('raftkvs.tla', 1731, 91, 'config.incarnations');
-const $1731_91b = site('raftkvs.tla', 1731, 91, 'config.incarnations[j]');
-const $1731_91c = site('raftkvs.tla', 1731, 91, 'config.incarnations[j].name');
-const $1732_35 = site('raftkvs.tla', 1732, 35, 'matchIndex[srvId][j]');
-const $1732_35b = site('raftkvs.tla', 1732, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1732_67 = site('raftkvs.tla', 1732, 67, 'config.index');
-const $1732_81 = site('raftkvs.tla', 1732, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1733_45 = site('raftkvs.tla', 1733, 45, 'heard[srvId] \\cup {j}');
-const $1734_43 = site('raftkvs.tla', 1734, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1734_69 = site('raftkvs.tla', 1734, 69, '@ \\cup {j}');
-const $1758_27 = site('raftkvs.tla', 1758, 27, 'cluster[srvId] = Unknown');
-const $1758_55 = site('raftkvs.tla', 1758, 55, 'config.cluster');
-const $1758_55b = site('raftkvs.tla', 1758, 55, 'config.cluster # Unknown');
-const $1759_27 = site('raftkvs.tla', 1759, 27, 'commitIndex[srvId] >= config.index');
-const $1759_49 = site('raftkvs.tla', 1759, 49, 'config.index');
-const $1760_39 = site('raftkvs.tla', 1760, 39, 'config.cluster');
-const $1763_27 = site('raftkvs.tla', 1763, 27, 'isLearner[srvId]');
-const $1763_47 = site('raftkvs.tla', 1763, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1763_57 = site('raftkvs.tla', 1763, 57, 'DOMAIN config.incarnations');
-const $1763_64 = site('raftkvs.tla', 1763, 64, 'config.incarnations');
-const $1764_27 = site('raftkvs.tla', 1764, 27, 'config.incarnations');
-const $1764_27b = site('raftkvs.tla', 1764, 27, 'config.incarnations[srvId]');
-const $1764_27c = site('raftkvs.tla', 1764, 27, 'config.incarnations[srvId].name');
-const $1764_27d = site('raftkvs.tla', 1764, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1765_27 = site('raftkvs.tla', 1765, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1765_49 = site('raftkvs.tla', 1765, 49, 'config.incarnations');
-const $1765_49b = site('raftkvs.tla', 1765, 49, 'config.incarnations[srvId]');
-const $1765_49c = site('raftkvs.tla', 1765, 49, 'config.incarnations[srvId].index');
-const $1769_27 = site('raftkvs.tla', 1769, 27, 'isLearner[srvId]');
-const $1769_47 = site('raftkvs.tla', 1769, 47, 'isVouchedFor[srvId]');
-const $1774_27 = site('raftkvs.tla', 1774, 27, 'isLearner[srvId]');
-const $1774_47 = site('raftkvs.tla', 1774, 47, 'srvId \\in Founders');
-const $1775_27 = site('raftkvs.tla', 1775, 27, 'LastIndex(log[srvId]) = 0');
-const $1776_35 = site('raftkvs.tla', 1776, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1777_31 = site('raftkvs.tla', 1777, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1777_40 = site('raftkvs.tla', 1777, 40, 'DOMAIN known');
-const $1777_55 = site('raftkvs.tla', 1777, 55, 'known[j]');
-const $1777_55b = site('raftkvs.tla', 1777, 55, 'known[j] # "data"');
-const $1778_29 = site('raftkvs.tla', 1778, 29, 'Contacts \\subseteq DOMAIN known');
-const $1778_48 = site('raftkvs.tla', 1778, 48, 'DOMAIN known');
-const $1783_57 = site('raftkvs.tla', 1783, 57, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1783_64 = site('raftkvs.tla', 1783, 64, 'DOMAIN known');
-const $1783_79 = site('raftkvs.tla', 1783, 79, 'known[j]');
-const $1783_79b = site('raftkvs.tla', 1783, 79, 'known[j] = "new"');
-const $1784_39 = site('raftkvs.tla', 1784, 39, 'foundingTimeout');
-const $1788_45 = site('raftkvs.tla', 1788, 45, 'Contacts \\ (DOMAIN known \\cup greeted)');
-const $1788_57 = site('raftkvs.tla', 1788, 57, 'DOMAIN known');
-const $1788_57b = site('raftkvs.tla', 1788, 57, 'DOMAIN known \\cup greeted');
-const $1791_48 = site('raftkvs.tla', 1791, 48, 'greeted \\cup {j}');
-const $1795_39 = site('raftkvs.tla', 1795, 39, 'greeted # {}');
-const $1795_55 = site('raftkvs.tla', 1795, 55, 'joinTimeout');
-const $1817_23 = site('raftkvs.tla', 1817, 23, 'config.index');
-const $1817_23b = site('raftkvs.tla', 1817, 23, 'config.index > 0');
-const $1821_34 = site('raftkvs.tla', 1821, 34, 'state[srvId] = Leader');
-const $1821_61 = site('raftkvs.tla', 1821, 61, 'matchIndex[srvId][srvId]');
-const $1828_27 = site('raftkvs.tla', 1828, 27, 'start > xlog.index');
-const $1828_35 = site('raftkvs.tla', 1828, 35, 'xlog.index');
-const $1828_49 = site('raftkvs.tla', 1828, 49, 'written >= committed');
-const $1828_73 = site('raftkvs.tla', 1828, 73, 'config.index');
-const $1828_73b = site('raftkvs.tla', 1828, 73, 'config.index <= committed');
-const $1834_62 = site('raftkvs.tla', 1834, 62, 'start - xlog.index');
-const $1834_70 = site('raftkvs.tla', 1834, 70, 'xlog.index');
-const $1835_25 = site('raftkvs.tla', 1835, 25, 'state[srvId] = Leader');
-const $1835_50 = site('raftkvs.tla', 1835, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1835_50b = site('raftkvs.tla', 1835, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1835_62 = site('raftkvs.tla', 1835, 62, 'DOMAIN now.sessions');
-const $1835_69 = site('raftkvs.tla', 1835, 69, 'now.sessions');
-const $1838_94 = site('raftkvs.tla', 1838, 94, 'before.sm');
-const $1868_23 = site('raftkvs.tla', 1868, 23, 'reqIdx + 1');
-const $1871_17 = site('raftkvs.tla', 1871, 17, 'leader = Nil');
-const $1872_29 = site('raftkvs.tla', 1872, 29, 'servers');
-const $1874_37 = site('raftkvs.tla', 1874, 37, 'fd[i]');
-const $1874_57 = site('raftkvs.tla', 1874, 57, 'timeout');
-const $1878_17 = site('raftkvs.tla', 1878, 17, 'session = Nil');
-const $1879_21 = site('raftkvs.tla', 1879, 21, 'leader \\in versions.old');
-const $1879_32 = site('raftkvs.tla', 1879, 32, 'versions.old');
-const $1879_59 = site('raftkvs.tla', 1879, 59, 'req.session');
-const $1881_17 = site('raftkvs.tla', 1881, 17, 'session # Nil');
-const $1886_25 = site('raftkvs.tla', 1886, 25, 'session = Nil');
-const $1886_88 = site('raftkvs.tla', 1886, 88, 'req.nonce');
-const $1891_23 = site('raftkvs.tla', 1891, 23, 'timeout');
-const $1900_48 = site('raftkvs.tla', 1900, 48, 'message.mresponse');
-const $1902_25 = site('raftkvs.tla', 1902, 25, 'result.session');
-const $1902_25b = site('raftkvs.tla', 1902, 25, 'result.session # session');
-const $1902_53 = site('raftkvs.tla', 1902, 53, 'result.idx');
-const $1902_53b = site('raftkvs.tla', 1902, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $1902_70 = site('raftkvs.tla', 1902, 70, 'session = Nil');
-const $1902_89 = site('raftkvs.tla', 1902, 89, 'req.nonce');
-const $1906_35 = site('raftkvs.tla', 1906, 35, 'message.mleaderHint');
-const $1907_29 = site('raftkvs.tla', 1907, 29, '"mservers" \\in DOMAIN message');
-const $1907_44 = site('raftkvs.tla', 1907, 44, 'DOMAIN message');
-const $1908_40 = site('raftkvs.tla', 1908, 40, 'servers \\cup {j \\in DOMAIN message.mservers : message.mservers[j] # R...');
-const $1908_53 = site('raftkvs.tla', 1908, 53, '{j \\in DOMAIN message.mservers : message.mservers[j] # Removed}');
-const $1908_60 = site('raftkvs.tla', 1908, 60, 'DOMAIN message.mservers');
-const $1908_67 = site('raftkvs.tla', 1908, 67, 'message.mservers');
-const $1908_86 = site('raftkvs.tla', 1908, 86, 'message.mservers');
-const $1908_86b = site('raftkvs.tla', 1908, 86, 'message.mservers[j]');
-const $1908_86c = site('raftkvs.tla', 1908, 86, 'message.mservers[j] # Removed');
-const $1910_30 = site('raftkvs.tla', 1910, 30, 'message.msuccess');
-const $1910_50 = site('raftkvs.tla', 1910, 50, 'leader # Nil');
-const $1912_36 = site('raftkvs.tla', 1912, 36, 'session = Nil');
-const $1913_43 = site('raftkvs.tla', 1913, 43, 'result.opened');
-const $1913_43b = site('raftkvs.tla', 1913, 43, 'result.opened = Nil');
-const $1913_68 = site('raftkvs.tla', 1913, 68, 'req.session');
-const $1913_85 = site('raftkvs.tla', 1913, 85, 'result.opened');
-const $1917_34 = site('raftkvs.tla', 1917, 34, 'message.msuccess');
-const $1923_23 = site('raftkvs.tla', 1923, 23, 'fd[leader]');
-const $1924_23 = site('raftkvs.tla', 1924, 23, 'netLen[self] = 0');
-const $1928_23 = site('raftkvs.tla', 1928, 23, 'timeout');
-const $2398_40 = site('raftkvs.tla', 2398, 40, '6 * NumServers');
-const $2398_40b = site('raftkvs.tla', 2398, 40, '6 * NumServers + 1');
-const $2400_33 = site('raftkvs.tla', 2400, 33, '"old" \\o ToString(number)');
-const $2401_8 = site('raftkvs.tla', 2401, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2402_13 = site('raftkvs.tla', 2402, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2402_45 = site('raftkvs.tla', 2402, 45, 'i = 1');
-const $2403_50 = site('raftkvs.tla', 2403, 50, 'i = 2');
-const $2408_5 = site('raftkvs.tla', 2408, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2409_9 = site('raftkvs.tla', 2409, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2410_13 = site('raftkvs.tla', 2410, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2410_34 = site('raftkvs.tla', 2410, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2410_67 = site('raftkvs.tla', 2410, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2411_46 = site('raftkvs.tla', 2411, 46, '6 * NumServers');
-const $2411_46b = site('raftkvs.tla', 2411, 46, '6 * NumServers + 1');
-const $2413_26 = site('raftkvs.tla', 2413, 26, 'i = 1');
-const $2413_47 = site('raftkvs.tla', 2413, 47, 'i = 2');
+const $326_18 = site('raftkvs.tla', 326, 18, 'Cardinality(new \\cap Founders)');
+const $326_18b = site('raftkvs.tla', 326, 18, 'Cardinality(new \\cap Founders) * 2');
+const $326_18c = site('raftkvs.tla', 326, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
+const $326_30 = site('raftkvs.tla', 326, 30, 'new \\cap Founders');
+const $326_55 = site('raftkvs.tla', 326, 55, 'Cardinality(Contacts)');
+const $330_8 = site('raftkvs.tla', 330, 8, 'Len(matched)');
+const $330_8b = site('raftkvs.tla', 330, 8, 'Len(matched) = Cardinality(voters)');
+const $330_23 = site('raftkvs.tla', 330, 23, 'Cardinality(voters)');
+const $330_46 = site('raftkvs.tla', 330, 46, 'joining = <<>>');
+const $331_10 = site('raftkvs.tla', 331, 10, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
+const $331_31 = site('raftkvs.tla', 331, 31, 'k \\in DOMAIN joining');
+const $331_37 = site('raftkvs.tla', 331, 37, 'DOMAIN joining');
+const $331_61 = site('raftkvs.tla', 331, 61, '{matched[j] : j \\in voters}');
+const $331_62 = site('raftkvs.tla', 331, 62, 'matched[j]');
+const $331_95 = site('raftkvs.tla', 331, 95, 'matched[k]');
+const $335_8 = site('raftkvs.tla', 335, 8, 'address = Removed');
+const $336_10 = site('raftkvs.tla', 336, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $336_66 = site('raftkvs.tla', 336, 66, '@ \\ {server}');
+const $336_92 = site('raftkvs.tla', 336, 92, '{server}');
+const $337_10 = site('raftkvs.tla', 337, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
+const $337_43 = site('raftkvs.tla', 337, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
+const $342_8 = site('raftkvs.tla', 342, 8, 'server \\notin 1..MaxServerId');
+const $342_22 = site('raftkvs.tla', 342, 22, '1..MaxServerId');
+const $343_13 = site('raftkvs.tla', 343, 13, 'address # Removed');
+const $349_28 = site('raftkvs.tla', 349, 28, 'server \\in versions.new');
+const $349_39 = site('raftkvs.tla', 349, 39, 'versions.new');
+const $349_55 = site('raftkvs.tla', 349, 55, 'server \\notin Founders');
+const $365_8 = site('raftkvs.tla', 365, 8, 'client \\in DOMAIN sessions');
+const $365_19 = site('raftkvs.tla', 365, 19, 'DOMAIN sessions');
+const $366_22 = site('raftkvs.tla', 366, 22, 'sessions[client]');
+const $367_16 = site('raftkvs.tla', 367, 16, 'cmd.session');
+const $367_16b = site('raftkvs.tla', 367, 16, 'cmd.session = last.session');
+const $367_30 = site('raftkvs.tla', 367, 30, 'last.session');
+const $367_46 = site('raftkvs.tla', 367, 46, 'cmd.idx');
+const $367_46b = site('raftkvs.tla', 367, 46, 'cmd.idx > last.idx');
+const $367_56 = site('raftkvs.tla', 367, 56, 'last.idx');
+const $368_16 = site('raftkvs.tla', 368, 16, 'cmd.session');
+const $368_16b = site('raftkvs.tla', 368, 16, 'cmd.session > last.session');
+const $368_30 = site('raftkvs.tla', 368, 30, 'last.session');
+const $368_46 = site('raftkvs.tla', 368, 46, 'cmd.session');
+const $368_46b = site('raftkvs.tla', 368, 46, 'cmd.session >= 0');
+const $369_10 = site('raftkvs.tla', 369, 10, 'cmd.session');
+const $369_10b = site('raftkvs.tla', 369, 10, 'cmd.session >= 0');
+const $373_20 = site('raftkvs.tla', 373, 20, 'client \\in DOMAIN xsm.sessions');
+const $373_31 = site('raftkvs.tla', 373, 31, 'DOMAIN xsm.sessions');
+const $373_38 = site('raftkvs.tla', 373, 38, 'xsm.sessions');
+const $374_23 = site('raftkvs.tla', 374, 23, 'cmd.value');
+const $374_23b = site('raftkvs.tla', 374, 23, 'cmd.value = "guest"');
+const $374_48 = site('raftkvs.tla', 374, 48, '-(xsm.opened + 1)');
+const $374_50 = site('raftkvs.tla', 374, 50, 'xsm.opened');
+const $374_50b = site('raftkvs.tla', 374, 50, 'xsm.opened + 1');
+const $375_41 = site('raftkvs.tla', 375, 41, 'xsm.sessions');
+const $375_41b = site('raftkvs.tla', 375, 41, 'xsm.sessions[client]');
+const $375_41c = site('raftkvs.tla', 375, 41, 'xsm.sessions[client].session');
+const $375_41d = site('raftkvs.tla', 375, 41, 'xsm.sessions[client].session + 1');
+const $376_75 = site('raftkvs.tla', 376, 75, 'cmd.idx');
+const $377_22 = site('raftkvs.tla', 377, 22, 'xsm.sessions');
+const $377_22b = site('raftkvs.tla', 377, 22, 'xsm.sessions[client]');
+const $377_22c = site('raftkvs.tla', 377, 22, 'xsm.sessions[client].nonce');
+const $377_22d = site('raftkvs.tla', 377, 22, 'xsm.sessions[client].nonce = cmd.idx');
+const $377_51 = site('raftkvs.tla', 377, 51, 'cmd.idx');
+const $378_13 = site('raftkvs.tla', 378, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
+const $378_38 = site('raftkvs.tla', 378, 38, '(client :> session) @@ @');
+const $378_75 = site('raftkvs.tla', 378, 75, '@ + 1');
+const $381_17 = site('raftkvs.tla', 381, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $381_24 = site('raftkvs.tla', 381, 24, 'DOMAIN xsm.sessions');
+const $381_31 = site('raftkvs.tla', 381, 31, 'xsm.sessions');
+const $381_46 = site('raftkvs.tla', 381, 46, 'c \\in DOMAIN unused');
+const $381_52 = site('raftkvs.tla', 381, 52, 'DOMAIN unused');
+const $381_69 = site('raftkvs.tla', 381, 69, 'xsm.sessions');
+const $381_69b = site('raftkvs.tla', 381, 69, 'xsm.sessions[c]');
+const $381_69c = site('raftkvs.tla', 381, 69, 'xsm.sessions[c].idx');
+const $381_69d = site('raftkvs.tla', 381, 69, 'xsm.sessions[c].idx # unused[c]');
+const $381_91 = site('raftkvs.tla', 381, 91, 'unused[c]');
+const $382_8 = site('raftkvs.tla', 382, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
+const $382_33 = site('raftkvs.tla', 382, 33, '[c \\in kept |-> xsm.sessions[c]]');
+const $382_49 = site('raftkvs.tla', 382, 49, 'xsm.sessions');
+const $382_49b = site('raftkvs.tla', 382, 49, 'xsm.sessions[c]');
+const $386_19 = site('raftkvs.tla', 386, 19, 'xentry.client');
+const $387_22 = site('raftkvs.tla', 387, 22, 'client \\in DOMAIN xsm.sessions');
+const $387_33 = site('raftkvs.tla', 387, 33, 'DOMAIN xsm.sessions');
+const $387_40 = site('raftkvs.tla', 387, 40, 'xsm.sessions');
+const $387_58 = site('raftkvs.tla', 387, 58, 'xsm.sessions');
+const $387_58b = site('raftkvs.tla', 387, 58, 'xsm.sessions[client]');
+const $387_58c = site('raftkvs.tla', 387, 58, 'xsm.sessions[client].nonce');
+const $389_22 = site('raftkvs.tla', 389, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
+const $389_46 = site('raftkvs.tla', 389, 46, 'xentry.cmd');
+const $389_46b = site('raftkvs.tla', 389, 46, 'xentry.cmd.session');
+const $389_74 = site('raftkvs.tla', 389, 74, 'xentry.cmd');
+const $389_74b = site('raftkvs.tla', 389, 74, 'xentry.cmd.idx');
+const $390_66 = site('raftkvs.tla', 390, 66, 'xsm.sessions');
+const $391_22 = site('raftkvs.tla', 391, 22, 'xsm.opened');
+const $393_28 = site('raftkvs.tla', 393, 28, 'cmd.expected');
+const $393_28b = site('raftkvs.tla', 393, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $393_47 = site('raftkvs.tla', 393, 47, 'cmd.key');
+const $393_47b = site('raftkvs.tla', 393, 47, 'cmd.key \\in DOMAIN data');
+const $393_59 = site('raftkvs.tla', 393, 59, 'DOMAIN data');
+const $393_78 = site('raftkvs.tla', 393, 78, 'data[cmd.key]');
+const $393_83 = site('raftkvs.tla', 393, 83, 'cmd.key');
+const $397_8 = site('raftkvs.tla', 397, 8, 'cmd.type');
+const $397_8b = site('raftkvs.tla', 397, 8, 'cmd.type = Put');
+const $397_26 = site('raftkvs.tla', 397, 26, 'cmd.type');
+const $397_26b = site('raftkvs.tla', 397, 26, 'cmd.type = CompareAndSet');
+const $398_8 = site('raftkvs.tla', 398, 8, 'cmd.key');
+const $398_8b = site('raftkvs.tla', 398, 8, 'cmd.key \\in DOMAIN xsm.data');
+const $398_20 = site('raftkvs.tla', 398, 20, 'DOMAIN xsm.data');
+const $398_27 = site('raftkvs.tla', 398, 27, 'xsm.data');
+const $398_39 = site('raftkvs.tla', 398, 39, 'Len(cmd.value)');
+const $398_39b = site('raftkvs.tla', 398, 39, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
+const $398_43 = site('raftkvs.tla', 398, 43, 'cmd.value');
+const $398_56 = site('raftkvs.tla', 398, 56, 'Len(xsm.data[cmd.key])');
+const $398_60 = site('raftkvs.tla', 398, 60, 'xsm.data');
+const $398_60b = site('raftkvs.tla', 398, 60, 'xsm.data[cmd.key]');
+const $398_69 = site('raftkvs.tla', 398, 69, 'cmd.key');
+const $399_34 = site('raftkvs.tla', 399, 34, 'xsm.sessions');
+const $399_51 = site('raftkvs.tla', 399, 51, 'client \\notin DOMAIN xsm.sessions');
+const $399_65 = site('raftkvs.tla', 399, 65, 'DOMAIN xsm.sessions');
+const $399_72 = site('raftkvs.tla', 399, 72, 'xsm.sessions');
+const $403_16 = site('raftkvs.tla', 403, 16, 'xentry.cmd');
+const $404_11 = site('raftkvs.tla', 404, 11, 'xentry.client');
+const $404_11b = site('raftkvs.tla', 404, 11, 'xentry.client = Nil');
+const $405_18 = site('raftkvs.tla', 405, 18, 'cmd.type');
+const $405_18b = site('raftkvs.tla', 405, 18, 'cmd.type = EndSessions');
+const $405_62 = site('raftkvs.tla', 405, 62, 'cmd.unused');
+const $406_16 = site('raftkvs.tla', 406, 16, 'cmd.type');
+const $406_16b = site('raftkvs.tla', 406, 16, 'cmd.type = OpenSession');
+const $407_32 = site('raftkvs.tla', 407, 32, 'xentry.client');
+const $408_35 = site('raftkvs.tla', 408, 35, 'xentry.client');
+const $408_50 = site('raftkvs.tla', 408, 50, 'xsm.sessions');
+const $410_16 = site('raftkvs.tla', 410, 16, 'cmd.type');
+const $410_16b = site('raftkvs.tla', 410, 16, 'cmd.type = Put');
+const $410_35 = site('raftkvs.tla', 410, 35, 'cmd.type');
+const $410_35b = site('raftkvs.tla', 410, 35, 'cmd.type = CompareAndSet');
+const $410_81 = site('raftkvs.tla', 410, 81, 'xsm.data');
+const $411_41 = site('raftkvs.tla', 411, 41, '(cmd.key :> cmd.value) @@ xsm.data');
+const $411_42 = site('raftkvs.tla', 411, 42, 'cmd.key');
+const $411_53 = site('raftkvs.tla', 411, 53, 'cmd.value');
+const $411_67 = site('raftkvs.tla', 411, 67, 'xsm.data');
+const $412_18 = site('raftkvs.tla', 412, 18, 'cmd.key');
+const $412_18b = site('raftkvs.tla', 412, 18, 'cmd.key \\in DOMAIN xsm.data');
+const $412_30 = site('raftkvs.tla', 412, 30, 'DOMAIN xsm.data');
+const $412_37 = site('raftkvs.tla', 412, 37, 'xsm.data');
+const $412_66 = site('raftkvs.tla', 412, 66, 'xsmDomain \\cup {cmd.key}');
+const $412_82 = site('raftkvs.tla', 412, 82, 'cmd.key');
+const $413_16 = site('raftkvs.tla', 413, 16, 'cmd.type');
+const $413_16b = site('raftkvs.tla', 413, 16, 'cmd.type = Delete');
+const $413_37 = site('raftkvs.tla', 413, 37, 'cmd.key');
+const $413_37b = site('raftkvs.tla', 413, 37, 'cmd.key \\in xsmDomain');
+const $414_52 = site('raftkvs.tla', 414, 52, 'xsm.data');
+const $414_62 = site('raftkvs.tla', 414, 62, 'cmd.key');
+const $414_79 = site('raftkvs.tla', 414, 79, 'xsmDomain \\ {cmd.key}');
+const $414_92 = site('raftkvs.tla', 414, 92, 'cmd.key');
+const $415_41 = site('raftkvs.tla', 415, 41, 'xsm.data');
+const $415_51 = site('raftkvs.tla', 415, 51, 'cmd.type');
+const $415_51b = site('raftkvs.tla', 415, 51, 'cmd.type = ChangeServer');
+const $415_78 = site('raftkvs.tla', 415, 78, 'cmd.refusal');
+const $415_78b = site('raftkvs.tla', 415, 78, 'cmd.refusal = NoValue');
+const $419_8 = site('raftkvs.tla', 419, 8, 'start > end');
+const $421_28 = site('raftkvs.tla', 421, 28, 'start + 1');
+const $421_44 = site('raftkvs.tla', 421, 44, 'applied[1]');
+const $421_56 = site('raftkvs.tla', 421, 56, 'applied[2]');
+const $424_36 = site('raftkvs.tla', 424, 36, 'key \\in xsmDomain');
+const $424_59 = site('raftkvs.tla', 424, 59, 'xsm.data');
+const $424_59b = site('raftkvs.tla', 424, 59, 'xsm.data[key]');
+const $442_19 = site('raftkvs.tla', 442, 19, '[i \\in ServerSet |-> EmptyLog]');
+const $451_28 = site('raftkvs.tla', 451, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
+const $451_70 = site('raftkvs.tla', 451, 70, 'req.session');
+const $451_70b = site('raftkvs.tla', 451, 70, 'req.session = Nil');
+const $455_19 = site('raftkvs.tla', 455, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $455_26 = site('raftkvs.tla', 455, 26, 'DOMAIN before.sessions');
+const $455_26b = site('raftkvs.tla', 455, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
+const $455_33 = site('raftkvs.tla', 455, 33, 'before.sessions');
+const $455_54 = site('raftkvs.tla', 455, 54, 'DOMAIN now.sessions');
+const $455_61 = site('raftkvs.tla', 455, 61, 'now.sessions');
+const $456_23 = site('raftkvs.tla', 456, 23, 'now.sessions');
+const $456_23b = site('raftkvs.tla', 456, 23, 'now.sessions[c]');
+const $456_23c = site('raftkvs.tla', 456, 23, 'now.sessions[c].session');
+const $456_23d = site('raftkvs.tla', 456, 23, 'now.sessions[c].session < 0');
+const $456_54 = site('raftkvs.tla', 456, 54, 'now.sessions');
+const $456_54b = site('raftkvs.tla', 456, 54, 'now.sessions[c]');
+const $456_54c = site('raftkvs.tla', 456, 54, 'now.sessions[c] = before.sessions[c]');
+const $456_72 = site('raftkvs.tla', 456, 72, 'before.sessions');
+const $456_72b = site('raftkvs.tla', 456, 72, 'before.sessions[c]');
+const $457_8 = site('raftkvs.tla', 457, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
+const $457_44 = site('raftkvs.tla', 457, 44, '[c \\in unused |-> now.sessions[c].idx]');
+const $457_62 = site('raftkvs.tla', 457, 62, 'now.sessions');
+const $457_62b = site('raftkvs.tla', 457, 62, 'now.sessions[c]');
+const $457_62c = site('raftkvs.tla', 457, 62, 'now.sessions[c].idx');
+const $466_8 = site('raftkvs.tla', 466, 8, 'cluster = Unknown');
+const $466_29 = site('raftkvs.tla', 466, 29, 'learner = Unknown');
+const $467_10 = site('raftkvs.tla', 467, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
+const $469_26 = site('raftkvs.tla', 469, 26, '"mlearner" \\in DOMAIN message');
+const $469_41 = site('raftkvs.tla', 469, 41, 'DOMAIN message');
+const $469_61 = site('raftkvs.tla', 469, 61, 'message.mlearner');
+const $471_26 = site('raftkvs.tla', 471, 26, '"mcluster" \\in DOMAIN message');
+const $471_41 = site('raftkvs.tla', 471, 41, 'DOMAIN message');
+const $471_61 = site('raftkvs.tla', 471, 61, 'message.mcluster');
+const $474_5 = site('raftkvs.tla', 474, 5, '"mcluster" \\in DOMAIN message');
+const $474_20 = site('raftkvs.tla', 474, 20, 'DOMAIN message');
+const $474_38 = site('raftkvs.tla', 474, 38, 'message.mcluster');
+const $474_38b = site('raftkvs.tla', 474, 38, 'message.mcluster # cluster');
+const $474_68 = site('raftkvs.tla', 474, 68, 'Unknown \\notin {message.mcluster, cluster}');
+const $474_83 = site('raftkvs.tla', 474, 83, '{message.mcluster, cluster}');
+const $474_84 = site('raftkvs.tla', 474, 84, 'message.mcluster');
+const $513_17 = site('raftkvs.tla', 513, 17, 'snapshot.index');
+const $513_48 = site('raftkvs.tla', 513, 48, 'snapshot.term');
+const $513_76 = site('raftkvs.tla', 513, 76, 'snapshot.members');
+const $514_18 = site('raftkvs.tla', 514, 18, 'snapshot.sm');
+const $514_18b = site('raftkvs.tla', 514, 18, 'snapshot.sm.opened');
+const $519_68 = site('raftkvs.tla', 519, 68, 'request.mindex');
+const $520_33 = site('raftkvs.tla', 520, 33, 'request.mpart');
+const $520_60 = site('raftkvs.tla', 520, 60, 'request.mdest');
+const $520_85 = site('raftkvs.tla', 520, 85, 'request.msource');
+const $542_63 = site('raftkvs.tla', 542, 63, 'req.type');
+const $542_81 = site('raftkvs.tla', 542, 81, 'req.key');
+const $542_100 = site('raftkvs.tla', 542, 100, 'req.value');
+const $543_24 = site('raftkvs.tla', 543, 24, 'req.type');
+const $543_24b = site('raftkvs.tla', 543, 24, 'req.type = Put');
+const $544_24 = site('raftkvs.tla', 544, 24, 'req.type');
+const $544_24b = site('raftkvs.tla', 544, 24, 'req.type = Get');
+const $546_61 = site('raftkvs.tla', 546, 61, 'common @@ Without(req, "nonce")');
+const $547_11 = site('raftkvs.tla', 547, 11, 'cluster = Unknown');
+const $551_10 = site('raftkvs.tla', 551, 10, 'type = Put');
+const $551_45 = site('raftkvs.tla', 551, 45, 'type = Get');
+const $555_28 = site('raftkvs.tla', 555, 28, 'cmd.type');
+const $557_33 = site('raftkvs.tla', 557, 33, 'cmd.session');
+const $557_54 = site('raftkvs.tla', 557, 54, 'cmd.idx');
+const $558_29 = site('raftkvs.tla', 558, 29, 'cmd.key');
+const $564_19 = site('raftkvs.tla', 564, 19, 'response.mresponse');
+const $565_51 = site('raftkvs.tla', 565, 51, 'result.session');
+const $565_75 = site('raftkvs.tla', 565, 75, 'result.idx');
+const $566_29 = site('raftkvs.tla', 566, 29, 'req.type');
+const $566_47 = site('raftkvs.tla', 566, 47, 'req.key');
+const $566_63 = site('raftkvs.tla', 566, 63, 'result.ok');
+const $567_33 = site('raftkvs.tla', 567, 33, 'req.type');
+const $567_33b = site('raftkvs.tla', 567, 33, 'req.type = Put');
+const $567_53 = site('raftkvs.tla', 567, 53, 'req.value');
+const $567_68 = site('raftkvs.tla', 567, 68, 'result.value');
+const $568_11 = site('raftkvs.tla', 568, 11, 'req.type');
+const $568_11b = site('raftkvs.tla', 568, 11, 'req.type = List');
+const $568_32 = site('raftkvs.tla', 568, 32, 'common @@ [found |-> result.found]');
+const $568_53 = site('raftkvs.tla', 568, 53, 'result.found');
+const $578_22 = site('raftkvs.tla', 578, 22, '"failure" \\in DOMAIN answer');
+const $578_36 = site('raftkvs.tla', 578, 36, 'DOMAIN answer');
+const $582_21 = site('raftkvs.tla', 582, 21, 'cmd.type');
+const $582_21b = site('raftkvs.tla', 582, 21, 'cmd.type = Get');
+const $582_39 = site('raftkvs.tla', 582, 39, 'cmd.key');
+const $582_39b = site('raftkvs.tla', 582, 39, 'cmd.key \\in DOMAIN xsm.data');
+const $582_51 = site('raftkvs.tla', 582, 51, 'DOMAIN xsm.data');
+const $582_58 = site('raftkvs.tla', 582, 58, 'xsm.data');
+const $583_61 = site('raftkvs.tla', 583, 61, 'xsm.data');
+const $583_61b = site('raftkvs.tla', 583, 61, 'xsm.data[cmd.key]');
+const $583_70 = site('raftkvs.tla', 583, 70, 'cmd.key');
+const $585_11 = site('raftkvs.tla', 585, 11, 'cmd.type');
+const $585_11b = site('raftkvs.tla', 585, 11, 'cmd.type = List');
+const $586_13 = site('raftkvs.tla', 586, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $586_44 = site('raftkvs.tla', 586, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $586_73 = site('raftkvs.tla', 586, 73, 'xsm.data');
+const $591_8 = site('raftkvs.tla', 591, 8, 'DOMAIN members.servers');
+const $591_8b = site('raftkvs.tla', 591, 8, 'DOMAIN members.servers = Founders');
+const $591_15 = site('raftkvs.tla', 591, 15, 'members.servers');
+const $591_61 = site('raftkvs.tla', 591, 61, 'response @@ [mservers |-> members.servers]');
+const $591_87 = site('raftkvs.tla', 591, 87, 'members.servers');
+const $594_69 = site('raftkvs.tla', 594, 69, 'members.voters');
+const $594_89 = site('raftkvs.tla', 594, 89, '{known}');
+const $594_89b = site('raftkvs.tla', 594, 89, '{known} \\ {Nil}');
+const $598_36 = site('raftkvs.tla', 598, 36, 'request.mcmd');
+const $598_79 = site('raftkvs.tla', 598, 79, 'request.mdest');
+const $598_94 = site('raftkvs.tla', 598, 94, 'request.msource');
+const $599_11 = site('raftkvs.tla', 599, 11, 'hint \\in Founders');
+const $603_5 = site('raftkvs.tla', 603, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
+const $603_90 = site('raftkvs.tla', 603, 90, '@ @@ [opened |-> session]');
+const $607_19 = site('raftkvs.tla', 607, 19, 'entry.cmd');
+const $608_19 = site('raftkvs.tla', 608, 19, 'entry.client');
+const $610_11 = site('raftkvs.tla', 610, 11, 'client = Nil');
+const $612_16 = site('raftkvs.tla', 612, 16, 'client \\notin DOMAIN xsm.sessions');
+const $612_30 = site('raftkvs.tla', 612, 30, 'DOMAIN xsm.sessions');
+const $612_37 = site('raftkvs.tla', 612, 37, 'xsm.sessions');
+const $613_26 = site('raftkvs.tla', 613, 26, 'xsm.sessions');
+const $613_26b = site('raftkvs.tla', 613, 26, 'xsm.sessions[client]');
+const $615_29 = site('raftkvs.tla', 615, 29, 'cmd.type');
+const $615_29b = site('raftkvs.tla', 615, 29, 'cmd.type = ChangeServer');
+const $615_58 = site('raftkvs.tla', 615, 58, 'cmd.refusal');
+const $616_34 = site('raftkvs.tla', 616, 34, 'last.nonce');
+const $616_34b = site('raftkvs.tla', 616, 34, 'last.nonce = Nil');
+const $616_54 = site('raftkvs.tla', 616, 54, 'cmd.session');
+const $616_54b = site('raftkvs.tla', 616, 54, 'cmd.session > xsm.opened');
+const $616_68 = site('raftkvs.tla', 616, 68, 'xsm.opened');
+const $616_84 = site('raftkvs.tla', 616, 84, 'cmd.value');
+const $617_19 = site('raftkvs.tla', 617, 19, 'cmd.type');
+const $617_19b = site('raftkvs.tla', 617, 19, 'cmd.type = OpenSession');
+const $617_69 = site('raftkvs.tla', 617, 69, 'last.session');
+const $618_24 = site('raftkvs.tla', 618, 24, 'last.session');
+const $618_24b = site('raftkvs.tla', 618, 24, 'last.session # cmd.session');
+const $618_39 = site('raftkvs.tla', 618, 39, 'cmd.session');
+const $618_60 = site('raftkvs.tla', 618, 60, 'xsm.opened');
+const $618_60b = site('raftkvs.tla', 618, 60, 'xsm.opened > 0');
+const $619_24 = site('raftkvs.tla', 619, 24, 'last.idx');
+const $619_24b = site('raftkvs.tla', 619, 24, 'last.idx = cmd.idx');
+const $619_35 = site('raftkvs.tla', 619, 35, 'cmd.idx');
+const $619_83 = site('raftkvs.tla', 619, 83, 'last.ok');
+const $641_26 = site('raftkvs.tla', 641, 26, 'Len(entries)');
+const $645_8 = site('raftkvs.tla', 645, 8, 'after = <<>>');
+const $646_20 = site('raftkvs.tla', 646, 20, 'xsm.data');
+const $647_39 = site('raftkvs.tla', 647, 39, 'xsm.sessions');
+const $651_17 = site('raftkvs.tla', 651, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
+const $651_54 = site('raftkvs.tla', 651, 54, 'k \\in xsmDomain');
+const $651_74 = site('raftkvs.tla', 651, 74, 'k = Key1');
+const $651_86 = site('raftkvs.tla', 651, 86, 'cmd.from');
+const $651_86b = site('raftkvs.tla', 651, 86, 'cmd.from # Key2');
+const $652_8 = site('raftkvs.tla', 652, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $652_15 = site('raftkvs.tla', 652, 15, '1..Lesser(cmd.limit, Len(keys))');
+const $652_25 = site('raftkvs.tla', 652, 25, 'cmd.limit');
+const $652_36 = site('raftkvs.tla', 652, 36, 'Len(keys)');
+const $652_53 = site('raftkvs.tla', 652, 53, 'keys[k]');
+const $652_62 = site('raftkvs.tla', 652, 62, 'data[keys[k]]');
+const $652_67 = site('raftkvs.tla', 652, 67, 'keys[k]');
+const $659_34 = site('raftkvs.tla', 659, 34, 'type \\in {Put, CompareAndSet}');
+const $659_43 = site('raftkvs.tla', 659, 43, '{Put, CompareAndSet}');
+const $659_69 = site('raftkvs.tla', 659, 69, 'Value1 \\o ToString(n)');
+const $660_13 = site('raftkvs.tla', 660, 13, 'type = CompareAndSet');
+const $660_37 = site('raftkvs.tla', 660, 37, 'request @@ [expected |-> <<>>]');
+const $661_13 = site('raftkvs.tla', 661, 13, 'type = List');
+const $661_28 = site('raftkvs.tla', 661, 28, '[request EXCEPT !.key = NoValue]');
+const $661_28b = site('raftkvs.tla', 661, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
+const $662_13 = site('raftkvs.tla', 662, 13, 'type = ChangeServer');
+const $662_39 = site('raftkvs.tla', 662, 39, 'n = 1');
+const $662_48 = site('raftkvs.tla', 662, 48, 'NumServers \\notin Founders');
+const $663_41 = site('raftkvs.tla', 663, 41, '[value |-> "address", server |-> NumServers] @@ request');
+const $664_41 = site('raftkvs.tla', 664, 41, '[value |-> Removed, server |-> 1] @@ request');
+const $671_13 = site('raftkvs.tla', 671, 13, 'Debug');
+const $676_13 = site('raftkvs.tla', 676, 13, 'ExploreFail');
+const $676_34 = site('raftkvs.tla', 676, 34, 'netEnabled[i]');
+const $681_13 = site('raftkvs.tla', 681, 13, 'ExploreFail');
+const $682_57 = site('raftkvs.tla', 682, 57, 'fd[dest]');
+const $691_37 = site('raftkvs.tla', 691, 37, 'plain.mdest');
+const $692_18 = site('raftkvs.tla', 692, 18, 'isLearner[srvId]');
+const $698_32 = site('raftkvs.tla', 698, 32, 'to \\in known.old');
+const $698_39 = site('raftkvs.tla', 698, 39, 'known.old');
+const $698_52 = site('raftkvs.tla', 698, 52, 'members[srvId].index');
+const $698_52b = site('raftkvs.tla', 698, 52, 'members[srvId].index = 0');
+const $698_80 = site('raftkvs.tla', 698, 80, 'plain.mtype');
+const $698_80b = site('raftkvs.tla', 698, 80, 'plain.mtype = AppendEntriesResponse');
+const $714_28 = site('raftkvs.tla', 714, 28, 'currentTerm[srvId] + 1');
+const $719_13 = site('raftkvs.tla', 719, 13, 'term > currentTerm[srvId]');
+const $720_17 = site('raftkvs.tla', 720, 17, 'state[srvId] = Leader');
+const $724_52 = site('raftkvs.tla', 724, 52, 'matchIndex[srvId][srvId]');
+const $725_25 = site('raftkvs.tla', 725, 25, 'written < LastIndex(xlog)');
+const $727_71 = site('raftkvs.tla', 727, 71, 'written + 1');
+const $731_28 = site('raftkvs.tla', 731, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $731_28b = site('raftkvs.tla', 731, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $731_41 = site('raftkvs.tla', 731, 41, '{reads[k] : k \\in 1..Len(reads)}');
+const $731_42 = site('raftkvs.tla', 731, 42, 'reads[k]');
+const $731_59 = site('raftkvs.tla', 731, 59, '1..Len(reads)');
+const $731_62 = site('raftkvs.tla', 731, 62, 'Len(reads)');
+const $732_41 = site('raftkvs.tla', 732, 41, '{asked[k] : k \\in 1..Len(asked)}');
+const $732_42 = site('raftkvs.tla', 732, 42, 'asked[k]');
+const $732_59 = site('raftkvs.tla', 732, 59, '1..Len(asked)');
+const $732_62 = site('raftkvs.tla', 732, 62, 'Len(asked)');
+const $747_16 = site('raftkvs.tla', 747, 16, 'state[srvId] # Leader');
+const $748_13 = site('raftkvs.tla', 748, 13, 'state[srvId] = Candidate');
+const $749_13 = site('raftkvs.tla', 749, 13, 'leader[srvId] # source');
+const $757_15 = site('raftkvs.tla', 757, 15, 'config.index');
+const $757_15b = site('raftkvs.tla', 757, 15, 'config.index > 0');
+const $757_35 = site('raftkvs.tla', 757, 35, 'config.index');
+const $757_35b = site('raftkvs.tla', 757, 35, 'config.index <= commitIndex[srvId]');
+const $758_15 = site('raftkvs.tla', 758, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $763_44 = site('raftkvs.tla', 763, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $763_69 = site('raftkvs.tla', 763, 69, 'LastIndex(xlog) + 1');
+const $766_49 = site('raftkvs.tla', 766, 49, 'command @@ [members |-> indexed]');
+const $767_60 = site('raftkvs.tla', 767, 60, 'Len(indexed.servers)');
+const $767_64 = site('raftkvs.tla', 767, 64, 'indexed.servers');
+const $768_58 = site('raftkvs.tla', 768, 58, 'Len(indexed.servers)');
+const $768_62 = site('raftkvs.tla', 768, 62, 'indexed.servers');
+const $776_13 = site('raftkvs.tla', 776, 13, 'state[srvId] # Leader');
+const $778_17 = site('raftkvs.tla', 778, 17, 'Cardinality(waiting)');
+const $778_17b = site('raftkvs.tla', 778, 17, 'Cardinality(waiting) <= MaxSessions');
+const $778_67 = site('raftkvs.tla', 778, 67, 'waiting \\cup {m}');
+const $779_20 = site('raftkvs.tla', 779, 20, 'ClusterOf(m) # Unknown');
+const $779_46 = site('raftkvs.tla', 779, 46, 'm.mcluster');
+const $779_46b = site('raftkvs.tla', 779, 46, 'm.mcluster # members[srvId].cluster');
+const $779_59 = site('raftkvs.tla', 779, 59, 'members[srvId].cluster');
+const $782_20 = site('raftkvs.tla', 782, 20, 'm.mtype');
+const $782_20b = site('raftkvs.tla', 782, 20, 'm.mtype = ClientCommandRequest');
+const $782_54 = site('raftkvs.tla', 782, 54, 'members[srvId].index');
+const $782_54b = site('raftkvs.tla', 782, 54, 'members[srvId].index = 0');
+const $786_21 = site('raftkvs.tla', 786, 21, 'm.mcmd');
+const $786_21b = site('raftkvs.tla', 786, 21, 'm.mcmd.type');
+const $786_21c = site('raftkvs.tla', 786, 21, 'm.mcmd.type = OpenSession');
+const $786_50 = site('raftkvs.tla', 786, 50, 'm.mcmd');
+const $786_50b = site('raftkvs.tla', 786, 50, 'm.mcmd.value');
+const $786_50c = site('raftkvs.tla', 786, 50, 'm.mcmd.value # "guest"');
+const $786_76 = site('raftkvs.tla', 786, 76, 'known.new');
+const $786_76b = site('raftkvs.tla', 786, 76, 'known.new # Founders');
+const $787_25 = site('raftkvs.tla', 787, 25, 'm.msource');
+const $787_54 = site('raftkvs.tla', 787, 54, 'm.mcmd');
+const $787_74 = site('raftkvs.tla', 787, 74, 'm.msource');
+const $790_20 = site('raftkvs.tla', 790, 20, 'm.mcmd');
+const $790_20b = site('raftkvs.tla', 790, 20, 'm.mcmd.type');
+const $790_20c = site('raftkvs.tla', 790, 20, 'm.mcmd.type = ChangeServer');
+const $794_28 = site('raftkvs.tla', 794, 28, 'm.mcmd');
+const $794_39 = site('raftkvs.tla', 794, 39, 'TermAt(xlog, committed) = currentTerm[srvId]');
+const $797_30 = site('raftkvs.tla', 797, 30, 'Append(reads, m)');
+const $798_28 = site('raftkvs.tla', 798, 28, 'isFull[srvId]');
+const $798_55 = site('raftkvs.tla', 798, 55, 'm.mcmd');
+const $798_63 = site('raftkvs.tla', 798, 63, 'm.msource');
+const $800_25 = site('raftkvs.tla', 800, 25, 'ClusterOf(m) # Unknown');
+const $800_51 = site('raftkvs.tla', 800, 51, 'm.mcmd');
+const $800_51b = site('raftkvs.tla', 800, 51, 'm.mcmd.session');
+const $800_51c = site('raftkvs.tla', 800, 51, 'm.mcmd.session <= sm[srvId].opened');
+const $800_69 = site('raftkvs.tla', 800, 69, 'sm[srvId].opened');
+const $801_29 = site('raftkvs.tla', 801, 29, 'm.msource');
+const $801_58 = site('raftkvs.tla', 801, 58, 'm.mcmd');
+const $801_103 = site('raftkvs.tla', 801, 103, 'm.msource');
+const $803_28 = site('raftkvs.tla', 803, 28, 'Len(m.mcmd.value)');
+const $803_28b = site('raftkvs.tla', 803, 28, 'Len(m.mcmd.value) < LongValue');
+const $803_32 = site('raftkvs.tla', 803, 32, 'm.mcmd');
+const $803_32b = site('raftkvs.tla', 803, 32, 'm.mcmd.value');
+const $806_74 = site('raftkvs.tla', 806, 74, 'm.msource');
+const $806_93 = site('raftkvs.tla', 806, 93, 'm.mcmd');
+const $808_39 = site('raftkvs.tla', 808, 39, 'Cardinality(members[srvId].voters)');
+const $808_39b = site('raftkvs.tla', 808, 39, 'Cardinality(members[srvId].voters) = 1');
+const $808_51 = site('raftkvs.tla', 808, 51, 'members[srvId].voters');
+const $811_29 = site('raftkvs.tla', 811, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $811_38 = site('raftkvs.tla', 811, 38, '1..Len(matched)');
+const $811_41 = site('raftkvs.tla', 811, 41, 'Len(matched)');
+const $811_56 = site('raftkvs.tla', 811, 56, 'matched[j]');
+const $811_56b = site('raftkvs.tla', 811, 56, 'matched[j] = LastIndex(xlog)');
+const $811_89 = site('raftkvs.tla', 811, 89, 'j # srvId');
+const $822_41 = site('raftkvs.tla', 822, 41, 'm.mprevLogIndex');
+const $822_68 = site('raftkvs.tla', 822, 68, 'm.mentries');
+const $823_36 = site('raftkvs.tla', 823, 36, 'm.mprevLogTerm');
+const $827_28 = site('raftkvs.tla', 827, 28, 'prev + Len(entries)');
+const $827_35 = site('raftkvs.tla', 827, 35, 'Len(entries)');
+const $829_40 = site('raftkvs.tla', 829, 40, 'm.mcommitIndex');
+const $831_25 = site('raftkvs.tla', 831, 25, 'agreed < last');
+const $833_35 = site('raftkvs.tla', 833, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $833_51 = site('raftkvs.tla', 833, 51, 'agreed - prev');
+const $833_51b = site('raftkvs.tla', 833, 51, 'agreed - prev + 1');
+const $833_70 = site('raftkvs.tla', 833, 70, 'Len(entries)');
+const $836_33 = site('raftkvs.tla', 836, 33, 'agreed < LastIndex(xlog)');
+const $837_73 = site('raftkvs.tla', 837, 73, 'LastIndex(xlog) - agreed');
+const $841_33 = site('raftkvs.tla', 841, 33, 'members[srvId].index');
+const $841_33b = site('raftkvs.tla', 841, 33, 'members[srvId].index > agreed');
+const $842_71 = site('raftkvs.tla', 842, 71, 'snapshot[srvId].members');
+const $847_25 = site('raftkvs.tla', 847, 25, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
+const $847_51 = site('raftkvs.tla', 847, 51, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
+const $847_75 = site('raftkvs.tla', 847, 75, 'Len(entries)');
+const $847_75b = site('raftkvs.tla', 847, 75, 'Len(entries) = 0');
+const $848_32 = site('raftkvs.tla', 848, 32, 'committed + 1');
+const $850_25 = site('raftkvs.tla', 850, 25, 'isLearner[srvId]');
+const $853_32 = site('raftkvs.tla', 853, 32, 'versions.old');
+const $853_32b = site('raftkvs.tla', 853, 32, 'versions.old # {}');
+const $853_53 = site('raftkvs.tla', 853, 53, 'members[srvId].index');
+const $853_53b = site('raftkvs.tla', 853, 53, 'members[srvId].index = 0');
+const $854_32 = site('raftkvs.tla', 854, 32, 'last >= m.mcommitIndex');
+const $854_40 = site('raftkvs.tla', 854, 40, 'm.mcommitIndex');
+const $855_32 = site('raftkvs.tla', 855, 32, 'last = 0');
+const $855_44 = site('raftkvs.tla', 855, 44, 'LastTerm(log[srvId]) = m.mterm');
+const $855_67 = site('raftkvs.tla', 855, 67, 'm.mterm');
+const $859_52 = site('raftkvs.tla', 859, 52, 'm.mterm');
+const $859_86 = site('raftkvs.tla', 859, 86, 'm.msource');
+const $862_48 = site('raftkvs.tla', 862, 48, 'm.mterm');
+const $863_61 = site('raftkvs.tla', 863, 61, 'm.msource');
+const $872_17 = site('raftkvs.tla', 872, 17, 'name # Unknown');
+const $873_21 = site('raftkvs.tla', 873, 21, 'j \\in DOMAIN learners');
+const $873_27 = site('raftkvs.tla', 873, 27, 'DOMAIN learners');
+const $873_46 = site('raftkvs.tla', 873, 46, 'learners[j]');
+const $873_46b = site('raftkvs.tla', 873, 46, 'learners[j].name');
+const $873_46c = site('raftkvs.tla', 873, 46, 'learners[j].name # name');
+const $874_39 = site('raftkvs.tla', 874, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $875_42 = site('raftkvs.tla', 875, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $877_24 = site('raftkvs.tla', 877, 24, 'j \\in DOMAIN learners');
+const $877_30 = site('raftkvs.tla', 877, 30, 'DOMAIN learners');
+const $877_49 = site('raftkvs.tla', 877, 49, 'm.msuccess');
+const $877_63 = site('raftkvs.tla', 877, 63, 'm.mmatchIndex');
+const $877_63b = site('raftkvs.tla', 877, 63, 'm.mmatchIndex > learners[j].since');
+const $877_79 = site('raftkvs.tla', 877, 79, 'learners[j]');
+const $877_79b = site('raftkvs.tla', 877, 79, 'learners[j].since');
+const $884_21 = site('raftkvs.tla', 884, 21, 'm.msource');
+const $885_19 = site('raftkvs.tla', 885, 19, 'm.msource');
+const $886_17 = site('raftkvs.tla', 886, 17, 'm.msuccess');
+const $888_25 = site('raftkvs.tla', 888, 25, 'j \\in DOMAIN under');
+const $888_31 = site('raftkvs.tla', 888, 31, 'DOMAIN under');
+const $888_47 = site('raftkvs.tla', 888, 47, 'm.mmatchIndex');
+const $888_47b = site('raftkvs.tla', 888, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
+const $888_71 = site('raftkvs.tla', 888, 71, 'under[j]');
+const $888_71b = site('raftkvs.tla', 888, 71, 'under[j].snapshot');
+const $888_71c = site('raftkvs.tla', 888, 71, 'under[j].snapshot.index');
+const $888_96 = site('raftkvs.tla', 888, 96, 'xlog.index');
+const $893_21 = site('raftkvs.tla', 893, 21, 'm.mmatchIndex');
+const $893_21b = site('raftkvs.tla', 893, 21, 'm.mmatchIndex > matched[j]');
+const $893_37 = site('raftkvs.tla', 893, 37, 'matched[j]');
+const $894_42 = site('raftkvs.tla', 894, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $894_65 = site('raftkvs.tla', 894, 65, 'm.mmatchIndex');
+const $895_25 = site('raftkvs.tla', 895, 25, 'm.mmatchIndex');
+const $895_25b = site('raftkvs.tla', 895, 25, 'm.mmatchIndex >= nexts[j] - 1');
+const $895_42 = site('raftkvs.tla', 895, 42, 'nexts[j]');
+const $895_42b = site('raftkvs.tla', 895, 42, 'nexts[j] - 1');
+const $897_29 = site('raftkvs.tla', 897, 29, 'm.mmatchIndex');
+const $897_29b = site('raftkvs.tla', 897, 29, 'm.mmatchIndex >= nexts[j]');
+const $897_46 = site('raftkvs.tla', 897, 46, 'nexts[j]');
+const $898_49 = site('raftkvs.tla', 898, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
+const $898_70 = site('raftkvs.tla', 898, 70, 'm.mmatchIndex');
+const $898_70b = site('raftkvs.tla', 898, 70, 'm.mmatchIndex + 1');
+const $900_29 = site('raftkvs.tla', 900, 29, 'LastIndex(xlog) > m.mmatchIndex');
+const $900_47 = site('raftkvs.tla', 900, 47, 'm.mmatchIndex');
+const $902_28 = site('raftkvs.tla', 902, 28, 'asked # <<>>');
+const $902_44 = site('raftkvs.tla', 902, 44, 'j \\notin confirmed');
+const $904_42 = site('raftkvs.tla', 904, 42, 'm.mterm');
+const $906_24 = site('raftkvs.tla', 906, 24, 'm.mprevLogIndex');
+const $906_24b = site('raftkvs.tla', 906, 24, 'm.mprevLogIndex > 0');
+const $910_32 = site('raftkvs.tla', 910, 32, 'm.mprevLogIndex');
+const $910_32b = site('raftkvs.tla', 910, 32, 'm.mprevLogIndex > matched[j]');
+const $910_50 = site('raftkvs.tla', 910, 50, 'matched[j]');
+const $910_66 = site('raftkvs.tla', 910, 66, 'matched[j]');
+const $911_36 = site('raftkvs.tla', 911, 36, 'm.mmatchIndex');
+const $912_34 = site('raftkvs.tla', 912, 34, 'prev < xlog.index');
+const $912_41 = site('raftkvs.tla', 912, 41, 'xlog.index');
+const $914_25 = site('raftkvs.tla', 914, 25, 'known < matched[j]');
+const $914_33 = site('raftkvs.tla', 914, 33, 'matched[j]');
+const $914_68 = site('raftkvs.tla', 914, 68, '[matched EXCEPT ![j] = known]');
+const $915_41 = site('raftkvs.tla', 915, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
+const $915_62 = site('raftkvs.tla', 915, 62, 'prev + Len(entries)');
+const $915_62b = site('raftkvs.tla', 915, 62, 'prev + Len(entries) + 1');
+const $915_69 = site('raftkvs.tla', 915, 69, 'Len(entries)');
+const $916_25 = site('raftkvs.tla', 916, 25, 'prev >= xlog.index');
+const $916_33 = site('raftkvs.tla', 916, 33, 'xlog.index');
+const $917_50 = site('raftkvs.tla', 917, 50, 'm.mterm');
+const $918_32 = site('raftkvs.tla', 918, 32, 'j \\notin DOMAIN transfers[srvId]');
+const $918_41 = site('raftkvs.tla', 918, 41, 'DOMAIN transfers[srvId]');
+const $919_52 = site('raftkvs.tla', 919, 52, 'm.mterm');
+const $928_13 = site('raftkvs.tla', 928, 13, 'm.msource');
+const $928_13b = site('raftkvs.tla', 928, 13, 'm.msource \\notin DOMAIN origins[srvId]');
+const $928_30 = site('raftkvs.tla', 928, 30, 'DOMAIN origins[srvId]');
+const $928_56 = site('raftkvs.tla', 928, 56, 'origin = "data"');
+const $928_75 = site('raftkvs.tla', 928, 75, 'origins[srvId][m.msource]');
+const $928_75b = site('raftkvs.tla', 928, 75, 'origins[srvId][m.msource] # "data"');
+const $928_90 = site('raftkvs.tla', 928, 90, 'm.msource');
+const $929_31 = site('raftkvs.tla', 929, 31, '(m.msource :> origin) @@ origins[srvId]');
+const $929_32 = site('raftkvs.tla', 929, 32, 'm.msource');
+const $936_24 = site('raftkvs.tla', 936, 24, 'm.mterm');
+const $936_24b = site('raftkvs.tla', 936, 24, 'm.mterm = currentTerm[srvId]');
+const $937_24 = site('raftkvs.tla', 937, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $937_44 = site('raftkvs.tla', 937, 44, '{Nil, m.msource}');
+const $937_50 = site('raftkvs.tla', 937, 50, 'm.msource');
+const $941_36 = site('raftkvs.tla', 941, 36, 'm.msource');
+const $944_63 = site('raftkvs.tla', 944, 63, 'm.msource');
+const $946_13 = site('raftkvs.tla', 946, 13, 'isLearner[srvId]');
+const $948_17 = site('raftkvs.tla', 948, 17, 'm.msource');
+const $948_17b = site('raftkvs.tla', 948, 17, 'm.msource \\in versions.old');
+const $948_31 = site('raftkvs.tla', 948, 31, 'versions.old');
+const $948_61 = site('raftkvs.tla', 948, 61, 'm.mlastLogIndex');
+const $948_61b = site('raftkvs.tla', 948, 61, 'm.mlastLogIndex = 0');
+const $953_13 = site('raftkvs.tla', 953, 13, 'LearnerOf(m) # Unknown');
+const $953_62 = site('raftkvs.tla', 953, 62, 'learnerVotes[srvId] \\cup {m.msource}');
+const $953_88 = site('raftkvs.tla', 953, 88, 'm.msource');
+const $957_13 = site('raftkvs.tla', 957, 13, 'm.mterm');
+const $957_13b = site('raftkvs.tla', 957, 13, 'm.mterm = currentTerm[srvId]');
+const $957_45 = site('raftkvs.tla', 957, 45, 'state[srvId] = Candidate');
+const $958_38 = site('raftkvs.tla', 958, 38, 'votesResponded[srvId] \\cup {m.msource}');
+const $958_66 = site('raftkvs.tla', 958, 66, 'm.msource');
+const $959_17 = site('raftkvs.tla', 959, 17, 'm.mvoteGranted');
+const $961_33 = site('raftkvs.tla', 961, 33, 'votesGranted[srvId] \\cup {m.msource}');
+const $961_59 = site('raftkvs.tla', 961, 59, 'm.msource');
+const $974_22 = site('raftkvs.tla', 974, 22, 'state[srvId] # Leader');
+const $974_48 = site('raftkvs.tla', 974, 48, 'leader[srvId] = Nil');
+const $974_71 = site('raftkvs.tla', 974, 71, 'leaseTimeout');
+const $975_31 = site('raftkvs.tla', 975, 31, 'm.mterm');
+const $975_31b = site('raftkvs.tla', 975, 31, 'm.mterm > currentTerm[srvId]');
+const $978_26 = site('raftkvs.tla', 978, 26, 'm.msource');
+const $978_26b = site('raftkvs.tla', 978, 26, 'm.msource < srvId');
+const $979_58 = site('raftkvs.tla', 979, 58, 'm.mterm');
+const $979_81 = site('raftkvs.tla', 979, 81, 'm.msource');
+const $984_13 = site('raftkvs.tla', 984, 13, 'm.mvoteGranted');
+const $984_31 = site('raftkvs.tla', 984, 31, 'm.masked');
+const $984_31b = site('raftkvs.tla', 984, 31, 'm.masked = currentTerm[srvId] + 1');
+const $984_42 = site('raftkvs.tla', 984, 42, 'currentTerm[srvId] + 1');
+const $984_68 = site('raftkvs.tla', 984, 68, 'preVotes[srvId] # {}');
+const $986_32 = site('raftkvs.tla', 986, 32, 'preVotes[srvId] \\cup {m.msource}');
+const $986_54 = site('raftkvs.tla', 986, 54, 'm.msource');
+const $992_55 = site('raftkvs.tla', 992, 55, 'last.index');
+const $993_23 = site('raftkvs.tla', 993, 23, 'last @@ [entries |-> <<>>]');
+const $994_28 = site('raftkvs.tla', 994, 28, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $997_28 = site('raftkvs.tla', 997, 28, 'DOMAIN xsm.data');
+const $997_35 = site('raftkvs.tla', 997, 35, 'xsm.data');
+const $998_31 = site('raftkvs.tla', 998, 31, 'last.index');
+const $1004_22 = site('raftkvs.tla', 1004, 22, 'incoming.index');
+const $1004_22b = site('raftkvs.tla', 1004, 22, 'incoming.index = m.mindex');
+const $1004_39 = site('raftkvs.tla', 1004, 39, 'm.mindex');
+const $1004_51 = site('raftkvs.tla', 1004, 51, 'incoming.term');
+const $1004_51b = site('raftkvs.tla', 1004, 51, 'incoming.term = m.mterm');
+const $1004_67 = site('raftkvs.tla', 1004, 67, 'm.mterm');
+const $1005_34 = site('raftkvs.tla', 1005, 34, 'm.mindex');
+const $1005_44 = site('raftkvs.tla', 1005, 44, 'm.mterm');
+const $1006_40 = site('raftkvs.tla', 1006, 40, 'm.mterm');
+const $1006_55 = site('raftkvs.tla', 1006, 55, 'm.mindex');
+const $1006_65 = site('raftkvs.tla', 1006, 65, 'm.mindex');
+const $1006_82 = site('raftkvs.tla', 1006, 82, 'm.msource');
+const $1008_36 = site('raftkvs.tla', 1008, 36, 'm.mindex');
+const $1008_46 = site('raftkvs.tla', 1008, 46, 'm.mindexTerm');
+const $1010_24 = site('raftkvs.tla', 1010, 24, 'm.mcontent');
+const $1010_24b = site('raftkvs.tla', 1010, 24, 'm.mcontent = <<>>');
+const $1010_45 = site('raftkvs.tla', 1010, 45, 'm.mpart');
+const $1010_45b = site('raftkvs.tla', 1010, 45, 'm.mpart # had.part + 1');
+const $1010_55 = site('raftkvs.tla', 1010, 55, 'had.part');
+const $1010_55b = site('raftkvs.tla', 1010, 55, 'had.part + 1');
+const $1011_50 = site('raftkvs.tla', 1011, 50, 'm.mterm');
+const $1011_62 = site('raftkvs.tla', 1011, 62, 'had.part');
+const $1014_31 = site('raftkvs.tla', 1014, 31, 'm.mcontent');
+const $1014_31b = site('raftkvs.tla', 1014, 31, 'm.mcontent[1]');
+const $1015_37 = site('raftkvs.tla', 1015, 37, 'had.data');
+const $1015_37b = site('raftkvs.tla', 1015, 37, 'had.data @@ content.data');
+const $1015_49 = site('raftkvs.tla', 1015, 49, 'content.data');
+const $1015_76 = site('raftkvs.tla', 1015, 76, 'had.sessions');
+const $1015_76b = site('raftkvs.tla', 1015, 76, 'had.sessions @@ content.sessions');
+const $1015_92 = site('raftkvs.tla', 1015, 92, 'content.sessions');
+const $1016_39 = site('raftkvs.tla', 1016, 39, 'm.mopened');
+const $1017_40 = site('raftkvs.tla', 1017, 40, 'm.mindex');
+const $1017_59 = site('raftkvs.tla', 1017, 59, 'm.mindexTerm');
+const $1019_26 = site('raftkvs.tla', 1019, 26, 'content.isLast');
+const $1020_37 = site('raftkvs.tla', 1020, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $1020_58 = site('raftkvs.tla', 1020, 58, 'm.mpart');
+const $1020_76 = site('raftkvs.tla', 1020, 76, 'new.data');
+const $1020_99 = site('raftkvs.tla', 1020, 99, 'new.sessions');
+const $1021_58 = site('raftkvs.tla', 1021, 58, 'm.mterm');
+const $1021_70 = site('raftkvs.tla', 1021, 70, 'm.mpart');
+const $1023_40 = site('raftkvs.tla', 1023, 40, 'm.mmembers');
+const $1036_17 = site('raftkvs.tla', 1036, 17, 'm.msource');
+const $1039_22 = site('raftkvs.tla', 1039, 22, 'j \\in DOMAIN under');
+const $1039_28 = site('raftkvs.tla', 1039, 28, 'DOMAIN under');
+const $1039_46 = site('raftkvs.tla', 1039, 46, 'under[j]');
+const $1041_17 = site('raftkvs.tla', 1041, 17, 'nextIndex[srvId][j]');
+const $1041_17b = site('raftkvs.tla', 1041, 17, 'nextIndex[srvId][j] <= log[srvId].index');
+const $1041_40 = site('raftkvs.tla', 1041, 40, 'log[srvId].index');
+const $1041_60 = site('raftkvs.tla', 1041, 60, 'm.mindex');
+const $1041_60b = site('raftkvs.tla', 1041, 60, 'm.mindex = was.snapshot.index');
+const $1041_71 = site('raftkvs.tla', 1041, 71, 'was.snapshot');
+const $1041_71b = site('raftkvs.tla', 1041, 71, 'was.snapshot.index');
+const $1041_93 = site('raftkvs.tla', 1041, 93, 'm.masked');
+const $1041_93b = site('raftkvs.tla', 1041, 93, 'm.masked = was.part');
+const $1041_104 = site('raftkvs.tla', 1041, 104, 'was.part');
+const $1044_34 = site('raftkvs.tla', 1044, 34, 'm.mpart');
+const $1044_34b = site('raftkvs.tla', 1044, 34, 'm.mpart >= was.part');
+const $1044_45 = site('raftkvs.tla', 1044, 45, 'was.part');
+const $1044_58 = site('raftkvs.tla', 1044, 58, 'was.isLast');
+const $1045_39 = site('raftkvs.tla', 1045, 39, 'm.mpart');
+const $1045_39b = site('raftkvs.tla', 1045, 39, 'm.mpart = was.part - 1');
+const $1045_49 = site('raftkvs.tla', 1045, 49, 'was.part');
+const $1045_49b = site('raftkvs.tla', 1045, 49, 'was.part - 1');
+const $1045_65 = site('raftkvs.tla', 1045, 65, 'm.mpart');
+const $1045_65b = site('raftkvs.tla', 1045, 65, 'm.mpart > 0');
+const $1046_36 = site('raftkvs.tla', 1046, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
+const $1046_57 = site('raftkvs.tla', 1046, 57, 'm.mpart');
+const $1046_73 = site('raftkvs.tla', 1046, 73, 'was.from');
+const $1048_44 = site('raftkvs.tla', 1048, 44, 'arrived.snapshot');
+const $1048_44b = site('raftkvs.tla', 1048, 44, 'arrived.snapshot.sm');
+const $1048_65 = site('raftkvs.tla', 1048, 65, 'arrived.to');
+const $1049_28 = site('raftkvs.tla', 1049, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
+const $1049_53 = site('raftkvs.tla', 1049, 53, '@ + 1');
+const $1049_69 = site('raftkvs.tla', 1049, 69, 'arrived.to');
+const $1050_51 = site('raftkvs.tla', 1050, 51, 'content.last');
+const $1050_76 = site('raftkvs.tla', 1050, 76, 'content.isLast');
+const $1052_41 = site('raftkvs.tla', 1052, 41, '(j :> sent) @@ under');
+const $1053_48 = site('raftkvs.tla', 1053, 48, 'm.mterm');
+const $1053_57 = site('raftkvs.tla', 1053, 57, 'sent.snapshot');
+const $1053_72 = site('raftkvs.tla', 1053, 72, 'sent.part');
+const $1060_13 = site('raftkvs.tla', 1060, 13, 'isLearner[srvId]');
+const $1060_33 = site('raftkvs.tla', 1060, 33, 'm.mincarnation');
+const $1060_33b = site('raftkvs.tla', 1060, 33, 'm.mincarnation = incarnation[srvId]');
+const $1061_28 = site('raftkvs.tla', 1061, 28, 'm.misEmpty');
+const $1061_59 = site('raftkvs.tla', 1061, 59, 'LearnerOf(m) = Unknown');
+const $1068_25 = site('raftkvs.tla', 1068, 25, 'silent \\ greeted');
+const $1071_28 = site('raftkvs.tla', 1071, 28, 'greeted \\cup {j}');
+const $1075_19 = site('raftkvs.tla', 1075, 19, 'greeted # {}');
+const $1075_35 = site('raftkvs.tla', 1075, 35, 'joinTimeout');
+const $1086_38 = site('raftkvs.tla', 1086, 38, 'commitIndex[srvId] + 1');
+const $1086_62 = site('raftkvs.tla', 1086, 62, 'start.index');
+const $1087_21 = site('raftkvs.tla', 1087, 21, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $1087_79 = site('raftkvs.tla', 1087, 79, '{srvId}');
+const $1089_35 = site('raftkvs.tla', 1089, 35, 'applied[1]');
+const $1090_31 = site('raftkvs.tla', 1090, 31, 'alone.cluster');
+const $1104_22 = site('raftkvs.tla', 1104, 22, 'session # Nil');
+const $1319_21 = site('raftkvs.tla', 1319, 21, 'm.mtype');
+const $1319_21b = site('raftkvs.tla', 1319, 21, 'm.mtype \\in ClientRequests');
+const $1322_25 = site('raftkvs.tla', 1322, 25, 'm.mtype');
+const $1322_25b = site('raftkvs.tla', 1322, 25, 'm.mtype # PreVoteRequest');
+const $1322_64 = site('raftkvs.tla', 1322, 64, 'm.mterm');
+const $1324_25 = site('raftkvs.tla', 1324, 25, 'm.mtype');
+const $1324_25b = site('raftkvs.tla', 1324, 25, 'm.mtype \\in LeaderResponses');
+const $1325_32 = site('raftkvs.tla', 1325, 32, 'm.mterm');
+const $1325_32b = site('raftkvs.tla', 1325, 32, 'm.mterm = currentTerm[srvId]');
+const $1326_32 = site('raftkvs.tla', 1326, 32, 'state[srvId] = Leader');
+const $1327_32 = site('raftkvs.tla', 1327, 32, 'm.msource');
+const $1327_32b = site('raftkvs.tla', 1327, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1327_46 = site('raftkvs.tla', 1327, 46, 'DOMAIN matchIndex[srvId]');
+const $1328_33 = site('raftkvs.tla', 1328, 33, 'm.mtype');
+const $1328_33b = site('raftkvs.tla', 1328, 33, 'm.mtype = AppendEntriesResponse');
+const $1329_37 = site('raftkvs.tla', 1329, 37, 'm.mmatchIndex');
+const $1329_37b = site('raftkvs.tla', 1329, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1330_40 = site('raftkvs.tla', 1330, 40, 'm.mtype');
+const $1330_40b = site('raftkvs.tla', 1330, 40, 'm.mtype = InstallSnapshotResponse');
+const $1332_40 = site('raftkvs.tla', 1332, 40, 'm.mround');
+const $1332_40b = site('raftkvs.tla', 1332, 40, 'm.mround = 0');
+const $1333_49 = site('raftkvs.tla', 1333, 49, 'heard[srvId] \\cup {m.msource}');
+const $1333_68 = site('raftkvs.tla', 1333, 68, 'm.msource');
+const $1334_40 = site('raftkvs.tla', 1334, 40, 'm.mround');
+const $1334_40b = site('raftkvs.tla', 1334, 40, 'm.mround = round');
+const $1334_60 = site('raftkvs.tla', 1334, 60, 'LearnerOf(m) = Unknown');
+const $1335_46 = site('raftkvs.tla', 1335, 46, 'confirmed \\cup {m.msource}');
+const $1335_62 = site('raftkvs.tla', 1335, 62, 'm.msource');
+const $1338_32 = site('raftkvs.tla', 1338, 32, 'm.mtype');
+const $1338_32b = site('raftkvs.tla', 1338, 32, 'm.mtype \\in LeaderRequests');
+const $1339_29 = site('raftkvs.tla', 1339, 29, 'm.mterm');
+const $1339_29b = site('raftkvs.tla', 1339, 29, 'm.mterm < currentTerm[srvId]');
+const $1341_100 = site('raftkvs.tla', 1341, 100, 'm.msource');
+const $1343_39 = site('raftkvs.tla', 1343, 39, 'm.msource');
+const $1344_33 = site('raftkvs.tla', 1344, 33, 'm.mtype');
+const $1344_33b = site('raftkvs.tla', 1344, 33, 'm.mtype = AppendEntriesRequest');
+const $1346_40 = site('raftkvs.tla', 1346, 40, 'm.mtype');
+const $1346_40b = site('raftkvs.tla', 1346, 40, 'm.mtype = ReadIndexRequest');
+const $1347_60 = site('raftkvs.tla', 1347, 60, 'm.mterm');
+const $1347_69 = site('raftkvs.tla', 1347, 69, 'm.mround');
+const $1347_86 = site('raftkvs.tla', 1347, 86, 'm.msource');
+const $1352_32 = site('raftkvs.tla', 1352, 32, 'm.mtype');
+const $1352_32b = site('raftkvs.tla', 1352, 32, 'm.mtype = RequestVoteRequest');
+const $1354_32 = site('raftkvs.tla', 1354, 32, 'm.mtype');
+const $1354_32b = site('raftkvs.tla', 1354, 32, 'm.mtype = RequestVoteResponse');
+const $1356_32 = site('raftkvs.tla', 1356, 32, 'm.mtype');
+const $1356_32b = site('raftkvs.tla', 1356, 32, 'm.mtype = PreVoteRequest');
+const $1358_32 = site('raftkvs.tla', 1358, 32, 'm.mtype');
+const $1358_32b = site('raftkvs.tla', 1358, 32, 'm.mtype = PreVoteResponse');
+const $1360_32 = site('raftkvs.tla', 1360, 32, 'm.mtype');
+const $1360_32b = site('raftkvs.tla', 1360, 32, 'm.mtype = JoinRequest');
+const $1361_81 = site('raftkvs.tla', 1361, 81, 'LastIndex(log[srvId]) = 0');
+const $1362_54 = site('raftkvs.tla', 1362, 54, 'm.msource');
+const $1367_25 = site('raftkvs.tla', 1367, 25, 'Len(reply)');
+const $1367_25b = site('raftkvs.tla', 1367, 25, 'Len(reply) > 0');
+const $1368_30 = site('raftkvs.tla', 1368, 30, 'reply[1]');
+const $1374_21 = site('raftkvs.tla', 1374, 21, 'm.mtype');
+const $1374_21b = site('raftkvs.tla', 1374, 21, 'm.mtype \\notin ClientRequests');
+const $1375_25 = site('raftkvs.tla', 1375, 25, 'isLearner[srvId]');
+const $1375_45 = site('raftkvs.tla', 1375, 45, 'ClusterOf(m) # Unknown');
+const $1383_23 = site('raftkvs.tla', 1383, 23, 'waiting # {}');
+const $1384_57 = site('raftkvs.tla', 1384, 57, 'Hints(srvId, leader[srvId], config)');
+const $1385_25 = site('raftkvs.tla', 1385, 25, 'hint # srvId');
+const $1385_48 = site('raftkvs.tla', 1385, 48, 'fd[hint]');
+const $1386_37 = site('raftkvs.tla', 1386, 37, 'CHOOSE r \\in waiting : TRUE');
+const $1387_36 = site('raftkvs.tla', 1387, 36, 'waiting \\ {request}');
+const $1388_29 = site('raftkvs.tla', 1388, 29, 'request.msource');
+const $1395_23 = site('raftkvs.tla', 1395, 23, 'reads # <<>>');
+const $1395_39 = site('raftkvs.tla', 1395, 39, 'asked = <<>>');
+const $1397_27 = site('raftkvs.tla', 1397, 27, 'arrived = 0');
+const $1397_42 = site('raftkvs.tla', 1397, 42, 'Len(reads)');
+const $1397_42b = site('raftkvs.tla', 1397, 42, 'Len(reads) >= MaxAppendEntries');
+const $1401_26 = site('raftkvs.tla', 1401, 26, 'round + 1');
+const $1402_30 = site('raftkvs.tla', 1402, 30, '{srvId}');
+const $1406_24 = site('raftkvs.tla', 1406, 24, 'next <= Len(matchIndex[srvId])');
+const $1406_32 = site('raftkvs.tla', 1406, 32, 'Len(matchIndex[srvId])');
+const $1408_25 = site('raftkvs.tla', 1408, 25, 'next # srvId');
+const $1408_41 = site('raftkvs.tla', 1408, 41, 'next \\in members[srvId].voters');
+const $1408_50 = site('raftkvs.tla', 1408, 50, 'members[srvId].voters');
+const $1412_29 = site('raftkvs.tla', 1412, 29, 'next + 1');
+const $1416_23 = site('raftkvs.tla', 1416, 23, 'asked # <<>>');
+const $1419_24 = site('raftkvs.tla', 1419, 24, 'asked # <<>>');
+const $1421_37 = site('raftkvs.tla', 1421, 37, 'Head(asked)');
+const $1422_29 = site('raftkvs.tla', 1422, 29, 'request.msource');
+const $1422_62 = site('raftkvs.tla', 1422, 62, 'request.mcmd');
+const $1423_69 = site('raftkvs.tla', 1423, 69, 'request.msource');
+const $1425_30 = site('raftkvs.tla', 1425, 30, 'Tail(asked)');
+const $1431_23 = site('raftkvs.tla', 1431, 23, 'idx > 1');
+const $1432_62 = site('raftkvs.tla', 1432, 62, 'idx - 1');
+const $1432_71 = site('raftkvs.tla', 1432, 71, 'from + MaxApply');
+const $1433_25 = site('raftkvs.tla', 1433, 25, 'from < to');
+const $1434_62 = site('raftkvs.tla', 1434, 62, 'from + 1');
+const $1435_42 = site('raftkvs.tla', 1435, 42, 'applied[1]');
+const $1436_48 = site('raftkvs.tla', 1436, 48, 'applied[2]');
+const $1440_25 = site('raftkvs.tla', 1440, 25, 'to = idx - 1');
+const $1440_30 = site('raftkvs.tla', 1440, 30, 'idx - 1');
+const $1471_17 = site('raftkvs.tla', 1471, 17, 'state[srvId] = Leader');
+const $1474_23 = site('raftkvs.tla', 1474, 23, 'SendPulses');
+const $1474_37 = site('raftkvs.tla', 1474, 37, 'quorumTimeout');
+const $1475_23 = site('raftkvs.tla', 1475, 23, 'netLen[srvId] = 0');
+const $1476_48 = site('raftkvs.tla', 1476, 48, 'heard[srvId] \\cup {srvId}');
+const $1486_35 = site('raftkvs.tla', 1486, 35, 'srvId \\in config.leaving');
+const $1486_45 = site('raftkvs.tla', 1486, 45, 'config.leaving');
+const $1486_63 = site('raftkvs.tla', 1486, 63, 'commitIndex[srvId] < config.index');
+const $1486_84 = site('raftkvs.tla', 1486, 84, 'config.index');
+const $1488_29 = site('raftkvs.tla', 1488, 29, 'learns');
+const $1489_35 = site('raftkvs.tla', 1489, 35, 'LastIndex(log[srvId]) > 0');
+const $1491_33 = site('raftkvs.tla', 1491, 33, 'Contacts \\cup config.voters');
+const $1491_33b = site('raftkvs.tla', 1491, 33, 'Contacts \\cup config.voters = {srvId}');
+const $1491_47 = site('raftkvs.tla', 1491, 47, 'config.voters');
+const $1491_63 = site('raftkvs.tla', 1491, 63, '{srvId}');
+const $1492_39 = site('raftkvs.tla', 1492, 39, 'foundingTimeout');
+const $1492_58 = site('raftkvs.tla', 1492, 58, 'origins[srvId] = <<>>');
+const $1495_31 = site('raftkvs.tla', 1495, 31, 'leaderTimeout');
+const $1497_31 = site('raftkvs.tla', 1497, 31, 'netLen[srvId] = 0');
+const $1498_38 = site('raftkvs.tla', 1498, 38, 'config.index');
+const $1498_38b = site('raftkvs.tla', 1498, 38, 'config.index > 0');
+const $1498_58 = site('raftkvs.tla', 1498, 58, 'learns');
+const $1498_68 = site('raftkvs.tla', 1498, 68, 'versions.new');
+const $1498_68b = site('raftkvs.tla', 1498, 68, 'versions.new = Founders');
+const $1500_31 = site('raftkvs.tla', 1500, 31, 'preVotes[srvId] # {}');
+const $1500_55 = site('raftkvs.tla', 1500, 55, 'leader[srvId] = Nil');
+const $1500_78 = site('raftkvs.tla', 1500, 78, 'term = currentTerm[srvId] + 1');
+const $1500_85 = site('raftkvs.tla', 1500, 85, 'currentTerm[srvId] + 1');
+const $1505_29 = site('raftkvs.tla', 1505, 29, 'currentTerm[srvId] + 1');
+const $1510_47 = site('raftkvs.tla', 1510, 47, 'srvId \\notin config.voters \\cup config.leaving');
+const $1510_60 = site('raftkvs.tla', 1510, 60, 'config.voters');
+const $1510_60b = site('raftkvs.tla', 1510, 60, 'config.voters \\cup config.leaving');
+const $1510_79 = site('raftkvs.tla', 1510, 79, 'config.leaving');
+const $1510_99 = site('raftkvs.tla', 1510, 99, 'config.voters');
+const $1511_52 = site('raftkvs.tla', 1511, 52, 'learns');
+const $1511_64 = site('raftkvs.tla', 1511, 64, '{srvId}');
+const $1512_25 = site('raftkvs.tla', 1512, 25, 'isPreVote');
+const $1514_44 = site('raftkvs.tla', 1514, 44, '{srvId}');
+const $1521_50 = site('raftkvs.tla', 1521, 50, '{srvId}');
+const $1522_48 = site('raftkvs.tla', 1522, 48, '{srvId}');
+const $1523_50 = site('raftkvs.tla', 1523, 50, '{srvId}');
+const $1530_20 = site('raftkvs.tla', 1530, 20, 'idx <= Max(Everybody(members[srvId]))');
+const $1532_21 = site('raftkvs.tla', 1532, 21, 'idx # srvId');
+const $1532_36 = site('raftkvs.tla', 1532, 36, 'idx \\in Everybody(members[srvId])');
+const $1533_25 = site('raftkvs.tla', 1533, 25, 'isPreVote');
+const $1535_32 = site('raftkvs.tla', 1535, 32, 'state[srvId] = Candidate');
+const $1535_60 = site('raftkvs.tla', 1535, 60, 'currentTerm[srvId] = term');
+const $1539_24 = site('raftkvs.tla', 1539, 24, 'idx + 1');
+const $1567_19 = site('raftkvs.tla', 1567, 19, 'state[srvId] = Leader');
+const $1568_17 = site('raftkvs.tla', 1568, 17, 'isOwing');
+const $1569_17 = site('raftkvs.tla', 1569, 17, 'inBulk');
+const $1570_18 = site('raftkvs.tla', 1570, 18, 'heartbeat');
+const $1570_32 = site('raftkvs.tla', 1570, 32, 'inBulk');
+const $1574_27 = site('raftkvs.tla', 1574, 27, 'arrived = 0');
+const $1574_42 = site('raftkvs.tla', 1574, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1574_42b = site('raftkvs.tla', 1574, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1580_20 = site('raftkvs.tla', 1580, 20, 'idx <= Len(matchIndex[srvId])');
+const $1580_27 = site('raftkvs.tla', 1580, 27, 'Len(matchIndex[srvId])');
+const $1582_21 = site('raftkvs.tla', 1582, 21, 'idx = srvId');
+const $1582_36 = site('raftkvs.tla', 1582, 36, 'state[srvId] # Leader');
+const $1584_28 = site('raftkvs.tla', 1584, 28, 'idx \\in spare[srvId]');
+const $1584_53 = site('raftkvs.tla', 1584, 53, 'heartbeat');
+const $1584_67 = site('raftkvs.tla', 1584, 67, 'inBulk');
+const $1586_26 = site('raftkvs.tla', 1586, 26, 'isOwing');
+const $1596_33 = site('raftkvs.tla', 1596, 33, 'matchIndex[srvId][idx]');
+const $1598_32 = site('raftkvs.tla', 1598, 32, 'next[idx]');
+const $1598_32b = site('raftkvs.tla', 1598, 32, 'next[idx] - 1');
+const $1601_55 = site('raftkvs.tla', 1601, 55, 'idx \\in config.leaving');
+const $1601_63 = site('raftkvs.tla', 1601, 63, 'config.leaving');
+const $1601_81 = site('raftkvs.tla', 1601, 81, 'match < config.index');
+const $1601_89 = site('raftkvs.tla', 1601, 89, 'config.index');
+const $1602_33 = site('raftkvs.tla', 1602, 33, 'heartbeat');
+const $1602_46 = site('raftkvs.tla', 1602, 46, 'SendPulses');
+const $1605_33 = site('raftkvs.tla', 1605, 33, 'prev >= xlog.index');
+const $1605_41 = site('raftkvs.tla', 1605, 41, 'xlog.index');
+const $1610_52 = site('raftkvs.tla', 1610, 52, 'match = prev');
+const $1611_41 = site('raftkvs.tla', 1611, 41, 'entries # <<>>');
+const $1612_61 = site('raftkvs.tla', 1612, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1612_83 = site('raftkvs.tla', 1612, 83, 'prev + Len(entries)');
+const $1612_83b = site('raftkvs.tla', 1612, 83, 'prev + Len(entries) + 1');
+const $1612_90 = site('raftkvs.tla', 1612, 90, 'Len(entries)');
+const $1614_41 = site('raftkvs.tla', 1614, 41, 'heartbeat');
+const $1614_54 = site('raftkvs.tla', 1614, 54, 'entries # <<>>');
+const $1620_40 = site('raftkvs.tla', 1620, 40, 'heartbeat');
+const $1624_47 = site('raftkvs.tla', 1624, 47, 'idx \\in DOMAIN under');
+const $1624_55 = site('raftkvs.tla', 1624, 55, 'DOMAIN under');
+const $1624_73 = site('raftkvs.tla', 1624, 73, 'under[idx]');
+const $1627_71 = site('raftkvs.tla', 1627, 71, 'sent.snapshot');
+const $1627_86 = site('raftkvs.tla', 1627, 86, 'sent.part');
+const $1634_24 = site('raftkvs.tla', 1634, 24, 'idx + 1');
+const $1639_17 = site('raftkvs.tla', 1639, 17, 'state[srvId] = Leader');
+const $1641_25 = site('raftkvs.tla', 1641, 25, 'matched[srvId]');
+const $1641_25b = site('raftkvs.tla', 1641, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1643_32 = site('raftkvs.tla', 1643, 32, 'isAnswering[srvId]');
+const $1645_71 = site('raftkvs.tla', 1645, 71, 'matched[srvId]');
+const $1645_71b = site('raftkvs.tla', 1645, 71, 'matched[srvId] + 1');
+const $1646_46 = site('raftkvs.tla', 1646, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1673_19 = site('raftkvs.tla', 1673, 19, 'state[srvId] = Leader');
+const $1676_35 = site('raftkvs.tla', 1676, 35, 'members[srvId].voters');
+const $1679_23 = site('raftkvs.tla', 1679, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $1679_23b = site('raftkvs.tla', 1679, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $1679_23c = site('raftkvs.tla', 1679, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $1679_35 = site('raftkvs.tla', 1679, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $1679_42 = site('raftkvs.tla', 1679, 42, 'DOMAIN matched');
+const $1679_59 = site('raftkvs.tla', 1679, 59, 'matched[k]');
+const $1679_59b = site('raftkvs.tla', 1679, 59, 'matched[k] > committed');
+const $1679_91 = site('raftkvs.tla', 1679, 91, 'Cardinality(DOMAIN matched)');
+const $1679_103 = site('raftkvs.tla', 1679, 103, 'DOMAIN matched');
+const $1681_27 = site('raftkvs.tla', 1681, 27, 'agreed > committed');
+const $1683_27 = site('raftkvs.tla', 1683, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1685_25 = site('raftkvs.tla', 1685, 25, 'Thrifty');
+const $1686_41 = site('raftkvs.tla', 1686, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $1686_48 = site('raftkvs.tla', 1686, 48, 'DOMAIN matched');
+const $1686_65 = site('raftkvs.tla', 1686, 65, 'matched[k]');
+const $1686_65b = site('raftkvs.tla', 1686, 65, 'matched[k] < agreed');
+const $1687_47 = site('raftkvs.tla', 1687, 47, 'agreed - committed');
+const $1687_47b = site('raftkvs.tla', 1687, 47, 'agreed - committed <= MaxAppendEntries');
+const $1695_20 = site('raftkvs.tla', 1695, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1701_50 = site('raftkvs.tla', 1701, 50, 'from + MaxApply');
+const $1702_29 = site('raftkvs.tla', 1702, 29, 'TermAt(xlog, far) < ownTerm');
+const $1702_71 = site('raftkvs.tla', 1702, 71, 'from + 1');
+const $1703_46 = site('raftkvs.tla', 1703, 46, 'from + 1');
+const $1706_34 = site('raftkvs.tla', 1706, 34, 'applied[1]');
+const $1707_40 = site('raftkvs.tla', 1707, 40, 'applied[2]');
+const $1709_25 = site('raftkvs.tla', 1709, 25, 'entry.term');
+const $1709_25b = site('raftkvs.tla', 1709, 25, 'entry.term = ownTerm');
+const $1710_63 = site('raftkvs.tla', 1710, 63, 'applied[1]');
+const $1710_75 = site('raftkvs.tla', 1710, 75, 'applied[2]');
+const $1711_33 = site('raftkvs.tla', 1711, 33, 'Len(answer)');
+const $1711_33b = site('raftkvs.tla', 1711, 33, 'Len(answer) > 0');
+const $1712_37 = site('raftkvs.tla', 1712, 37, 'entry.cmd');
+const $1712_37b = site('raftkvs.tla', 1712, 37, 'entry.cmd.type');
+const $1712_37c = site('raftkvs.tla', 1712, 37, 'entry.cmd.type = OpenSession');
+const $1712_69 = site('raftkvs.tla', 1712, 69, 'entry.cmd');
+const $1712_69b = site('raftkvs.tla', 1712, 69, 'entry.cmd.type');
+const $1712_69c = site('raftkvs.tla', 1712, 69, 'entry.cmd.type = ChangeServer');
+const $1713_41 = site('raftkvs.tla', 1713, 41, 'entry.client');
+const $1713_70 = site('raftkvs.tla', 1713, 70, 'answer[1]');
+const $1715_41 = site('raftkvs.tla', 1715, 41, 'entry.client');
+const $1715_58 = site('raftkvs.tla', 1715, 58, 'answer[1]');
+const $1725_20 = site('raftkvs.tla', 1725, 20, 'state[srvId] = Leader');
+const $1727_20 = site('raftkvs.tla', 1727, 20, 'members[srvId].index');
+const $1727_20b = site('raftkvs.tla', 1727, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1753_24 = site('raftkvs.tla', 1753, 24, 'signal');
+const $1754_24 = site('raftkvs.tla', 1754, 24, 'state[srvId] = Candidate');
+const $1756_41 = site('raftkvs.tla', 1756, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1756_48 = site('raftkvs.tla', 1756, 48, 'DOMAIN config.servers');
+const $1756_55 = site('raftkvs.tla', 1756, 55, 'config.servers');
+const $1756_74 = site('raftkvs.tla', 1756, 74, 'LastIndex(xlog) + 1');
+const $1757_42 = site('raftkvs.tla', 1757, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1757_49 = site('raftkvs.tla', 1757, 49, 'DOMAIN config.servers');
+const $1757_56 = site('raftkvs.tla', 1757, 56, 'config.servers');
+const $1757_78 = site('raftkvs.tla', 1757, 78, 'j = srvId');
+const $1764_41 = site('raftkvs.tla', 1764, 41, 'config.voters');
+const $1766_25 = site('raftkvs.tla', 1766, 25, 'config.index');
+const $1766_25b = site('raftkvs.tla', 1766, 25, 'config.index > 0');
+const $1790_28 = site('raftkvs.tla', 1790, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1791_21 = site('raftkvs.tla', 1791, 21, 'state[srvId] # Leader');
+const $1793_27 = site('raftkvs.tla', 1793, 27, 'changesCh[srvId].msource');
+const $1793_27b = site('raftkvs.tla', 1793, 27, 'changesCh[srvId].msource # Nil');
+const $1794_28 = site('raftkvs.tla', 1794, 28, 'config.index');
+const $1794_28b = site('raftkvs.tla', 1794, 28, 'config.index = 0');
+const $1798_31 = site('raftkvs.tla', 1798, 31, 'known.old');
+const $1798_31b = site('raftkvs.tla', 1798, 31, 'known.old = {}');
+const $1799_29 = site('raftkvs.tla', 1799, 29, 'known.new');
+const $1799_29b = site('raftkvs.tla', 1799, 29, 'known.new # Founders');
+const $1799_59 = site('raftkvs.tla', 1799, 59, 'LastIndex(log[srvId]) = 0');
+const $1801_35 = site('raftkvs.tla', 1801, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1804_65 = site('raftkvs.tla', 1804, 65, 'request.mcmd');
+const $1808_43 = site('raftkvs.tla', 1808, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
+const $1808_50 = site('raftkvs.tla', 1808, 50, 'reachable[srvId] \\cup heard[srvId]');
+const $1808_50b = site('raftkvs.tla', 1808, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1809_48 = site('raftkvs.tla', 1809, 48, 'j \\in DOMAIN learners');
+const $1809_54 = site('raftkvs.tla', 1809, 54, 'DOMAIN learners');
+const $1809_73 = site('raftkvs.tla', 1809, 73, 'learners[j]');
+const $1809_73b = site('raftkvs.tla', 1809, 73, 'learners[j].name');
+const $1809_73c = site('raftkvs.tla', 1809, 73, 'learners[j].name = config.incarnations[j].name');
+const $1809_92 = site('raftkvs.tla', 1809, 92, 'config.incarnations');
+const $1809_92b = site('raftkvs.tla', 1809, 92, 'config.incarnations[j]');
+const $1809_92c = site('raftkvs.tla', 1809, 92, 'config.incarnations[j].name');
+const $1810_59 = site('raftkvs.tla', 1810, 59, 'cmd.server');
+const $1810_71 = site('raftkvs.tla', 1810, 71, 'cmd.value');
+const $1811_41 = site('raftkvs.tla', 1811, 41, 'refusal = NoValue');
+const $1811_80 = site('raftkvs.tla', 1811, 80, 'request.msource');
+const $1811_97 = site('raftkvs.tla', 1811, 97, 'sm[srvId].sessions');
+const $1813_80 = site('raftkvs.tla', 1813, 80, 'cmd.server');
+const $1813_92 = site('raftkvs.tla', 1813, 92, 'cmd.value');
+const $1814_47 = site('raftkvs.tla', 1814, 47, 'request.msource');
+const $1814_64 = site('raftkvs.tla', 1814, 64, 'cmd @@ [refusal |-> refusal]');
+const $1819_37 = site('raftkvs.tla', 1819, 37, 'DOMAIN joining[srvId]');
+const $1819_67 = site('raftkvs.tla', 1819, 67, 'joining[srvId][j]');
+const $1819_67b = site('raftkvs.tla', 1819, 67, 'joining[srvId][j].name');
+const $1821_33 = site('raftkvs.tla', 1821, 33, 'config.incarnations');
+const $1821_33b = site('raftkvs.tla', 1821, 33, 'config.incarnations[j]');
+const $1821_33c = site('raftkvs.tla', 1821, 33, 'config.incarnations[j].name');
+const $1821_33d = site('raftkvs.tla', 1821, 33, 'config.incarnations[j].name = name');
+const $1823_39 = site('raftkvs.tla', 1823, 39, 'j \\notin config.voters');
+const $1823_48 = site('raftkvs.tla', 1823, 48, 'config.voters');
+const $1823_65 = site('raftkvs.tla', 1823, 65, 'joining[srvId][j]');
+const $1823_65b = site('raftkvs.tla', 1823, 65, 'joining[srvId][j].since');
+const $1823_65c = site('raftkvs.tla', 1823, 65, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $1826_72 = site('raftkvs.tla', 1826, 72, 'LastIndex(log[srvId]) + 1');
+const $1827_47 = site('raftkvs.tla', 1827, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1833_37 = site('raftkvs.tla', 1833, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1833_44 = site('raftkvs.tla', 1833, 44, 'DOMAIN config.servers');
+const $1833_44b = site('raftkvs.tla', 1833, 44, 'DOMAIN config.servers \\ config.voters');
+const $1833_51 = site('raftkvs.tla', 1833, 51, 'config.servers');
+const $1833_68 = site('raftkvs.tla', 1833, 68, 'config.voters');
+const $1835_35 = site('raftkvs.tla', 1835, 35, 'j \\notin DOMAIN joining[srvId]');
+const $1835_44 = site('raftkvs.tla', 1835, 44, 'DOMAIN joining[srvId]');
+const $1836_35 = site('raftkvs.tla', 1836, 35, 'matchIndex[srvId][j]');
+const $1836_35b = site('raftkvs.tla', 1836, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1836_67 = site('raftkvs.tla', 1836, 67, 'config.index');
+const $1836_81 = site('raftkvs.tla', 1836, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1837_45 = site('raftkvs.tla', 1837, 45, 'heard[srvId] \\cup {j}');
+const $1838_43 = site('raftkvs.tla', 1838, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1838_69 = site('raftkvs.tla', 1838, 69, '@ \\cup {j}');
+const $1863_27 = site('raftkvs.tla', 1863, 27, 'cluster[srvId] = Unknown');
+const $1863_55 = site('raftkvs.tla', 1863, 55, 'config.cluster');
+const $1863_55b = site('raftkvs.tla', 1863, 55, 'config.cluster # Unknown');
+const $1864_27 = site('raftkvs.tla', 1864, 27, 'commitIndex[srvId] >= config.index');
+const $1864_49 = site('raftkvs.tla', 1864, 49, 'config.index');
+const $1865_39 = site('raftkvs.tla', 1865, 39, 'config.cluster');
+const $1868_27 = site('raftkvs.tla', 1868, 27, 'isLearner[srvId]');
+const $1868_47 = site('raftkvs.tla', 1868, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1868_57 = site('raftkvs.tla', 1868, 57, 'DOMAIN config.incarnations');
+const $1868_64 = site('raftkvs.tla', 1868, 64, 'config.incarnations');
+const $1869_27 = site('raftkvs.tla', 1869, 27, 'config.incarnations');
+const $1869_27b = site('raftkvs.tla', 1869, 27, 'config.incarnations[srvId]');
+const $1869_27c = site('raftkvs.tla', 1869, 27, 'config.incarnations[srvId].name');
+const $1869_27d = site('raftkvs.tla', 1869, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1870_27 = site('raftkvs.tla', 1870, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1870_49 = site('raftkvs.tla', 1870, 49, 'config.incarnations');
+const $1870_49b = site('raftkvs.tla', 1870, 49, 'config.incarnations[srvId]');
+const $1870_49c = site('raftkvs.tla', 1870, 49, 'config.incarnations[srvId].index');
+const $1874_27 = site('raftkvs.tla', 1874, 27, 'isLearner[srvId]');
+const $1874_47 = site('raftkvs.tla', 1874, 47, 'isVouchedFor[srvId]');
+const $1876_32 = site('raftkvs.tla', 1876, 32, 'config.index');
+const $1876_32b = site('raftkvs.tla', 1876, 32, 'config.index = 0');
+const $1877_50 = site('raftkvs.tla', 1877, 50, '{j \\in DOMAIN known : known[j] # "new"}');
+const $1877_50b = site('raftkvs.tla', 1877, 50, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $1877_57 = site('raftkvs.tla', 1877, 57, 'DOMAIN known');
+const $1877_72 = site('raftkvs.tla', 1877, 72, 'known[j]');
+const $1877_72b = site('raftkvs.tla', 1877, 72, 'known[j] # "new"');
+const $1881_66 = site('raftkvs.tla', 1881, 66, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1881_75 = site('raftkvs.tla', 1881, 75, 'DOMAIN known');
+const $1881_90 = site('raftkvs.tla', 1881, 90, 'known[j]');
+const $1881_90b = site('raftkvs.tla', 1881, 90, 'known[j] # "data"');
+const $1882_39 = site('raftkvs.tla', 1882, 39, 'foundingTimeout');
+const $1885_39 = site('raftkvs.tla', 1885, 39, 'Everybody(config) \\ (DOMAIN known \\cup {srvId})');
+const $1885_60 = site('raftkvs.tla', 1885, 60, 'DOMAIN known');
+const $1885_60b = site('raftkvs.tla', 1885, 60, 'DOMAIN known \\cup {srvId}');
+const $1891_27 = site('raftkvs.tla', 1891, 27, 'isLearner[srvId]');
+const $1891_47 = site('raftkvs.tla', 1891, 47, 'srvId \\in Founders');
+const $1892_27 = site('raftkvs.tla', 1892, 27, 'LastIndex(log[srvId]) = 0');
+const $1893_35 = site('raftkvs.tla', 1893, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1894_31 = site('raftkvs.tla', 1894, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1894_40 = site('raftkvs.tla', 1894, 40, 'DOMAIN known');
+const $1894_55 = site('raftkvs.tla', 1894, 55, 'known[j]');
+const $1894_55b = site('raftkvs.tla', 1894, 55, 'known[j] # "data"');
+const $1895_29 = site('raftkvs.tla', 1895, 29, 'Contacts = {srvId}');
+const $1895_40 = site('raftkvs.tla', 1895, 40, '{srvId}');
+const $1897_35 = site('raftkvs.tla', 1897, 35, 'foundingTimeout');
+const $1899_36 = site('raftkvs.tla', 1899, 36, 'Contacts \\subseteq DOMAIN known');
+const $1899_55 = site('raftkvs.tla', 1899, 55, 'DOMAIN known');
+const $1904_48 = site('raftkvs.tla', 1904, 48, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1904_55 = site('raftkvs.tla', 1904, 55, 'DOMAIN known');
+const $1904_70 = site('raftkvs.tla', 1904, 70, 'known[j]');
+const $1904_70b = site('raftkvs.tla', 1904, 70, 'known[j] = "new"');
+const $1905_39 = site('raftkvs.tla', 1905, 39, 'foundingTimeout');
+const $1909_39 = site('raftkvs.tla', 1909, 39, 'Contacts \\ DOMAIN known');
+const $1909_50 = site('raftkvs.tla', 1909, 50, 'DOMAIN known');
+const $1930_23 = site('raftkvs.tla', 1930, 23, 'config.index');
+const $1930_23b = site('raftkvs.tla', 1930, 23, 'config.index > 0');
+const $1934_34 = site('raftkvs.tla', 1934, 34, 'state[srvId] = Leader');
+const $1934_61 = site('raftkvs.tla', 1934, 61, 'matchIndex[srvId][srvId]');
+const $1941_27 = site('raftkvs.tla', 1941, 27, 'start > xlog.index');
+const $1941_35 = site('raftkvs.tla', 1941, 35, 'xlog.index');
+const $1941_49 = site('raftkvs.tla', 1941, 49, 'written >= committed');
+const $1941_73 = site('raftkvs.tla', 1941, 73, 'config.index');
+const $1941_73b = site('raftkvs.tla', 1941, 73, 'config.index <= committed');
+const $1947_62 = site('raftkvs.tla', 1947, 62, 'start - xlog.index');
+const $1947_70 = site('raftkvs.tla', 1947, 70, 'xlog.index');
+const $1948_25 = site('raftkvs.tla', 1948, 25, 'state[srvId] = Leader');
+const $1948_50 = site('raftkvs.tla', 1948, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1948_50b = site('raftkvs.tla', 1948, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1948_62 = site('raftkvs.tla', 1948, 62, 'DOMAIN now.sessions');
+const $1948_69 = site('raftkvs.tla', 1948, 69, 'now.sessions');
+const $1951_94 = site('raftkvs.tla', 1951, 94, 'before.sm');
+const $1985_23 = site('raftkvs.tla', 1985, 23, 'reqIdx + 1');
+const $1988_17 = site('raftkvs.tla', 1988, 17, 'isAbandoned');
+const $1993_25 = site('raftkvs.tla', 1993, 25, 'leader = Nil');
+const $1994_37 = site('raftkvs.tla', 1994, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $1994_44 = site('raftkvs.tla', 1994, 44, 'DOMAIN known');
+const $1994_59 = site('raftkvs.tla', 1994, 59, 'known[j]');
+const $1994_59b = site('raftkvs.tla', 1994, 59, 'known[j].isMember');
+const $1996_45 = site('raftkvs.tla', 1996, 45, 'fd[i]');
+const $1996_65 = site('raftkvs.tla', 1996, 65, 'timeout');
+const $2000_25 = site('raftkvs.tla', 2000, 25, 'session = Nil');
+const $2000_42 = site('raftkvs.tla', 2000, 42, 'leader \\in DOMAIN known');
+const $2000_53 = site('raftkvs.tla', 2000, 53, 'DOMAIN known');
+const $2000_69 = site('raftkvs.tla', 2000, 69, 'known[leader]');
+const $2000_69b = site('raftkvs.tla', 2000, 69, 'known[leader].isOld');
+const $2000_103 = site('raftkvs.tla', 2000, 103, 'req.session');
+const $2001_25 = site('raftkvs.tla', 2001, 25, 'leader \\in DOMAIN known');
+const $2001_36 = site('raftkvs.tla', 2001, 36, 'DOMAIN known');
+const $2001_53 = site('raftkvs.tla', 2001, 53, 'known[leader]');
+const $2001_53b = site('raftkvs.tla', 2001, 53, 'known[leader].isOld');
+const $2001_76 = site('raftkvs.tla', 2001, 76, 'session # Nil');
+const $2002_38 = site('raftkvs.tla', 2002, 38, 'known[leader]');
+const $2002_38b = site('raftkvs.tla', 2002, 38, 'known[leader].cluster');
+const $2004_37 = site('raftkvs.tla', 2004, 37, 'session # Nil');
+const $2005_83 = site('raftkvs.tla', 2005, 83, 'req.nonce');
+const $2010_31 = site('raftkvs.tla', 2010, 31, 'timeout');
+const $2021_48 = site('raftkvs.tla', 2021, 48, 'message.mresponse');
+const $2023_25 = site('raftkvs.tla', 2023, 25, 'result.session');
+const $2023_25b = site('raftkvs.tla', 2023, 25, 'result.session # session');
+const $2023_53 = site('raftkvs.tla', 2023, 53, 'result.idx');
+const $2023_53b = site('raftkvs.tla', 2023, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $2023_70 = site('raftkvs.tla', 2023, 70, 'session = Nil');
+const $2023_89 = site('raftkvs.tla', 2023, 89, 'req.nonce');
+const $2026_33 = site('raftkvs.tla', 2026, 33, 'message.msuccess');
+const $2026_53 = site('raftkvs.tla', 2026, 53, 'result.value');
+const $2026_53b = site('raftkvs.tla', 2026, 53, 'result.value = StoreFull');
+const $2029_35 = site('raftkvs.tla', 2029, 35, 'message.mleaderHint');
+const $2030_30 = site('raftkvs.tla', 2030, 30, 'message.msuccess');
+const $2030_51 = site('raftkvs.tla', 2030, 51, 'leader # Nil');
+const $2030_67 = site('raftkvs.tla', 2030, 67, 'session = Nil');
+const $2032_36 = site('raftkvs.tla', 2032, 36, 'session = Nil');
+const $2033_43 = site('raftkvs.tla', 2033, 43, 'result.opened');
+const $2033_43b = site('raftkvs.tla', 2033, 43, 'result.opened = Nil');
+const $2033_68 = site('raftkvs.tla', 2033, 68, 'req.session');
+const $2033_85 = site('raftkvs.tla', 2033, 85, 'result.opened');
+const $2035_36 = site('raftkvs.tla', 2035, 36, 'message.msuccess');
+const $2044_23 = site('raftkvs.tla', 2044, 23, 'fd[leader]');
+const $2045_23 = site('raftkvs.tla', 2045, 23, 'netLen[self] = 0');
+const $2049_23 = site('raftkvs.tla', 2049, 23, 'timeout');
+const $2049_34 = site('raftkvs.tla', 2049, 34, 'isAbandoned');
+const $2548_40 = site('raftkvs.tla', 2548, 40, '6 * NumServers');
+const $2548_40b = site('raftkvs.tla', 2548, 40, '6 * NumServers + 1');
+const $2550_33 = site('raftkvs.tla', 2550, 33, '"old" \\o ToString(number)');
+const $2551_8 = site('raftkvs.tla', 2551, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2552_13 = site('raftkvs.tla', 2552, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2552_45 = site('raftkvs.tla', 2552, 45, 'i = 1');
+const $2553_50 = site('raftkvs.tla', 2553, 50, 'i = 2');
+const $2558_5 = site('raftkvs.tla', 2558, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2559_9 = site('raftkvs.tla', 2559, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2560_13 = site('raftkvs.tla', 2560, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2560_34 = site('raftkvs.tla', 2560, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2560_67 = site('raftkvs.tla', 2560, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2561_46 = site('raftkvs.tla', 2561, 46, '6 * NumServers');
+const $2561_46b = site('raftkvs.tla', 2561, 46, '6 * NumServers + 1');
+const $2563_26 = site('raftkvs.tla', 2563, 26, 'i = 1');
+const $2563_47 = site('raftkvs.tla', 2563, 47, 'i = 2');
+const $2572_74 = site('raftkvs.tla', 2572, 74, '[i \\in ServerSet |-> Unknown]');
+const $2573_36 = site('raftkvs.tla', 2573, 36, '[i \\in ServerSet |-> NoIncarnation]');
+const $2574_8 = site('raftkvs.tla', 2574, 8, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE LogAnd(EmptyLog, Own...');
+const $2575_15 = site('raftkvs.tla', 2575, 15, 'i = 1');
+const $2575_69 = site('raftkvs.tla', 2575, 69, 'Command(Members) @@ [members |-> grown]');
 //# sourceMappingURL=raftkvs.ts.map

@@ -133,6 +133,7 @@ export type { Surroundings } from './hooks.ts';
 
 // ---- text and bytes
 export { TlaParseError, parseTlaValue } from './parse.ts';
+export { changesBetween } from './function-changes.ts';
 export { TlaCodecError, decodeValue, encodeValue } from './codec.ts';
 
 // ---- modules

@@ -26,7 +26,7 @@ CONSTANTS
     MaxAppendEntries,    \* log entries in one AppendEntries message, at most
     MaxApply,            \* log entries applied in one step, at most
     MaxSessions,         \* sessions that are kept; those not used for long make room for others
-    AddedServers,        \* servers beyond NumServers that the configuration file lists
+    AddedServers,        \* servers beyond NumServers that the configuration file lists, or that a learner remembers
     SendPulses,          \* TRUE: a small urgent message goes with every heartbeat
     Thrifty,             \* TRUE: followers that the last commit did not need get their entries in bulk
     Debug,               \* TRUE: print elections
@@ -321,6 +321,10 @@ Everybody(members) == members.voters \cup {j \in Contacts : ~IsRemoved(members, 
 WinsElection(members, granted, learners) ==
     HasQuorum(members, granted \ learners) \/ Everybody(members) \subseteq granted
 
+\* Founders with new data directories may start a cluster without the silent servers, if they are a majority of all
+\* contacts. A majority of the founders would not do: they may be a minority of a cluster that has grown.
+MayFound(new) == Cardinality(new \cap Founders) * 2 > Cardinality(Contacts)
+
 \* The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
 Counted(voters, matched, joining) ==
     IF Len(matched) = Cardinality(voters) /\ joining = <<>> THEN matched
@@ -387,6 +391,12 @@ AfterRequest(xentry, xsm, data, ok) ==
         opened   |-> xsm.opened]
 
 IsAsExpected(cmd, data) == cmd.expected = (IF cmd.key \in DOMAIN data THEN <<data[cmd.key]>> ELSE <<>>)
+
+\* A request would make the data larger.
+NeedsRoom(cmd, client, xsm) ==
+    /\ cmd.type = Put \/ cmd.type = CompareAndSet
+    /\ cmd.key \in DOMAIN xsm.data => Len(cmd.value) > Len(xsm.data[cmd.key])
+    /\ IsNewRequest(cmd, client, xsm.sessions) \/ client \notin DOMAIN xsm.sessions
 
 \* The pair of the new state machine and the new domain.
 ApplyLogEntry(xentry, xsm, xsmDomain) ==
@@ -458,6 +468,8 @@ Signed(message, cluster, learner) ==
 
 LearnerOf(message) == IF "mlearner" \in DOMAIN message THEN message.mlearner ELSE Unknown
 
+ClusterOf(message) == IF "mcluster" \in DOMAIN message THEN message.mcluster ELSE Unknown
+
 IsForeign(message, cluster) ==
     "mcluster" \in DOMAIN message /\ message.mcluster # cluster /\ Unknown \notin {message.mcluster, cluster}
 
@@ -507,7 +519,7 @@ InstallSnapshotAnswer(term, request, part) ==
     [mtype |-> InstallSnapshotResponse, mterm |-> term, mindex |-> request.mindex,
      mpart |-> part, masked |-> request.mpart, msource |-> request.mdest, mdest |-> request.msource]
 
-\* A learner without a log asks whether the cluster is new.
+\* A learner asks whether another server has data.
 Join(source, dest) == [mtype |-> JoinRequest, mterm |-> 0, msource |-> source, mdest |-> dest]
 
 \* incarnation: that of the server which asked. isEmpty: the sender has no log either.
@@ -525,18 +537,20 @@ ReadIndexAnswer(term, round, source, dest) ==
     [mtype |-> ReadIndexResponse, mterm |-> term, mround |-> round,
      msource |-> source, mdest |-> dest]
 
-ClientRequest(req, session, idx, source, dest) ==
+\* A request names the client's cluster, unless that is Unknown.
+ClientRequest(req, session, idx, cluster, source, dest) ==
     LET common == [session |-> session, idx |-> idx, type |-> req.type, key |-> req.key, value |-> req.value]
-    IN [mtype |-> CASE req.type = Put -> ClientPutRequest
+        tag    == CASE req.type = Put -> ClientPutRequest
                     [] req.type = Get -> ClientGetRequest
-                    [] OTHER -> ClientCommandRequest,
-        mcmd  |-> IF IsOfFirstVersion(req) THEN common ELSE common @@ Without(req, "nonce"),
-        msource |-> source, mdest |-> dest]
+                    [] OTHER -> ClientCommandRequest
+        cmd    == IF IsOfFirstVersion(req) THEN common ELSE common @@ Without(req, "nonce")
+    IN IF cluster = Unknown THEN [mtype |-> tag, mcmd |-> cmd, msource |-> source, mdest |-> dest]
+       ELSE [mtype |-> tag, mcmd |-> cmd, mcluster |-> cluster, msource |-> source, mdest |-> dest]
 
 ResponseTag(type) ==
     CASE type = Put -> ClientPutResponse [] type = Get -> ClientGetResponse [] OTHER -> ClientCommandResponse
 
-\* Without success, the client should try the server mleaderHint.
+\* Without success, the client should try the server mleaderHint. If that is Nil, the request has failed.
 ClientResponse(cmd, success, value, ok, hint, source, dest) ==
     [mtype |-> ResponseTag(cmd.type),
      msuccess  |-> success,
@@ -545,15 +559,23 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
      mleaderHint |-> hint,
      msource |-> source, mdest |-> dest]
 
-\* What a client tells its user. ended: the session was not open any more; the request may have taken effect or not.
+\* The answer that a client gives its user.
 Answer(client, req, response) ==
     LET result == response.mresponse
         common == [client |-> client, session |-> result.session, idx |-> result.idx,
                    type |-> req.type, key |-> req.key, ok |-> result.ok,
                    value |-> IF req.type = Put THEN req.value ELSE result.value]
-    IN IF ~response.msuccess THEN common @@ [ended |-> TRUE]
-       ELSE IF req.type = List THEN common @@ [found |-> result.found]
-       ELSE common
+    IN IF req.type = List THEN common @@ [found |-> result.found] ELSE common
+
+\* The causes of a failed request.
+StoreFull    == "full"
+SessionEnded == "ended"
+Abandoned    == "abandoned"
+
+\* A client's answer to a failed request. Unless the client is in doubt, the request never takes effect.
+Failure(client, idx, cause, isInDoubt) == [client |-> client, idx |-> idx, failure |-> cause, isInDoubt |-> isInDoubt]
+
+IsFailure(answer) == "failure" \in DOMAIN answer
 
 \* The answer to a request that reads.
 ReadResponse(cmd, xsm, xsmDomain, source, dest) ==
@@ -606,6 +628,9 @@ AllAreNew == FALSE
 
 \* The last index up to which a log may be replaced by a snapshot; 0: there are no snapshots.
 CompactUpTo == 0
+
+\* TRUE: the store may be full at any time, and users may abandon any request.
+RequestsMayFail == FALSE
 
 \* For these and for sets of servers.
 Always       == TRUE
@@ -751,6 +776,9 @@ ModelRequest(type, key, n) ==
         if (state[srvId] # Leader) {
             \* Clients that find no room ask again.
             if (Cardinality(waiting) <= MaxSessions) { waiting := waiting \cup {m}; };
+        } else if (ClusterOf(m) # Unknown /\ m.mcluster # members[srvId].cluster) {
+            \* The client belongs to another cluster, which once had a server at this address.
+            skip;
         } else if (m.mtype = ClientCommandRequest /\ members[srvId].index = 0) {
             \* Some server may not understand the command. A configured client can do without OpenSession;
             \* other commands are asked again.
@@ -767,6 +795,11 @@ ModelRequest(type, key, n) ==
                     \* Section 8: a leader that has committed an entry of its term has applied all that
                     \* was ever answered, if it still is the leader.
                     reads := Append(reads, m);
+                } else if (isFull[srvId] /\ NeedsRoom(m.mcmd, m.msource, sm[srvId])) {
+                    \* A client of the first version picks its own session, and knows no failures. It asks again.
+                    if (ClusterOf(m) # Unknown \/ m.mcmd.session <= sm[srvId].opened) {
+                        net[m.msource] := ClientResponse(m.mcmd, FALSE, StoreFull, FALSE, Nil, srvId, m.msource);
+                    };
                 } else if (Len(m.mcmd.value) < LongValue \/ ~IsPending(m, xlog, committed, currentTerm[srvId])) {
                     \* Nothing is written yet: the disk may work while the followers' do.
                     with (
@@ -892,7 +925,7 @@ ModelRequest(type, key, n) ==
 
     \* Remembers the sender's directory: it has "data", or is "empty" but belongs to a cluster, or is "new".
     macro NoteOrigin(origin) {
-        if (m.msource \notin DOMAIN origins[srvId] \/ origin = "data") {
+        if (m.msource \notin DOMAIN origins[srvId] \/ (origin = "data" /\ origins[srvId][m.msource] # "data")) {
             origins[srvId] := (m.msource :> origin) @@ origins[srvId];
             foundingTimeout := LeaderTimeoutReset;
         };
@@ -954,6 +987,17 @@ ModelRequest(type, key, n) ==
         };
     }
 
+    \* Replaces the whole log by a snapshot. `last` has the index and term of the snapshot's last entry.
+    macro Restore(last, config, xsm) {
+        plog[srvId] := [cmd |-> LogReset, dropped |-> last.index];
+        log[srvId] := last @@ [entries |-> <<>>];
+        snapshot[srvId] := last @@ [start |-> last, members |-> config, sm |-> xsm];
+        members[srvId] := config;
+        sm[srvId] := xsm;
+        smDomain[srvId] := DOMAIN xsm.data;
+        commitIndex[srvId] := last.index;
+    }
+
     \* Section 7. A follower whose log has the snapshot's last entry needs no snapshot. Any other log is replaced.
     macro OnInstallSnapshotRequest() {
         with (
@@ -976,13 +1020,7 @@ ModelRequest(type, key, n) ==
                         incoming := [had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.sessions];
                         reply := <<InstallSnapshotAnswer(m.mterm, m, m.mpart)>>;
                     } else {
-                        plog[srvId] := [cmd |-> LogReset, dropped |-> m.mindex];
-                        log[srvId] := start @@ [entries |-> <<>>];
-                        snapshot[srvId] := start @@ [start |-> start, members |-> m.mmembers, sm |-> new];
-                        members[srvId] := m.mmembers;
-                        sm[srvId] := new;
-                        smDomain[srvId] := DOMAIN new.data;
-                        commitIndex[srvId] := m.mindex;
+                        Restore(start, m.mmembers, new);
                         idx := 1;
                         incoming := NothingOf(0, 0);
                         reply := <<done>>;
@@ -1022,6 +1060,49 @@ ModelRequest(type, key, n) ==
         if (isLearner[srvId] /\ m.mincarnation = incarnation[srvId]) {
             NoteOrigin(IF ~m.misEmpty THEN "data" ELSE IF LearnerOf(m) = Unknown THEN "empty" ELSE "new");
         };
+    }
+
+    \* AServerJoin asks each silent server whether it has data, and asks again after a while.
+    macro Greet(silent) {
+        either {
+            with (j \in silent \ greeted) {
+                await IsNew(versions, j);
+                Tell(Join(srvId, j));
+                greeted := greeted \cup {j};
+                joinTimeout := LeaderTimeoutReset;
+            };
+        } or {
+            await greeted # {} /\ joinTimeout;
+            greeted := {};
+        };
+    }
+
+    \* The last server with data becomes the only voter, and its whole log becomes a snapshot. The cluster gets a new
+    \* name, because the lost servers may have committed other entries. They can return with empty directories.
+    macro ContinueAlone(config) {
+        with (
+            xlog = log[srvId],
+            start = [index |-> LastIndex(xlog), term |-> LastTerm(xlog)],
+            applied = ApplyLog(xlog, commitIndex[srvId] + 1, start.index, sm[srvId], smDomain[srvId]),
+            alone = [config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !.leaving = {}]
+        ) {
+            Restore(start, alone, applied[1]);
+            cluster[srvId] := alone.cluster;
+            EndLearning();
+        };
+    }
+
+    \* AClient answers its user.
+    macro Finish(answer) {
+        respCh := answer;
+        req := Nil;
+        isInDoubt := FALSE;
+    }
+
+    \* AClient stops waiting for a server. Without a session, it has sent only OpenSession so far.
+    macro StopWaiting() {
+        isInDoubt := session # Nil;
+        leader := Nil;
     }
 
     \* A mailbox and the connections to it: what is sent is received once, in any order. That
@@ -1094,6 +1175,12 @@ ModelRequest(type, key, n) ==
     mapping macro Timer {
         read { with (isDue \in {FALSE, $variable}) { yield isDue; }; }
         write { yield $variable; }
+    }
+
+    \* A condition that may come and go at any time, if its variable is TRUE, and otherwise never holds.
+    mapping macro Sometimes {
+        read { with (holds \in {FALSE, $variable}) { yield holds; }; }
+        write { assert FALSE; yield $variable; }
     }
 
     \* Nor is it known how long clients wait; models limit how often they lose patience.
@@ -1208,7 +1295,7 @@ ModelRequest(type, key, n) ==
         ref leaseTimeout, ref foundingTimeout, ref changesCh[_],
         ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
         ref members[_], ref joining[_], ref origins[_], ref heard[_],
-        ref snapshot[_], ref transfers[_], ref preVotes[_], ref learnerVotes[_]
+        ref snapshot[_], ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_]
     )
     variables
         idx = 1,         \* entries below idx are committed; 1 if they are applied, too
@@ -1281,6 +1368,11 @@ ModelRequest(type, key, n) ==
                         Tell(reply[1]);
                         reply := <<>>;
                     };
+                };
+
+                \* A server that names its cluster has data, whether or not this one knows its address.
+                if (m.mtype \notin ClientRequests) {
+                    if (isLearner[srvId] /\ ClusterOf(m) # Unknown) { NoteOrigin("data"); };
                 };
 
                 \* Not needed any more, and models have fewer states if it is forgotten.
@@ -1364,7 +1456,8 @@ ModelRequest(type, key, n) ==
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
         ref quorumTimeout,
         ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
-        ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_]
+        ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_],
+        ref origins[_], ref foundingTimeout
     )
     variables
         idx = 1,            \* the next server to ask
@@ -1392,7 +1485,13 @@ ModelRequest(type, key, n) ==
                         if (~IsMember(config, srvId)) {
                             await srvId \in config.leaving /\ commitIndex[srvId] < config.index;
                         };
-                        if (learns) { await LastIndex(log[srvId]) > 0; };
+                        if (learns) {
+                            await LastIndex(log[srvId]) > 0;
+                            \* A restored server that believes itself alone may have been joined by others since.
+                            if (Contacts \cup config.voters = {srvId}) {
+                                await foundingTimeout /\ origins[srvId] = <<>>;
+                            };
+                        };
                         await leaderTimeout;
                         \* A message of the leader may be there already.
                         await netLen[srvId] = 0;
@@ -1718,17 +1817,22 @@ ModelRequest(type, key, n) ==
                     } or {
                         \* Accept the incarnation of a learner.
                         with (j \in DOMAIN joining[srvId], name = joining[srvId][j].name) {
-                            await IsMember(config, j) /\ config.incarnations[j].name # name;
+                            await IsMember(config, j);
+                            if (config.incarnations[j].name = name) {
+                                \* An earlier leader accepted it. It needs a new entry to show that it counts.
+                                await j \notin config.voters /\ joining[srvId][j].since = LastIndex(log[srvId]);
+                            };
                             MayChange(config);
                             with (accepted = [name |-> name, index |-> LastIndex(log[srvId]) + 1]) {
                                 AppendMembers([config EXCEPT !.incarnations[j] = accepted], Nil, Command(Members));
                             };
                         };
                     } or {
-                        \* Thesis, section 4.2.1: an added server becomes a voter when it has caught up.
+                        \* Thesis, section 4.2.1: an added server becomes a voter when it has caught up. It must
+                        \* also have said that it counts, or it would raise the majority and not help to reach it.
                         with (j \in {k \in DOMAIN config.servers \ config.voters : IsMember(config, k)}) {
                             MayChange(config);
-                            await j \in DOMAIN joining[srvId] => joining[srvId][j].name = config.incarnations[j].name;
+                            await j \notin DOMAIN joining[srvId];
                             await matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - MaxAppendEntries);
                             heard[srvId] := heard[srvId] \cup {j};
                             AppendMembers([config EXCEPT !.voters = @ \cup {j}], Nil, Command(Members));
@@ -1744,7 +1848,8 @@ ModelRequest(type, key, n) ==
         ref leaderTimeout, ref joinTimeout, ref foundingTimeout,
         ref log[_], ref commitIndex[_], ref votedFor[_],
         ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
-        ref members[_], ref origins[_], ref isVouchedFor[_]
+        ref members[_], ref origins[_], ref isVouchedFor[_],
+        ref plog[_], ref snapshot[_], ref sm[_], ref smDomain[_]
     )
     variables
         greeted = {};  \* the servers that were sent a Join since joinTimeout last ran out
@@ -1767,33 +1872,41 @@ ModelRequest(type, key, n) ==
                 } or {
                     \* An operator accepts that writes may be lost.
                     await isLearner[srvId] /\ isVouchedFor[srvId];
-                    EndLearning();
+                    with (known = origins[srvId]) {
+                        if (\/ config.index = 0
+                            \/ HasQuorum(config, {j \in DOMAIN known : known[j] # "new"} \cup {srvId})) {
+                            EndLearning();
+                        } else {
+                            either {
+                                await IsMember(config, srvId) /\ \A j \in DOMAIN known : known[j] # "data";
+                                await foundingTimeout;
+                                ContinueAlone(config);
+                            } or {
+                                Greet(Everybody(config) \ (DOMAIN known \cup {srvId}));
+                            };
+                        };
+                    };
                 } or {
-                    \* The cluster is new if no server has data. If some stay silent for long, a majority of new
-                    \* directories must do.
+                    \* The cluster is new if no server has data.
                     await isLearner[srvId] /\ srvId \in Founders;
                     await LastIndex(log[srvId]) = 0;
                     with (known = (srvId :> "new") @@ origins[srvId]) {
                         await \A j \in DOMAIN known : known[j] # "data";
-                        if (Contacts \subseteq DOMAIN known) {
+                        if (Contacts = {srvId}) {
+                            \* There is nobody to ask, but servers that were added later may call.
+                            await foundingTimeout;
+                            EndLearning();
+                        } else if (Contacts \subseteq DOMAIN known) {
                             EndLearning();
                             leaderTimeout := LeaderTimeoutReset;
                         } else {
                             either {
-                                await HasQuorum(config, {j \in DOMAIN known : known[j] = "new"});
+                                await MayFound({j \in DOMAIN known : known[j] = "new"});
                                 await foundingTimeout;
                                 EndLearning();
                                 leaderTimeout := LeaderTimeoutReset;
                             } or {
-                                with (j \in Contacts \ (DOMAIN known \cup greeted)) {
-                                    await IsNew(versions, j);
-                                    Tell(Join(srvId, j));
-                                    greeted := greeted \cup {j};
-                                    joinTimeout := LeaderTimeoutReset;
-                                };
-                            } or {
-                                await greeted # {} /\ joinTimeout;
-                                greeted := {};
+                                Greet(Contacts \ DOMAIN known);
                             };
                         };
                     };
@@ -1853,13 +1966,17 @@ ModelRequest(type, key, n) ==
         fd[srvId] := TRUE;
     }
 
-    archetype AClient(ref net[_], ref netLen[_], ref fd[_], ref reqCh, ref respCh, ref timeout, ref versions)
+    \* `servers` maps each server that the client may ask to [isMember, isOld, cluster]. isOld: it is of the first
+    \* version. cluster: the name that requests to it carry.
+    archetype AClient(
+        ref net[_], ref netLen[_], ref fd[_], ref reqCh, ref respCh, ref timeout, ref servers, ref isAbandoned
+    )
     variables
-        servers = Contacts,  \* the servers it has heard of
         leader = Nil,        \* the server to ask
         req,                 \* the request: [session, nonce, type, key, value], and more for some types
         resp,
         reqIdx = 0,          \* number of the request
+        isInDoubt = FALSE,   \* TRUE: the request was sent to a server that has not answered
         session = Nil;       \* the one that the cluster has opened; req.session if it cannot
     {
     clientLoop:
@@ -1868,30 +1985,34 @@ ModelRequest(type, key, n) ==
             reqIdx := reqIdx + 1;
 
         sendRequest:
-            if (leader = Nil) {
-                with (i \in servers) {
-                    \* If nobody can be trusted, ask anybody from time to time.
-                    either { await ~fd[i]; } or { await timeout; };
-                    leader := i;
-                };
-            };
-            if (session = Nil) {
-                if (leader \in versions.old) { session := req.session; };
-            };
-            if (session # Nil /\ IsOfFirstVersion(req)) {
-                Send(net, fd, leader, ClientRequest(req, session, reqIdx, self, leader));
-                timeout := TRUE;
-            } else if (IsNew(versions, leader)) {
-                Send(net, fd, leader,
-                     IF session = Nil THEN ClientRequest(OpenSessionCommand(req), Nil, req.nonce, self, leader)
-                     ELSE ClientRequest(req, session, reqIdx, self, leader));
-                timeout := TRUE;
+            if (isAbandoned) {
+                Finish(Failure(self, reqIdx, Abandoned, isInDoubt));
+                goto clientLoop;
             } else {
-                \* The server may not understand the request.
-                await timeout;
-                timeout := TRUE;
-                leader := Nil;
-                goto sendRequest;
+                with (known = servers) {
+                    if (leader = Nil) {
+                        with (i \in {j \in DOMAIN known : known[j].isMember}) {
+                            \* If nobody can be trusted, ask anybody from time to time.
+                            either { await ~fd[i]; } or { await timeout; };
+                            leader := i;
+                        };
+                    };
+                    if (session = Nil /\ leader \in DOMAIN known /\ known[leader].isOld) { session := req.session; };
+                    if (leader \in DOMAIN known /\ (known[leader].isOld => session # Nil /\ IsOfFirstVersion(req))) {
+                        with (name = known[leader].cluster) {
+                            Send(net, fd, leader,
+                                 IF session # Nil THEN ClientRequest(req, session, reqIdx, name, self, leader)
+                                 ELSE ClientRequest(OpenSessionCommand(req), Nil, req.nonce, name, self, leader));
+                        };
+                        timeout := TRUE;
+                    } else {
+                        \* The server has not been found yet, or would not understand the request.
+                        await timeout;
+                        timeout := TRUE;
+                        leader := Nil;
+                        goto sendRequest;
+                    };
+                };
             };
 
         receiveResponse:
@@ -1902,31 +2023,31 @@ ModelRequest(type, key, n) ==
                     if (result.session # session \/ result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)) {
                         \* A late answer to an earlier request.
                         goto receiveResponse;
+                    } else if (~message.msuccess /\ result.value = StoreFull) {
+                        Finish(Failure(self, reqIdx, StoreFull, isInDoubt));
                     } else {
                         leader := message.mleaderHint;
-                        if ("mservers" \in DOMAIN message) {
-                            servers := servers \cup {j \in DOMAIN message.mservers : message.mservers[j] # Removed};
-                        };
-                        if (~message.msuccess /\ leader # Nil) {
+                        if (~message.msuccess /\ (leader # Nil \/ session = Nil)) {
                             goto sendRequest;
                         } else if (session = Nil) {
                             session := IF result.opened = Nil THEN req.session ELSE result.opened;
                             goto sendRequest;
+                        } else if (message.msuccess) {
+                            Finish(Answer(self, req, message));
                         } else {
-                            respCh := Answer(self, req, message);
-                            if (~message.msuccess) { session := Nil; };
-                            req := Nil;
+                            Finish(Failure(self, reqIdx, SessionEnded, isInDoubt));
+                            session := Nil;
                         };
                     };
                 };
             } or {
                 await fd[leader];
                 await netLen[self] = 0;
-                leader := Nil;
+                StopWaiting();
                 goto sendRequest;
             } or {
-                await timeout;
-                leader := Nil;
+                await timeout \/ isAbandoned;
+                StopWaiting();
                 goto sendRequest;
             };
         };
@@ -1953,7 +2074,7 @@ ModelRequest(type, key, n) ==
         quorumTimeout  = TRUE;
         joinTimeout    = TRUE;
         bulkTimeout    = TRUE;
-        foundingTimeout = FALSE;
+        foundingTimeout = TRUE;
         versions       = IF AllAreNew THEN [old |-> {}, new |-> Founders] ELSE [old |-> Founders, new |-> {}];
         members        = [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)];
         cluster        = [i \in ServerSet |-> Unknown];
@@ -1977,6 +2098,9 @@ ModelRequest(type, key, n) ==
         requests       = 0;     \* how many were made
         responses      = {};
         clientTimeouts = 0;
+        isFull         = [i \in ServerSet |-> RequestsMayFail];
+        isAbandoned    = RequestsMayFail;
+        knownServers   = [i \in ServerSet |-> [isMember |-> TRUE, isOld |-> ~AllAreNew, cluster |-> Unknown]];
 
     fair process (server \in ServerSet) == instance AServer(
         server,
@@ -1992,7 +2116,7 @@ ModelRequest(type, key, n) ==
         ref leaseTimeout, ref foundingTimeout, ref changesCh[_],
         ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
         ref members[_], ref joining[_], ref origins[_], ref heard[_],
-        ref snapshot[_], ref transfers[_], ref preVotes[_], ref learnerVotes[_]
+        ref snapshot[_], ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -2004,7 +2128,8 @@ ModelRequest(type, key, n) ==
         mapping @21[_] via Channel
         mapping @22 via Timer
         mapping @23 via Timer
-        mapping @24[_] via Channel;
+        mapping @24[_] via Channel
+        mapping isFull[_] via Sometimes;
 
     fair process (serverRequestVote \in ServerRequestVoteSet) == instance AServerRequestVote(
         serverRequestVote - 1 * NumServers,
@@ -2019,7 +2144,8 @@ ModelRequest(type, key, n) ==
         ref appendEntriesCh[_], ref becomeLeaderCh[_],
         ref quorumTimeout,
         ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
-        ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_]
+        ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_],
+        ref origins[_], ref foundingTimeout
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetBufferLength
@@ -2029,7 +2155,8 @@ ModelRequest(type, key, n) ==
         mapping @19 via LeaderTimeout
         mapping @20[_] via Channel
         mapping @21[_] via Channel
-        mapping @22 via Timer;
+        mapping @22 via Timer
+        mapping foundingTimeout via Timer;
 
     fair process (serverAppendEntries \in ServerAppendEntriesSet) == instance AServerAppendEntries(
         serverAppendEntries - 2 * NumServers,
@@ -2119,14 +2246,16 @@ ModelRequest(type, key, n) ==
         ref elections, ref joinTimeout, ref foundingTimeout,
         ref log[_], ref commitIndex[_], ref votedFor[_],
         ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
-        ref members[_], ref origins[_], ref isVouchedFor[_]
+        ref members[_], ref origins[_], ref isVouchedFor[_],
+        ref plog[_], ref snapshot[_], ref sm[_], ref smDomain[_]
     )
         mapping @2[_] via ReliableLink
         mapping @3[_] via NetworkToggle
         mapping @4[_] via UnreliableFD
         mapping @5 via LeaderTimeout
         mapping @6 via Timer
-        mapping @7 via Timer;
+        mapping @7 via Timer
+        mapping plog[_] via PersistentLog;
 
     fair process (serverTakeSnapshot \in ServerTakeSnapshotSet) == instance AServerTakeSnapshot(
         -serverTakeSnapshot - NumServers, ref network[_],
@@ -2145,24 +2274,28 @@ ModelRequest(type, key, n) ==
         mapping @3[_] via PerfectFD;
 
     fair process (client \in ClientSet) == instance AClient(
-        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts, ref versions
+        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts,
+        ref knownServers, ref isAbandoned
     )
         mapping @1[_] via ReliableLink
         mapping @2[_] via NetBufferLength
         mapping @3[_] via UnreliableFD
         mapping @4 via Requests
         mapping @5 via Responses
-        mapping @6 via ClientTimeout;
+        mapping @6 via ClientTimeout
+        mapping isAbandoned via Sometimes;
 
     fair process (guest \in GuestSet) == instance AClient(
-        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts, ref versions
+        ref network[_], ref network[_], ref fd[_], ref requests, ref responses, ref clientTimeouts,
+        ref knownServers, ref isAbandoned
     )
         mapping @1[_] via ReliableLink
         mapping @2[_] via NetBufferLength
         mapping @3[_] via UnreliableFD
         mapping @4 via GuestRequests
         mapping @5 via Responses
-        mapping @6 via ClientTimeout;
+        mapping @6 via ClientTimeout
+        mapping isAbandoned via Sometimes;
 }
 *)
 \* BEGIN PLUSCAL TRANSLATION
@@ -2273,6 +2406,16 @@ OneChangeAtATime ==
         Cardinality({k \in (commitIndex[i] + 1)..LastIndex(log[i]) :
                          IsMembersEntry(EntryAt(log[i], k)) /\ TermAt(log[i], k) = currentTerm[i]}) <= 1
 
+\* An added server becomes a voter only when its vote counts. Otherwise the larger majority could not replace the leader.
+NewVotersCount ==
+    \A i \in ServerSet : \A j \in members[i].voters \ Founders : ~isLearner[j]
+
+\* Once a server has committed an entry, no cluster of another name has a majority of its own voters.
+OneCluster ==
+    \A i, j \in ServerSet :
+        (commitIndex[i] > 0 /\ members[j].cluster \notin {Unknown, members[i].cluster})
+            => ~HasQuorum(members[j], {k \in ServerSet : members[k].cluster = members[j].cluster})
+
 \* Who belongs to the cluster is what the last entry about it says.
 MembersOK ==
     \A i \in ServerSet : members[i] = LastMembers(log[i], snapshot[i].members)
@@ -2291,7 +2434,7 @@ AppliedOnce ==
 \* An answer that a user got is the one that the committed log gives: where the request is in it,
 \* or, if it reads, somewhere.
 AnswersOK ==
-    \A a \in responses : "ended" \in DOMAIN a \/ \E i \in ServerSet : \E k \in 0..commitIndex[i] :
+    \A a \in responses : IsFailure(a) \/ \E i \in ServerSet : \E k \in 0..commitIndex[i] :
         LET applied == Applied(i, k)
             logged  == /\ k > 0
                        /\ EntryAt(log[i], k).client = a.client
@@ -2307,6 +2450,13 @@ AnswersOK ==
                        /\ {a.found[n][1] : n \in 1..Len(a.found)} = applied[2]
                        /\ \A n \in 1..Len(a.found) : a.found[n][2] = applied[1].data[a.found[n][1]]
         IN IF a.type = List THEN listed ELSE logged \/ read
+
+\* A request that was refused or abandoned is in no log, unless its client said that it is in doubt.
+FailuresOK ==
+    \A a \in responses : (IsFailure(a) /\ a.failure # SessionEnded /\ ~a.isInDoubt) =>
+        \A i \in ServerSet : \A k \in 1..LastIndex(log[i]) :
+            LET entry == EntryAt(log[i], k)
+            IN (entry.client = a.client /\ entry.cmd.type # OpenSession) => entry.cmd.idx # a.idx
 
 \* A put replaces what was put before, whatever ApplyLog makes of the log. A request counts where it
 \* is first, unless its client has gone on to a later one before. For models that only put and get.
@@ -2329,7 +2479,7 @@ ReadsOK ==
     LET Gives(i, k, a) ==
             LET applied == Applied(i, k)
             IN a.ok = (a.key \in applied[2]) /\ a.value = ValueOf(a.key, applied[1], applied[2])
-    IN \A a, b \in responses :
+    IN \A a, b \in {answer \in responses : ~IsFailure(answer)} :
            (/\ a.client = b.client /\ a.session = b.session /\ a.idx < b.idx
             /\ a.key = b.key /\ a.type \in {Put, Get} /\ b.type = Get)
                => \E i \in ServerSet : \E k \in 0..commitIndex[i] :
@@ -2417,6 +2567,13 @@ KeptOK ==
     \A i \in ServerSet : state[i] = Leader =>
         LastIndex(log[i]) >= 2 /\ (log[i].index < 2 => EntryAt(log[i], 2) = LogsAfterLoss[1].entries[2])
 
+\* For InitialLogs: server 1 founded the cluster, and the others joined it. Server 1 has lost its data since.
+LogsAfterGrowth ==
+    LET grown == [index |-> 1, cluster |-> "lost directory", servers |-> [i \in ServerSet |-> Unknown],
+                  incarnations |-> [i \in ServerSet |-> NoIncarnation], voters |-> ServerSet, leaving |-> {}]
+    IN [i \in ServerSet |->
+           IF i = 1 THEN EmptyLog ELSE LogAnd(EmptyLog, OwnEntry(1, Command(Members) @@ [members |-> grown]))]
+
 \* One archetype of a server at a time is within a loop.
 OneLoop ==
     LET Loops == {"askLoop", "answerLoop", "requestVoteLoop", "appendEntriesLoop", "applyLoop"}
@@ -2435,6 +2592,11 @@ LeadersAsked ==
 \* Two servers stand for election, and take turns; the others vote.
 TwoCandidates ==
     \A i \in ServerSet : state[i] # Follower => i = IF currentTerm[i] % 2 = 1 THEN 1 ELSE 2
+
+\* Server 3 takes no part in founding the cluster.
+ThirdIsLate ==
+    \A i \in ServerSet : \A message \in BagToSet(network[i].bag) :
+        message.mtype = JoinRequest => 3 \notin {message.msource, i}
 
 \* Nothing that server 2 says to server 1 arrives, so that server 1 does not hear of its successor. (Wrong
 \* suspicions lose messages.)

@@ -1,6 +1,10 @@
 export type RaftkvsErrorCode =
   /** The request timed out. A write may or may not have taken effect. */
   | 'RAFTKVS_NO_ANSWER'
+  /** The data have reached the quota, and the write had no effect. */
+  | 'RAFTKVS_FULL'
+  /** The addresses lead to several clusters, or no longer to the one that the client has used. */
+  | 'RAFTKVS_WRONG_CLUSTER'
   /** The request queue is full. */
   | 'RAFTKVS_BUSY'
   /** The connection was closed. */

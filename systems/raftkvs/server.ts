@@ -21,7 +21,8 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
   --json               logs in JSON, also on a terminal
   --trust-data NAME    lets a new or copied data directory vote although the
                        cluster has not accepted it; the log gives its NAME.
-                       A last resort: acknowledged writes may be lost
+                       If no other server with data answers, it continues
+                       alone. A last resort: acknowledged writes may be lost
   -h, --help           prints this help
 
 It stops on SIGINT or SIGTERM. Exit codes: 0 stopped, 1 the configuration or

@@ -16,11 +16,12 @@ import type {
   Value,
 } from 'mpcal-ts/runtime';
 import { AClient } from '../../../generated/raftkvs/raftkvs.ts';
+import { Gauge } from '../../shared/gauge.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { decodeAnswer, encodeRequest } from '../protocol/requests.ts';
-import type { Answer, Request } from '../protocol/requests.ts';
+import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import type { Start } from '../protocol/sessions.ts';
 import type { Lane } from './request-pool.ts';
 import { RequestTimer } from './request-timer.ts';
@@ -38,7 +39,7 @@ export interface ClientResources {
   /** Contains the client's mailbox. */
   readonly net: Mailboxes;
   readonly failureDetector: Resource;
-  readonly versions: Resource;
+  readonly servers: Resource;
   readonly constants: MPCalContextConfig;
   readonly backlog: Backlog;
   readonly environment: Environment;
@@ -48,23 +49,23 @@ export interface ClientResources {
 
 interface Pending {
   readonly request: Request;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (answer: Answer | Failure) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /** One client of the cluster: an `AClient` with its channels. */
-export class ClientLane implements Lane<Request, Answer> {
+export class ClientLane implements Lane<Request, Answer | Failure> {
   private readonly context: MPCalContext;
   private readonly identity: ClientIdentity;
   private readonly backlog: Backlog;
   private readonly requests = newInputChannel({ capacity: 1 });
   private readonly timer: RequestTimer;
-  private resetsBefore = 0;
+  private readonly isAbandoned = new Gauge();
   private pending: Pending | undefined = undefined;
   private broken: RaftkvsError | undefined = undefined;
 
   constructor(identity: ClientIdentity, resources: ClientResources) {
-    const { config, net, failureDetector, versions, constants, backlog, environment, scheduler } = resources;
+    const { config, net, failureDetector, servers, constants, backlog, environment, scheduler } = resources;
     const { interpose = (_name, resource) => resource } = resources;
     const bind = (name: string, resource: Resource): MPCalContextConfig =>
       ensureArchetypeRefParam(name, interpose(name, resource));
@@ -79,7 +80,8 @@ export class ClientLane implements Lane<Request, Answer> {
       bind('net', net),
       bind('netLen', mailboxLength(net)),
       bind('fd', failureDetector),
-      bind('versions', versions),
+      bind('servers', servers),
+      bind('isAbandoned', this.isAbandoned),
       bind('reqCh', this.requests),
       bind('respCh', newOutputChannel({ consumer: (value) => this.answer(value) })),
       bind('timeout', this.timer),
@@ -95,11 +97,16 @@ export class ClientLane implements Lane<Request, Answer> {
     });
   }
 
-  send(request: Request): Promise<Answer> {
+  send(request: Request): Promise<Answer | Failure> {
+    this.isAbandoned.show(false);
     return new Promise((resolve, reject) => {
       if (this.broken === undefined) this.ask({ request, resolve, reject });
       else reject(this.broken);
     });
+  }
+
+  abandon(): void {
+    this.isAbandoned.show(true);
   }
 
   async stop(): Promise<void> {
@@ -110,7 +117,6 @@ export class ClientLane implements Lane<Request, Answer> {
 
   private ask(pending: Pending): void {
     this.pending = pending;
-    this.resetsBefore = this.timer.resets;
     this.backlog.bytes += sizeOf(pending.request);
     this.requests.push(encodeRequest(this.identity.start, pending.request));
   }
@@ -121,16 +127,9 @@ export class ClientLane implements Lane<Request, Answer> {
     if (pending === undefined) return;
     this.backlog.bytes -= sizeOf(pending.request);
     const answer = decodeAnswer(value);
-    if (answer.isEnded && this.hasNoEffect()) this.ask(pending);
+    // The request had no effect in the expired session, so the next one may repeat it.
+    if ('failure' in answer && answer.failure === 'ended' && !answer.isInDoubt) this.ask(pending);
     else pending.resolve(answer);
-  }
-
-  /**
-   * True if a request rejected for an expired session certainly had no effect. That holds if it was sent only once,
-   * because its only log entry then follows the expiry.
-   */
-  private hasNoEffect(): boolean {
-    return this.timer.resets === this.resetsBefore + 1;
   }
 }
 

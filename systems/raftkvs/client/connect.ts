@@ -11,10 +11,10 @@ import { list } from '../protocol/listing.ts';
 import type { ListOptions } from '../protocol/listing.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
 import { checkRequest } from '../protocol/requests.ts';
-import type { Answer, KeyValue, Request } from '../protocol/requests.ts';
+import type { Answer, Failure, KeyValue, Request } from '../protocol/requests.ts';
 import { configuredStart } from '../protocol/sessions.ts';
-import type { ClientIdentity } from './bind-client.ts';
 import { ClientLanes } from './lanes.ts';
+import type { OwnClients } from './lanes.ts';
 import { RequestPool } from './request-pool.ts';
 import { changeServer } from './server-changes.ts';
 
@@ -42,12 +42,12 @@ export interface ConnectOptions {
 
 /**
  * A connection to a cluster. It accepts any number of concurrent requests, all linearizable. A write that rejects with
- * RAFTKVS_NO_ANSWER may still take effect, at most once.
+ * RAFTKVS_NO_ANSWER is not sent again, but may take effect once if a server has it already.
  */
 export interface RaftkvsClient {
   /** Returns undefined if the key does not exist. */
   get(key: string): Promise<string | undefined>;
-  /** Resolves once the value is on the disks of a majority. */
+  /** Resolves once the value is on the disks of a majority. Rejects with RAFTKVS_FULL if there is no room. */
   put(key: string, value: string): Promise<void>;
   /** Returns true if the key existed. */
   delete(key: string): Promise<boolean>;
@@ -85,17 +85,20 @@ export async function connect(
   const onFailure = (error: RaftkvsError): void => pool.close(error);
   const lanes = await ClientLanes.open(config, own, { environment, interpose, onFailure });
   const newLane = () => (lanes.length < concurrentRequests ? lanes.startGuest() : undefined);
-  const pool = new RequestPool<Request, Answer>(
+  const pool = new RequestPool<Request, Answer | Failure>(
     own === undefined ? [] : lanes.start(own.identities),
-    { environment, requestTimeoutMilliseconds },
+    { environment, requestTimeoutMilliseconds, troubles: () => lanes.servers.troubles() },
     own === undefined ? newLane : undefined,
   );
+  // A list of addresses says nothing about ids.
+  const listed =
+    typeof cluster === 'string' || 'numServers' in cluster ? config.servers : new Map<number, never>();
   let closing: Promise<void> | undefined;
   return {
-    ...operations(config, (request) => {
+    ...operations(listed, (request) => {
       const needsUpgrade = own === undefined || (request.type !== 'get' && request.type !== 'put');
-      if (!needsUpgrade || !lanes.versions.mayHaveOld) return pool.submit(request);
-      return lanes.versions
+      if (!needsUpgrade || !lanes.servers.mayHaveOld) return pool.submit(request);
+      return lanes.servers
         .findOld()
         .then(requireUpgrade)
         .then(() => pool.submit(request));
@@ -116,15 +119,14 @@ function requireUpgrade(old: number | undefined): void {
 
 /** Builds the client's methods on top of one function that sends requests. */
 function operations(
-  config: RaftkvsConfig,
-  submit: (request: Request) => Promise<Answer>,
+  listed: RaftkvsConfig['servers'],
+  submit: (request: Request) => Promise<Answer | Failure>,
 ): Omit<RaftkvsClient, 'close'> {
   const ask = async (request: Request): Promise<Answer> => {
     checkRequest(request);
     const answer = await submit(request);
-    if (!answer.isEnded) return answer;
-    const message = 'the session of this client has expired: the change may have taken effect';
-    throw new RaftkvsError('RAFTKVS_NO_ANSWER', message);
+    if ('failure' in answer) throw errorOf(answer);
+    return answer;
   };
   return {
     get: async (key) => {
@@ -135,21 +137,21 @@ function operations(
     delete: async (key) => (await ask({ type: 'delete', key })).ok,
     compareAndSet: async (key, expected, value) => (await ask({ type: 'cas', key, expected, value })).ok,
     list: (options = {}) => list(options, ask),
-    addServer: (id, addresses) => changeServer(config, id, { ...addresses }, ask),
-    removeServer: (id) => changeServer(config, id, undefined, ask),
+    addServer: (id, addresses) => changeServer(listed, id, { ...addresses }, ask),
+    removeServer: (id) => changeServer(listed, id, undefined, ask),
   };
+}
+
+function errorOf({ failure, isInDoubt }: Failure): RaftkvsError {
+  const cause = failure === 'full' ? 'the store is full' : 'the session of this client has expired';
+  return isInDoubt
+    ? new RaftkvsError('RAFTKVS_NO_ANSWER', `${cause}, but the change may have taken effect before`)
+    : new RaftkvsError('RAFTKVS_FULL', `${cause}: delete keys, or raise the quota of the servers`);
 }
 
 function configOf(cluster: RaftkvsConfig | ClusterAddresses | string): RaftkvsConfig {
   if (typeof cluster === 'string') return loadConfig(cluster);
   return 'numServers' in cluster ? cluster : configOfAddresses(cluster);
-}
-
-/** The address and identities of the configured clients that this process acts as. */
-interface OwnClients {
-  readonly address: string;
-  readonly owner: string;
-  readonly identities: readonly ClientIdentity[];
 }
 
 /**

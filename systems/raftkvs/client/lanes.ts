@@ -1,12 +1,11 @@
-import { asFunction, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
+import { asFunction, fieldOf, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
 import type { Environment, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
-import { AddressBook } from '../protocol/address-book.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { clusterConstants } from '../protocol/constants.ts';
+import { mailboxesOptions } from '../protocol/links.ts';
 import { clientMessageCheck } from '../protocol/messages.ts';
-import { PeerVersions } from '../protocol/peer-versions.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { guestStart } from '../protocol/sessions.ts';
@@ -14,6 +13,14 @@ import { startFailure } from '../start-failure.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { ClientLane } from './bind-client.ts';
 import type { ClientIdentity } from './bind-client.ts';
+import { KnownServers } from './known-servers.ts';
+
+/** The address and identities of the configured clients that this process acts as. */
+export interface OwnClients {
+  readonly address: string;
+  readonly owner: string;
+  readonly identities: readonly ClientIdentity[];
+}
 
 export interface ClientLanesOptions {
   readonly environment: Environment;
@@ -24,37 +31,35 @@ export interface ClientLanesOptions {
 
 /** The clients of one process and their shared hub. */
 export class ClientLanes {
-  readonly versions: PeerVersions;
+  readonly servers: KnownServers;
   private readonly config: RaftkvsConfig;
   private readonly options: ClientLanesOptions;
   private readonly hub: Hub;
-  private readonly addresses: AddressBook;
   private readonly failureDetector: ServerDetectors;
   private readonly backlog = { bytes: 0 };
   private readonly scheduler: Scheduler;
-  private readonly isMessage: (message: Value) => boolean;
+  private readonly isMessage = clientMessageCheck();
   private readonly lanes: ClientLane[] = [];
   private readonly nets: Mailboxes[] = [];
 
-  private constructor(config: RaftkvsConfig, hub: Hub, options: ClientLanesOptions) {
-    const { environment } = options;
+  private constructor(config: RaftkvsConfig, hub: Hub, node: number, options: ClientLanesOptions) {
+    const { environment, onFailure } = options;
     this.config = config;
     this.options = options;
     this.hub = hub;
     this.scheduler = new Scheduler(environment, scheduling);
-    this.isMessage = clientMessageCheck(config);
-    this.addresses = new AddressBook(config, (server) => {
+    const onMoved = (server: number): void => {
       for (const net of this.nets) net.readdress(server);
       this.failureDetector.readdress(server);
-    });
-    this.failureDetector = new ServerDetectors(config, this.addresses, environment);
-    this.versions = new PeerVersions(this.newMailboxes([]), config.numServers, environment.clock);
+    };
+    this.servers = new KnownServers(config, hub, node, { onMoved, onFailure });
+    this.failureDetector = new ServerDetectors(config, this.servers, environment);
   }
 
   /** Opens a port only if `listen` is set. Rejects with RAFTKVS_CANNOT_START if that address is unusable. */
   static async open(
     config: RaftkvsConfig,
-    listen: { readonly address: string; readonly owner: string } | undefined,
+    listen: OwnClients | undefined,
     options: ClientLanesOptions,
   ): Promise<ClientLanes> {
     const { environment } = options;
@@ -62,7 +67,7 @@ export class ClientLanes {
     const hub = await startHub({ ...place, environment, frameLimitBytes }).catch((error: unknown) => {
       throw startFailure(error, `the address ${listen?.address} of ${listen?.owner}`);
     });
-    return new ClientLanes(config, hub, options);
+    return new ClientLanes(config, hub, listen?.identities[0]?.node ?? newGuest(environment), options);
   }
 
   get length(): number {
@@ -71,15 +76,15 @@ export class ClientLanes {
 
   /** Starts configured clients. */
   start(identities: readonly ClientIdentity[]): readonly ClientLane[] {
-    const { config, failureDetector, scheduler, versions, backlog } = this;
+    const { config, failureDetector, scheduler, servers, backlog } = this;
     const { environment, interpose, onFailure } = this.options;
     const net = this.newMailboxes(identities.map(({ node }) => node));
-    const constants = clusterConstants(config, this.addresses.addedServers);
+    const constants = clusterConstants(config, [...config.servers.keys()]);
     const resources = {
       config,
       net,
       failureDetector,
-      versions,
+      servers,
       constants,
       backlog,
       environment,
@@ -94,13 +99,13 @@ export class ClientLanes {
 
   /** Starts a guest, which is a client without an entry in the configuration. */
   startGuest(): ClientLane {
-    const node = lowestGuest + Math.floor(this.options.environment.random() * guestCount);
+    const node = newGuest(this.options.environment);
     return this.start([{ node, start: guestStart }])[0] as ClientLane;
   }
 
   async close(): Promise<void> {
     await Promise.all(this.lanes.map((lane) => lane.stop()));
-    await this.versions.close();
+    await this.servers.close();
     await Promise.all([...this.nets.map((net) => net.close()), this.failureDetector.close()]);
     await this.hub.close();
   }
@@ -108,7 +113,8 @@ export class ClientLanes {
   private newMailboxes(local: readonly number[]): Mailboxes {
     const isAcceptable = (message: Value): boolean => this.admit(message);
     const net = newRelaxedMailboxes({
-      ...this.addresses.mailboxesOptions,
+      ...mailboxesOptions(this.config),
+      addressOf: (node) => this.servers.server(node as number)?.mailboxAddr,
       hub: this.hub,
       local,
       isAcceptable,
@@ -121,7 +127,7 @@ export class ClientLanes {
   private admit(message: Value): boolean {
     if (!this.isMessage(message)) return false;
     const servers = asFunction(message).get('mservers');
-    if (servers !== undefined) this.addresses.learn(servers);
+    if (servers !== undefined) this.servers.noteHint(fieldOf(message, 'msource') as number, servers);
     return true;
   }
 }
@@ -129,3 +135,7 @@ export class ClientLanes {
 /** Guests draw random node ids from a range far above configured ids, and large enough to make collisions negligible. */
 const lowestGuest = 2 ** 40;
 const guestCount = Number.MAX_SAFE_INTEGER - lowestGuest;
+
+function newGuest(environment: Environment): number {
+  return lowestGuest + Math.floor(environment.random() * guestCount);
+}

@@ -5,12 +5,16 @@ import { RaftkvsError } from '../errors.ts';
 export interface Lane<Request, Answer> {
   /** Sends a request and waits indefinitely for the response. Rejects if the lane has failed permanently. */
   send(request: Request): Promise<Answer>;
+  /** Stops sending the current request. Its promise then settles soon. */
+  abandon(): void;
 }
 
 export interface RequestPoolOptions {
   readonly environment: Environment;
   /** Unanswered requests are abandoned after this time. By default they wait indefinitely. */
   readonly requestTimeoutMilliseconds?: number | undefined;
+  /** Returns possible causes of a timeout. */
+  readonly troubles?: () => readonly string[];
   /** The maximum number of requests waiting for a free lane. Further ones are rejected. */
   readonly longestQueue?: number;
 }
@@ -23,14 +27,12 @@ interface Waiting<Request, Answer> {
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: unknown) => void;
   timer: Timer | undefined;
-  sent: boolean;
+  /** Undefined while the request is in the queue. */
+  lane: Lane<Request, Answer> | undefined;
   settled: boolean;
 }
 
-/**
- * Assigns requests to free lanes in order of arrival. An abandoned request keeps its lane busy until the response
- * arrives, because it may still be in flight and a client may have only one.
- */
+/** Assigns requests to free lanes in order of arrival. A request that was reported as failed is not sent again. */
 export class RequestPool<Request, Answer> {
   private readonly free: Lane<Request, Answer>[];
   private readonly newLane: NewLane<Request, Answer>;
@@ -59,7 +61,7 @@ export class RequestPool<Request, Answer> {
         reject(this.closedBy);
         return;
       }
-      const waiting = { request, resolve, reject, timer: undefined, sent: false, settled: false };
+      const waiting = { request, resolve, reject, timer: undefined, lane: undefined, settled: false };
       const lane = this.free.pop() ?? this.newLane();
       if (lane === undefined && this.queueLength >= this.longestQueue) {
         reject(new RaftkvsError('RAFTKVS_BUSY', `${this.longestQueue} requests are waiting already`));
@@ -91,16 +93,20 @@ export class RequestPool<Request, Answer> {
     const limit = this.options.requestTimeoutMilliseconds;
     if (limit === undefined) return;
     waiting.timer = this.options.environment.clock.setTimer(limit, () => {
-      const outcome = waiting.sent
-        ? 'a change may still take effect'
-        : 'it was not sent, because all clients were busy';
+      const outcome =
+        waiting.lane !== undefined
+          ? 'a change may still take effect'
+          : 'it was not sent, because all clients were busy';
       const message = `no answer in ${limit} ms: a majority of the servers cannot be reached (${outcome})`;
-      this.fail(waiting, new RaftkvsError('RAFTKVS_NO_ANSWER', message));
+      this.fail(
+        waiting,
+        new RaftkvsError('RAFTKVS_NO_ANSWER', [message, ...(this.options.troubles?.() ?? [])].join('; ')),
+      );
     });
   }
 
   private start(lane: Lane<Request, Answer>, waiting: Waiting<Request, Answer>): void {
-    waiting.sent = true;
+    waiting.lane = lane;
     this.underWay.set(lane, waiting);
     lane.send(waiting.request).then(
       (answer) => {
@@ -143,6 +149,7 @@ export class RequestPool<Request, Answer> {
     if (waiting.settled) return;
     waiting.settled = true;
     waiting.timer?.cancel();
+    waiting.lane?.abandon();
     waiting.reject(error);
   }
 }

@@ -1,5 +1,5 @@
 import { TimerResource } from 'mpcal-ts/runtime';
-import type { Attempt, CommitScope, Environment, Value } from 'mpcal-ts/runtime';
+import type { Environment } from 'mpcal-ts/runtime';
 
 /** The random share of the timeout, which keeps clients from retrying in lockstep. */
 const timeoutJitter = 0.1;
@@ -12,35 +12,14 @@ export interface Backlog {
   bytes: number;
 }
 
-/**
- * A client's request timeout. It grows with the backlog, because retransmitting large values would clog a slow link.
- * `AClient` resets it on every send, so resets count transmissions.
- */
+/** A client's request timeout. It grows with the backlog, because retransmitting large values would clog a slow link. */
 export class RequestTimer extends TimerResource {
-  resets = 0;
   /** Undefined while the constructor of the base class runs. */
   private readonly backlog: Backlog | undefined;
-  private isWritten = false;
 
   constructor(timeoutMilliseconds: number, backlog: Backlog, environment: Environment) {
     super(timeoutMilliseconds, timeoutMilliseconds * timeoutJitter, environment);
     this.backlog = backlog;
-  }
-
-  override commit(scope: CommitScope): void {
-    super.commit(scope);
-    if (this.isWritten) this.resets += 1;
-    this.isWritten = false;
-  }
-
-  override abort(): void {
-    super.abort();
-    this.isWritten = false;
-  }
-
-  protected override writeValue(value: Value, attempt: Attempt): boolean {
-    this.isWritten = true;
-    return super.writeValue(value, attempt);
   }
 
   protected override drawMilliseconds(): number {

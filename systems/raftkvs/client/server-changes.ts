@@ -14,7 +14,7 @@ const refusals: Readonly<Record<string, string>> = {
 
 /** Adds a server, or removes it if there are no addresses. Rejects with RAFTKVS_BAD_REQUEST if the cluster refuses. */
 export async function changeServer(
-  config: RaftkvsConfig,
+  configured: RaftkvsConfig['servers'],
   server: number,
   addresses: ServerAddresses | undefined,
   ask: (request: Request) => Promise<Answer>,
@@ -25,9 +25,9 @@ export async function changeServer(
       'RAFTKVS_BAD_REQUEST',
       `server ${server} was not ${addresses === undefined ? 'removed' : 'added'}: ${reason}`,
     );
-  const listed = config.servers.get(server)?.mailboxAddr;
+  const listed = configured.get(server)?.mailboxAddr;
   if (addresses !== undefined && listed !== undefined && listed !== addresses.mailboxAddr) {
-    throw refused(`the configuration has it at ${listed}; use that address, or another id`);
+    throw refused(`the configuration has it at ${listed}; correct the file, or use that address`);
   }
   const answer = await ask({ type: 'server', key: '', server, value });
   if (!answer.ok) throw refused(refusals[answer.value] ?? 'the cluster was changing; try again');

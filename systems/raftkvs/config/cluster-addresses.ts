@@ -7,8 +7,8 @@ import { configSchema } from './schema.ts';
 /** Server addresses for a client without a configuration file. */
 export interface ClusterAddresses {
   /**
-   * One entry per server in id order, starting at 1. A string is a `mailboxAddr`. With `monitorAddr`, the client
-   * detects a failed server sooner.
+   * The addresses of one or more servers, in any order. A string is a `mailboxAddr`. With `monitorAddr`, the client
+   * detects a failed server sooner. Servers without `quotaBytes` in their status must be listed in id order.
    */
   readonly servers: readonly (string | { readonly mailboxAddr: string; readonly monitorAddr?: string })[];
 }

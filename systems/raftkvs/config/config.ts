@@ -37,6 +37,8 @@ export interface RaftkvsConfig {
   readonly dataDir: string;
   /** The log length that triggers a snapshot. Defaults to 20,000. */
   readonly snapshotEntries?: number | undefined;
+  /** The size of the data, in bytes, at which writes are refused. Defaults to a fifth of the heap. */
+  readonly quota?: number | undefined;
   readonly clientRequestTimeout: number;
   readonly fd: { readonly pullInterval: number; readonly timeout: number };
   readonly mailboxes: {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { durationExpectation, parseDuration } from '../../shared/duration.ts';
+import { parseSize, sizeExpectation } from '../../shared/size.ts';
 
 /**
  * The schema of a configuration file, with one leaf per key. A leaf's error message describes the expected value.
@@ -65,7 +66,7 @@ const mailboxesShape = {
 };
 
 /** Upper limits for numServers and numClients. */
-const mostServers = 99;
+export const mostServers = 99;
 const mostClients = 100_000;
 
 export const configSchema = z.strictObject({
@@ -75,6 +76,7 @@ export const configSchema = z.strictObject({
   persist: flagLeaf(true),
   dataDir: pathLeaf.default('data'),
   snapshotEntries: countLeaf(10_000_000).optional(),
+  quota: leaf(sizeExpectation, (raw) => (typeof raw === 'string' ? parseSize(raw) : undefined)).optional(),
   clientRequestTimeout: durationLeaf(1500),
   fd: group(detectorShape),
   mailboxes: group(mailboxesShape),

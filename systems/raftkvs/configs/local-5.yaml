@@ -10,6 +10,9 @@ dataDir: data/local-5
 # A snapshot replaces most of the log once it has this many entries.
 # snapshotEntries: 20000
 
+# Writes are refused once the data have this size. The default is a fifth of the server's heap.
+# quota: 800MB
+
 # A client retries an unanswered request after this time, possibly at another server.
 clientRequestTimeout: 1500ms
 

@@ -60,13 +60,13 @@ export function raftkvsConstants(config: RaftkvsConfig): MPCalContextConfig {
   );
 }
 
-/** The spec's constants for a process that knows the founders and `addedServers`. */
-export function clusterConstants(config: RaftkvsConfig, addedServers: readonly number[]): MPCalContextConfig {
+/** The spec's constants for a process that knows the servers `contacts`. */
+export function clusterConstants(config: RaftkvsConfig, contacts: readonly number[]): MPCalContextConfig {
   return ensureMPCalContextConfigs(
     commonConstants(config),
     defineConstantValue('MaxAppendEntries', maxAppendEntries),
     defineConstantValue('MaxSessions', maxSessions),
-    defineConstantValue('AddedServers', makeSet([...addedServers])),
+    defineConstantValue('AddedServers', makeSet(contacts.filter((id) => id > config.numServers))),
     defineConstantValue('SendPulses', true),
     defineConstantValue('Thrifty', true),
     defineConstantValue('LogDrop', logDrop),

@@ -10,6 +10,8 @@ import {
   makeRecordFromObject,
 } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
+import type { ServerAddresses } from '../config/config.ts';
+import { readServerAddresses } from '../config/server-addresses.ts';
 import { removedServer } from './requests.ts';
 
 /** `InitialMembers` of the specification. */
@@ -53,6 +55,22 @@ export function serversOf(members: Value): Map<number, string> {
     (text, index) => [index + 1, text as string] as const,
   );
   return new Map(all.filter(([, text]) => text !== removedServer));
+}
+
+/** Decodes the field `servers` of a membership. It has addresses only for the members that were added. */
+export function addressesIn(servers: Value): Map<number, ServerAddresses> {
+  return new Map(
+    [...asTuple(servers)].flatMap((text, index) => {
+      const addresses = readServerAddresses(text as string);
+      return addresses === undefined ? [] : [[index + 1, addresses] as const];
+    }),
+  );
+}
+
+/** `Everybody` of the specification: all servers that may have data. */
+export function everybody(members: Value, contacts: readonly number[]): number[] {
+  const servers = [...asTuple(fieldOf(members, 'servers'))];
+  return [...new Set([...votersOf(members), ...contacts.filter((id) => servers[id - 1] !== removedServer)])];
 }
 
 export function votersOf(members: Value): number[] {

@@ -17,6 +17,7 @@ import {
 } from '../../shared/shapes.ts';
 import type { Check } from '../../shared/shapes.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import { mostServers } from '../config/schema.ts';
 import { serversOf, votersOf } from './members.ts';
 import { NodeIds } from './node-ids.ts';
 import { isStorable } from './requests.ts';
@@ -105,7 +106,10 @@ export function serverMessageCheck(config: RaftkvsConfig, id: number): Check {
     const plain = { mtype: text, mterm: natural, msource: peer, mdest: within(id, id), ...fields };
     return either(record({ ...plain, mcluster: text, mlearner: text }), record(plain));
   };
-  const request = record({ mtype: text, mcmd: command, msource: client, mdest: within(id, id) });
+  const request = (mcmd: Check): Check => {
+    const plain = { mtype: text, mcmd, msource: client, mdest: within(id, id) };
+    return either(record({ ...plain, mcluster: text }), record(plain));
+  };
   const vote = between({ mlastLogTerm: natural, mlastLogIndex: natural });
   return byField('mtype', {
     rvq: vote,
@@ -120,9 +124,9 @@ export function serverMessageCheck(config: RaftkvsConfig, id: number): Check {
     app: between({ msuccess: boolean, mmatchIndex: natural, mprevLogIndex: natural }),
     riq: between({ mround: natural }),
     rip: between({ mround: natural }),
-    cpq: request,
-    cgq: request,
-    ccq: record({ mtype: text, mcmd: anyCommand, msource: client, mdest: within(id, id) }),
+    cpq: request(command),
+    cgq: request(command),
+    ccq: request(anyCommand),
     pvq: vote,
     pvp: between({ masked: natural, mvoteGranted: boolean }),
     isq: between({
@@ -139,10 +143,9 @@ export function serverMessageCheck(config: RaftkvsConfig, id: number): Check {
   });
 }
 
-/** Returns the validator for messages to this process's clients. */
-export function clientMessageCheck(config: RaftkvsConfig): Check {
-  const ids = new NodeIds(config.numServers);
-  const server = within(1, ids.lastServer);
+/** Returns the validator for messages to clients. A client need not know the size of its cluster. */
+export function clientMessageCheck(): Check {
+  const server = within(1, new NodeIds(mostServers).lastServer);
   const result = { session: integer, idx: natural, key: text, value: text, ok: boolean };
   const listed = sequenceOf(
     (pair) => isTuple(pair) && pair.length === 2 && text(pair.at(0) as Value) && text(pair.at(1) as Value),
@@ -152,10 +155,10 @@ export function clientMessageCheck(config: RaftkvsConfig): Check {
       mtype: text,
       msuccess: boolean,
       mresponse: check,
-      // Nil if the session has expired.
+      // Nil if the request has failed.
       mleaderHint: either(server, within(nil, nil)),
       msource: server,
-      mdest: within(ids.client(1), Number.MAX_SAFE_INTEGER),
+      mdest: natural,
     };
     return either(record(fields), record({ ...fields, mservers: sequenceOf(text) }));
   };

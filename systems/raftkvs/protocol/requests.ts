@@ -1,4 +1,4 @@
-import { asTuple, fieldOf, isRecord, makeTuple, recordMaker } from 'mpcal-ts/runtime';
+import { asFunction, asTuple, fieldOf, makeTuple, recordMaker } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import type { Start } from './sessions.ts';
@@ -32,8 +32,14 @@ export interface Answer {
   readonly value: string;
   /** The result of a `list`, in key order. */
   readonly found: readonly KeyValue[];
-  /** True if the client's session had expired. The request may or may not have taken effect. */
-  readonly isEnded: boolean;
+}
+
+/** The spec's `Failure`. */
+export interface Failure {
+  /** The store is full, the client's session has expired, or the host has abandoned the request. */
+  readonly failure: 'full' | 'ended' | 'abandoned';
+  /** True if an earlier transmission of the request may take effect. */
+  readonly isInDoubt: boolean;
 }
 
 /** The maximum combined size of a key and its value, in UTF-8 bytes. */
@@ -125,13 +131,14 @@ export function encodeRequest({ session, nonce }: Start, request: Request): Valu
 }
 
 /** Decodes a value from the response channel of `AClient`. */
-export function decodeAnswer(answer: Value): Answer {
-  const found = isRecord(answer) ? answer.get('found') : undefined;
+export function decodeAnswer(answer: Value): Answer | Failure {
+  const failure = asFunction(answer).get('failure') as Failure['failure'] | undefined;
+  if (failure !== undefined) return { failure, isInDoubt: fieldOf(answer, 'isInDoubt') === true };
+  const found = asFunction(answer).get('found');
   return {
     ok: fieldOf(answer, 'ok') === true,
     value: fieldOf(answer, 'value') as string,
     found: found === undefined ? noPairs : [...asTuple(found)].map(pairOf),
-    isEnded: isRecord(answer) && answer.get('ended') !== undefined,
   };
 }
 

@@ -1,7 +1,10 @@
 import { newDummy, newFailureDetector, Resource } from 'mpcal-ts/runtime';
 import type { Attempt, Environment, FailureDetectorOptions, Value } from 'mpcal-ts/runtime';
-import type { RaftkvsConfig } from '../config/config.ts';
-import type { AddressBook } from './address-book.ts';
+import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
+
+interface AddressBook {
+  server(id: number): ServerAddresses | undefined;
+}
 
 /** The spec's `fd`, with support for membership changes. A server without a known monitor is never suspected. */
 export class ServerDetectors extends Resource {

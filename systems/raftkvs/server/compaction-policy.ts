@@ -2,13 +2,10 @@ import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { Clock, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
 import { sizeOfEntry } from '../protocol/portions.ts';
+import type { MemoryBudget } from './memory.ts';
 
-/** A snapshot is due when the log reaches this size, regardless of its length. */
-const longestLogBytes = 32 * 1024 * 1024;
 /** The share of the maximum log kept for followers that lag slightly. */
 const keptShare = 0.25;
-/** The log may grow to this many bytes for a follower that is catching up. */
-const longestHeldLogBytes = 256 * 1024 * 1024;
 /** The log is no longer held for a follower that makes no progress for this long. */
 const patienceMilliseconds = 5_000;
 
@@ -24,15 +21,17 @@ interface Progress {
  */
 export class CompactionPolicy extends Gauge {
   private readonly longestLogEntries: number;
+  private readonly budget: MemoryBudget;
   private readonly clock: Clock;
   private readonly followers = new Map<Value, Progress>();
   private start = 0;
   /** Prefix sums of entry sizes from index `start`, with an arbitrary origin. */
   private sums = [0];
 
-  constructor(longestLogEntries: number, clock: Clock) {
+  constructor(longestLogEntries: number, budget: MemoryBudget, clock: Clock) {
     super();
     this.longestLogEntries = longestLogEntries;
+    this.budget = budget;
     this.clock = clock;
   }
 
@@ -83,12 +82,12 @@ export class CompactionPolicy extends Gauge {
   private decide(): void {
     const length = this.sums.length - 1;
     const bytes = this.bytesBehind(0);
-    if (length < this.longestLogEntries && bytes < longestLogBytes) return;
-    const free = bytes < longestHeldLogBytes ? this.firstNeeded() - this.start : length;
+    if (length < this.longestLogEntries && bytes < this.budget.logBytes) return;
+    const free = bytes < this.budget.heldLogBytes ? this.firstNeeded() - this.start : length;
     // A snapshot that frees little would soon be followed by the next.
     if (free < length / 2) return;
     let dropped = Math.max(1, length - Math.floor(keptShare * this.longestLogEntries));
-    while (this.bytesBehind(dropped) > keptShare * longestLogBytes) dropped += 1;
+    while (this.bytesBehind(dropped) > keptShare * this.budget.logBytes) dropped += 1;
     this.show(this.start + Math.min(dropped, free));
   }
 

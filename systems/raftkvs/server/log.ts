@@ -1,5 +1,8 @@
 import type { NetworkCounters, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
+import { showDuration } from '../../shared/duration.ts';
 import type { Logger } from '../../shared/log.ts';
+import { showSize } from '../../shared/size.ts';
+import { messageOf } from '../../shared/text.ts';
 import { serversOf, votersOf } from '../protocol/members.ts';
 import { lastIndexOf, nil } from '../protocol/server-variables.ts';
 import type { ServerStorage } from './storage.ts';
@@ -18,6 +21,8 @@ export class ServerLog {
   private readonly foreigners = new Set<Value | undefined>();
   private reportsAsLearner = 0;
   private reportedMembers = '';
+  private wasFull = false;
+  private readonly warnings = new Set<string>();
 
   constructor(logger: Logger, storage: ServerStorage) {
     this.logger = logger;
@@ -82,12 +87,63 @@ export class ServerLog {
     this.reportedMembers = text;
   }
 
+  /** Warns that `--trust-data` may leave this server as the only voter. */
+  vouchedFor(milliseconds: number): void {
+    this.warnOnce(
+      'trusted',
+      `trusts its data. Unless another server with data answers within ${showDuration(milliseconds)}, it continues ` +
+        'as the only voter of a new cluster. If several survive without a majority, stop all but the one with the longest log',
+    );
+  }
+
+  /** Reports a member that the configuration file lacks, or lists at an address where it is not. */
+  unlisted(server: number, address: string): void {
+    this.warnOnce(
+      'unlisted',
+      `server ${server} is at ${address}, but the configuration file does not say so. ` +
+        'Update the file, or this server may not find its cluster after losing its disk',
+    );
+  }
+
+  noteFailed(error: unknown): void {
+    this.warnOnce(
+      'noNote',
+      `cannot note the members beside ${this.storage.directory}: ${messageOf(error)}. Make dataDir writable`,
+    );
+  }
+
+  /** Reports a configured quota that the heap may not hold. */
+  largeQuota(quotaBytes: number, fittingBytes: number): void {
+    this.warnOnce(
+      'largeQuota',
+      `the quota is ${showSize(quotaBytes)}, but the heap safely holds only ${showSize(fittingBytes)}. ` +
+        "Lower the quota, or raise Node's --max-old-space-size",
+    );
+  }
+
+  /** Logs when the data reach the quota, and when there is room again. */
+  usage(usedBytes: number, quotaBytes: number): void {
+    const isFull = usedBytes >= quotaBytes;
+    if (isFull === this.wasFull) return;
+    this.wasFull = isFull;
+    const share = `${showSize(usedBytes)} of ${showSize(quotaBytes)}`;
+    const fields = { event: isFull ? 'full' : 'hasRoom', usedBytes, quotaBytes };
+    if (isFull) this.logger.warn(fields, `the store is full: ${share}. Delete keys, or raise the quota`);
+    else this.logger.info(fields, `the store has room again: ${share}`);
+  }
+
+  private warnOnce(event: string, text: string): void {
+    if (!this.warnings.has(text)) this.logger.warn({ event }, text);
+    this.warnings.add(text);
+  }
+
   /** Reports the sender of a message if it belongs to another cluster, once. */
   message(message: TlaFunctionLike): void {
     const [theirs = '', own] = [message.get('mcluster'), this.storage.cluster.value];
     if (theirs === own || theirs === '' || own === '') return;
     const server = message.get('msource');
-    if (this.foreigners.has(server)) return;
+    // Clients report a change of cluster themselves.
+    if (this.foreigners.has(server) || message.get('mcmd') !== undefined) return;
     this.foreigners.add(server);
     this.logger.error(
       { event: 'foreignCluster', server },

@@ -66,6 +66,12 @@ export function newServerMetrics(server: MeteredServer): ServerMetrics {
     Number(server.status().isLearner),
   );
   gauge('raftkvs_keys', 'Keys in the state machine.', () => server.status().keys);
+  gauge('raftkvs_used_bytes', 'Size of the data, as the quota counts it.', () => server.status().usedBytes);
+  gauge(
+    'raftkvs_quota_bytes',
+    'Size of the data at which writes are refused.',
+    () => server.status().quotaBytes,
+  );
   gauge('process_cpu_seconds', 'CPU time, user and system.', () => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1e6;

@@ -1,11 +1,14 @@
-import { asFunction, fieldOf, mailboxLength, newRelaxedMailboxes } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
+import { asFunction, mailboxLength, newRelaxedMailboxes } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Mailboxes, TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
-import { AddressBook } from '../protocol/address-book.ts';
+import type { Description } from '../protocol/descriptions.ts';
+import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { serverMessageCheck } from '../protocol/messages.ts';
 import { PeerVersions } from '../protocol/peer-versions.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
-import type { ServerLog } from './log.ts';
+import { AddressBook } from './address-book.ts';
+import { Describer } from './describer.ts';
+import type { MemoryBudget } from './memory.ts';
 import type { ServerResources } from './parameters.ts';
 import type { ServerStorage } from './storage.ts';
 
@@ -16,11 +19,16 @@ interface NetworkParts {
   readonly hub: Hub;
   readonly environment: Environment;
   readonly storage: ServerStorage;
+  readonly budget: MemoryBudget;
+  /** Sees each valid message before the archetypes do. */
+  readonly onMessage: (message: TlaFunctionLike) => void;
+  readonly describe: () => Description;
 }
 
 /** A server's resources for talking to peers and clients. */
 export class ServerNetwork {
   readonly addresses: AddressBook;
+  readonly describer: Describer;
   private readonly net: Mailboxes;
   private readonly fd: ServerDetectors;
   private readonly versions: PeerVersions;
@@ -28,21 +36,30 @@ export class ServerNetwork {
   constructor(
     config: RaftkvsConfig,
     id: number,
-    { hub, environment, storage }: NetworkParts,
-    log: ServerLog,
+    { hub, environment, storage, budget, onMessage, describe }: NetworkParts,
   ) {
     const isMessage = serverMessageCheck(config, id);
-    this.addresses = new AddressBook(config, (server) => {
+    this.addresses = new AddressBook(config, id, hub, (server) => {
       this.net.readdress(server);
       this.fd.readdress(server);
     });
+    const addressOf = this.addresses.mailboxOf.bind(this.addresses);
+    this.describer = new Describer({
+      hub,
+      link: linkOptions(config),
+      store: storage.store,
+      addressOf,
+      describe,
+    });
     this.net = newRelaxedMailboxes({
-      ...this.addresses.mailboxesOptions,
+      ...mailboxesOptions(config),
+      receiveChanBytes: budget.mailboxBytes,
+      addressOf,
       hub,
       local: [id],
       isAcceptable: (message) => {
         if (!isMessage(message)) return false;
-        log.message(asFunction(message));
+        onMessage(asFunction(message));
         return true;
       },
       isUrgent: (message) => asFunction(message).get('mround') === 0,
@@ -57,12 +74,9 @@ export class ServerNetwork {
     return { net, netLen: mailboxLength(net), fd, versions };
   }
 
-  /** Records the addresses of added servers from a membership. */
-  learn(members: Value): void {
-    this.addresses.learn(fieldOf(members, 'servers'));
-  }
-
   async close(): Promise<void> {
+    this.describer.close();
+    this.addresses.close();
     await Promise.all([this.versions.close(), this.net.close(), this.fd.close()]);
   }
 }

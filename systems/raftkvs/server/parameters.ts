@@ -8,6 +8,8 @@ import {
 import type { Environment, Resource } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
+import { foundingMilliseconds } from './founding.ts';
+import type { Circumstances } from './founding.ts';
 
 /** A server's resources that depend on the outside world. */
 export interface ServerResources {
@@ -17,21 +19,15 @@ export interface ServerResources {
   readonly fd: Resource;
   readonly versions: Resource;
   readonly compaction: Resource;
+  readonly isFull: Resource;
   readonly storage: Readonly<
     Record<'currentTerm' | 'votedFor' | 'log' | 'snapshot' | 'cluster' | 'isLearner', Resource>
-  > & {
-    readonly incarnation: string;
-    readonly exchanges?: number | undefined;
-  };
-  /** True if an operator has chosen to trust the data directory. */
-  readonly isVouchedFor: boolean;
+  > & { readonly incarnation: string };
+  readonly circumstances: Circumstances;
 }
 
 /** The capacity of the channels between a server's archetypes. In practice they hold only a few signals. */
 const signalCapacity = 65_536;
-
-/** The number of election timeouts that a majority of new servers waits for the rest before founding a cluster. */
-const foundingTimeouts = 10;
 
 /** The maximum extra delay of entries to a follower that the last commit did not need. */
 const bulkMilliseconds = 10;
@@ -47,7 +43,7 @@ export function serverParameters(
   timing: Pick<RaftkvsConfig, 'leaderElection' | 'appendEntriesSendInterval'>,
   server: number,
   variables: ServerVariables,
-  { storage, compaction, isVouchedFor, ...network }: ServerResources,
+  { storage, compaction, isFull, circumstances, ...network }: ServerResources,
   environment: Environment,
 ): ReadonlyMap<string, Resource> {
   const { timeout, timeoutOffset } = timing.leaderElection;
@@ -64,7 +60,8 @@ export function serverParameters(
     cluster: storage.cluster,
     isLearner: storage.isLearner,
     incarnation: newImmutableResource(storage.incarnation),
-    isVouchedFor: newImmutableResource(isVouchedFor),
+    isVouchedFor: newImmutableResource(circumstances.isVouchedFor),
+    isFull,
     compaction,
     appendEntriesCh: signals,
     'AServerAppendEntries.appendEntriesCh': newCustomInChan(signals, heartbeat, {
@@ -83,8 +80,7 @@ export function serverParameters(
     quorumTimeout: timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),
     bulkTimeout: timer(bulkMilliseconds),
     joinTimeout: timer(heartbeat),
-    // A server that had a directory before knows that there was a cluster.
-    foundingTimeout: timer((storage.exchanges ?? 0) > 0 ? Infinity : foundingTimeouts * timeout),
+    foundingTimeout: timer(foundingMilliseconds(timing.leaderElection, circumstances)),
   };
   return new Map([
     ...Object.entries(own).map(([name, resource]) => [name, newHashMap([[server, resource]])] as const),

@@ -16,6 +16,9 @@ export interface ServerStatus {
   readonly logLength: number;
   /** Keys in the state machine. */
   readonly keys: number;
+  /** The memory that the pairs take, and the size at which this server refuses writes when it leads. */
+  readonly usedBytes: number;
+  readonly quotaBytes: number;
   /** The last index covered by the snapshot, or 0 without a snapshot. */
   readonly snapshotIndex: number;
   /** The name of the cluster; null until all its servers are upgraded. */

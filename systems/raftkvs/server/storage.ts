@@ -25,6 +25,7 @@ import { emptySnapshot } from '../protocol/members.ts';
 import { nil } from '../protocol/server-variables.ts';
 import { startFailure } from '../start-failure.ts';
 import { countExchanges } from './directory-note.ts';
+import { MemberNote } from './member-note.ts';
 
 /** The durable state from which a server recovers after a crash. */
 export interface ServerStorage {
@@ -47,6 +48,7 @@ export interface ServerStorage {
   readonly interrupted: string | undefined;
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
+  readonly memberNote: MemberNote | undefined;
 }
 
 /**
@@ -63,7 +65,8 @@ export async function openServerStorage(
     const storage = await openStorage(directory, `raftkvs server ${server} of ${config.numServers}`);
     try {
       const exchanges = directory === undefined ? 0 : await countExchanges(directory, storage.incarnation);
-      return { directory, ...(await recover(storage, exchanges, scheduler, config.numServers)) };
+      const memberNote = directory === undefined ? undefined : new MemberNote(directory);
+      return { directory, memberNote, ...(await recover(storage, exchanges, scheduler, config.numServers)) };
     } catch (error) {
       await storage.close();
       throw error;
@@ -90,7 +93,7 @@ async function recover(
   exchanges: number | undefined,
   scheduler: Scheduler,
   numServers: number,
-): Promise<Omit<ServerStorage, 'directory'>> {
+): Promise<Omit<ServerStorage, 'directory' | 'memberNote'>> {
   const store = new DurableStore(storage, scheduler);
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;

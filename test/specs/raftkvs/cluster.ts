@@ -74,6 +74,9 @@ export interface Surroundings {
   readonly clock: VirtualClock;
   readonly network: SimulatedNetwork;
   readonly versions: Gauge;
+  /** The servers that clients may ask. */
+  readonly servers: Gauge;
+  readonly isFull: Gauge;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -181,6 +184,7 @@ export class Server extends Process {
   readonly disk: SimulatedDisk;
   readonly store: DurableStore;
   readonly plog: DurableLog;
+  readonly isLearner: DurableValue;
   private readonly compaction = new Gauge();
   private readonly term: DurableValue;
   private readonly variables: ServerVariables;
@@ -193,13 +197,14 @@ export class Server extends Process {
     this.store = new DurableStore(disk, this.scheduler);
     this.plog = new DurableLog(disk, 'plog', emptyDurableLog);
     this.term = new DurableValue(disk, 'currentTerm', 0);
+    this.isLearner = new DurableValue(disk, incarnation, !isInherited);
     const storage = {
       currentTerm: this.term,
       votedFor: new DurableValue(disk, 'votedFor', 0),
       log: this.plog,
       snapshot: new DurableValue(disk, 'snapshot', emptySnapshot(around.options.numServers)),
       cluster: new DurableValue(disk, 'cluster', ''),
-      isLearner: new DurableValue(disk, incarnation, !isInherited),
+      isLearner: this.isLearner,
       incarnation,
     };
     const log = makeRecordFromObject({
@@ -217,7 +222,14 @@ export class Server extends Process {
       versions: around.versions,
       compaction,
       storage,
-      isVouchedFor: false,
+      isFull: around.isFull,
+      // The whole disk may be lost, so nothing reminds a server of an earlier directory.
+      circumstances: {
+        isAlone: around.options.numServers + (around.options.numSpares ?? 0) === 1,
+        hadDirectory: false,
+        hasLostMembers: false,
+        isVouchedFor: false,
+      },
     };
     const parameters = serverParameters(timing, id, this.variables, resources, this.environment);
     for (const [name, self] of serverArchetypes(new NodeIds(around.options.numServers), id)) {
@@ -265,6 +277,7 @@ export class Server extends Process {
 
 /** One life of a client. */
 export class Client extends Process {
+  readonly isAbandoned = new Gauge();
   private readonly session: number;
   private readonly requests: InputChannel = newInputChannel();
 
@@ -280,7 +293,8 @@ export class Client extends Process {
         ensureArchetypeRefParam('net', net),
         ensureArchetypeRefParam('netLen', net.length),
         ensureArchetypeRefParam('fd', this.detector),
-        ensureArchetypeRefParam('versions', around.versions),
+        ensureArchetypeRefParam('servers', around.servers),
+        ensureArchetypeRefParam('isAbandoned', this.isAbandoned),
         ensureArchetypeRefParam('reqCh', this.requests),
         ensureArchetypeRefParam('respCh', new Output(onAnswer)),
         ensureArchetypeRefParam('timeout', newTimerResource(clientMilliseconds, 0, this.environment)),
@@ -289,6 +303,7 @@ export class Client extends Process {
   }
 
   ask(request: Readonly<Record<string, Value>>): void {
+    this.isAbandoned.show(false);
     this.requests.push(makeRecordFromObject({ session: this.session, nonce: this.session + 1, ...request }));
   }
 }

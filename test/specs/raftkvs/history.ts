@@ -10,6 +10,8 @@ export interface Operation {
   /** Unique, so that it identifies the operation in the log. */
   readonly value: string;
   readonly invoked: number;
+  /** The client said that the request never takes effect. */
+  hasFailed?: boolean;
   /** `found` has the pairs that a read found, as `key,value,key,value`. */
   answered?: { readonly at: number; readonly ok: boolean; readonly found: string };
 }
@@ -43,6 +45,7 @@ export function checkHistory(operations: readonly Operation[], committed: readon
     const operation = unplaced.get(fieldOf(fieldOf(entry, 'cmd'), 'value') as string);
     if (operation === undefined) return [`${String(entry)} takes effect twice`];
     if (operation.answered?.ok === !ok) return [`${describe(operation)} gives ${ok} in the log`];
+    if (operation.hasFailed === true) return [`${describe(operation)} takes effect although it failed`];
     unplaced.delete(operation.value);
     placed.push({ operation, position });
   }

@@ -332,4 +332,30 @@ export const mutants: readonly Mutant[] = [
     caughtBy: ['Progress'],
     under: 'deafLeader',
   },
+  {
+    name: 'second-cluster',
+    defect: 'a majority of the founders starts a cluster without the added servers',
+    edits: [['* 2 > Cardinality(Contacts)', '* 2 > Cardinality(Founders)']],
+    caughtBy: lostWrites,
+    under: 'growth',
+  },
+  {
+    name: 'promoted-too-early',
+    defect: 'an added server becomes a voter before it knows that it counts',
+    edits: [
+      [
+        'await j \\notin DOMAIN joining[srvId];',
+        'await j \\in DOMAIN joining[srvId] => joining[srvId][j].name = config.incarnations[j].name;',
+      ],
+    ],
+    caughtBy: ['NewVotersCount'],
+    under: 'serverChanges',
+  },
+  {
+    name: 'never-in-doubt',
+    defect: 'a client reports a request as failed although a server may still have it',
+    edits: [['isInDoubt := session # Nil;', '']],
+    caughtBy: ['Linearizability'],
+    under: 'failures',
+  },
 ];

@@ -14,6 +14,7 @@ export const calm: Events = {
   snapshot: 0,
   dataLoss: 0,
   serverChange: 0,
+  failure: 0,
 };
 
 export const crashes: Events = {
@@ -84,5 +85,11 @@ export const serverChanges: Events = {
   partition: 0.0005,
   serverChange: 0.01,
 };
+
+/** Requests are refused and abandoned. */
+export const failures: Events = { ...crashes, straggling: 0.005, failure: 0.005 };
+
+/** A cluster grows, and its servers lose their data while the others are slow or far away. */
+export const growth: Events = { ...serverChanges, dataLoss: 0.003, partition: 0.001, delay: 0.1 };
 
 export const everything: Events = { ...serverChanges, dataLoss: 0.002 };

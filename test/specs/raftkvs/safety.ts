@@ -49,9 +49,11 @@ export class SafetyMonitor {
   members: Value;
   /** Servers that have lost data: a leader may be wrong about their logs. */
   readonly forgetful = new Set<number>();
+  private readonly numServers: number;
   private readonly mayChange: boolean;
 
   constructor(numServers: number, mayChange: boolean) {
+    this.numServers = numServers;
     this.mayChange = mayChange;
     this.members = fieldOf(emptySnapshot(numServers), 'members');
   }
@@ -99,6 +101,7 @@ export class SafetyMonitor {
     }
     if (before?.log !== now.log || before.matchIndex !== now.matchIndex) this.checkLog(server, now, alive);
     if (before?.log !== now.log) this.checkMembers(server, now);
+    if (before?.log !== now.log) this.checkVoters(server, alive);
     if (before?.commitIndex !== now.commitIndex)
       this.checkCommit(server, before?.commitIndex ?? 0, now, disks);
   }
@@ -165,6 +168,14 @@ export class SafetyMonitor {
         'OneChangeAtATime',
         `leader ${server.id} has ${open.length} changes under way`,
       );
+    }
+  }
+
+  private checkVoters(server: Server, alive: readonly Server[]): void {
+    const voters = votersOf(server.variable('members'));
+    for (const { id, isLearner } of alive) {
+      if (id > this.numServers && isLearner.value === true && voters.includes(id) && !this.forgetful.has(id))
+        throw new SafetyViolation('NewVotersCount', `server ${id} became a voter while it is a learner`);
     }
   }
 

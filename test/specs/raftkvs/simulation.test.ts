@@ -6,6 +6,8 @@ import {
   dataLosses,
   elections,
   everything,
+  failures,
+  growth,
   partitions,
   serverChanges,
   snapshots,
@@ -36,6 +38,13 @@ describe('compiled servers under a random schedule keep the properties of Raft a
     { what: 'three servers that lose their data', numServers: 3, events: dataLosses },
     { what: 'five servers that lose their data', numServers: 5, events: dataLosses },
     { what: 'one server that is joined by others', numServers: 1, numSpares: 3, events: serverChanges },
+    {
+      what: 'one server that is joined by others and loses its data',
+      numServers: 1,
+      numSpares: 2,
+      events: growth,
+    },
+    { what: 'three servers whose requests are refused or abandoned', numServers: 3, events: failures },
     { what: 'servers that come, go and lose their data', numServers: 3, numSpares: 2, events: everything },
   ];
   for (const { what, ...cluster } of cases) {

@@ -1,4 +1,4 @@
-import { emptySet, interval, makeRecordFromObject } from '../../../runtime/tla/index.ts';
+import { emptySet, interval, makeFunction, makeRecordFromObject } from '../../../runtime/tla/index.ts';
 import { Gauge } from '../../../systems/shared/gauge.ts';
 import { serversOf, votersOf } from '../../../systems/raftkvs/protocol/members.ts';
 import { seededRandom } from '../../seeded-random.ts';
@@ -37,6 +37,8 @@ export interface Events {
   readonly dataLoss: number;
   /** The operator adds or removes a server. */
   readonly serverChange: number;
+  /** The store becomes full or has room again. Users abandon requests at the same rate. */
+  readonly failure: number;
 }
 
 export interface SimulationOptions extends ClusterOptions {
@@ -100,8 +102,11 @@ export class Simulation {
       clock: this.clock,
       network: this.network,
       versions: new Gauge(),
+      servers: new Gauge(),
+      isFull: new Gauge(),
       onFailure: (error) => void (this.failure ??= error),
     };
+    this.around.isFull.show(false);
     const { numServers, numSpares = 0, upgradeStep } = options;
     this.monitor = new SafetyMonitor(numServers, options.events.serverChange > 0);
     this.directories = Array.from({ length: numServers + numSpares }, (_, position) => ({
@@ -170,6 +175,8 @@ export class Simulation {
     else if (isNext(events.snapshot)) this.compactAny();
     else if (isNext(events.dataLoss)) this.loseData();
     else if (isNext(events.serverChange)) this.changeServer();
+    else if (isNext(events.failure)) this.around.isFull.show(this.random() < 0.5);
+    else if (isNext(events.failure)) this.users.abandon();
     else this.work();
   }
 
@@ -248,6 +255,8 @@ export class Simulation {
     this.around.versions.show(
       makeRecordFromObject(areNew ? { old: emptySet, new: founders } : { old: founders, new: emptySet }),
     );
+    const server = makeRecordFromObject({ isMember: true, isOld: !areNew, cluster: '' });
+    this.around.servers.show(makeFunction(interval(1, this.servers.length), () => server));
     this.users.areUpgraded = areNew;
   }
 
@@ -278,7 +287,8 @@ export class Simulation {
       this.backups[position] = this.directories[position]?.disk.copy();
       return;
     }
-    if (!serversOf(this.monitor.members).has(position + 1)) return;
+    if (!serversOf(this.monitor.members).has(position + 1) || votersOf(this.monitor.members).length < 2)
+      return;
     if ([...this.enlisted].some((id) => id !== position + 1 && this.isUnaccepted(id))) return;
     this.crash(position);
     this.dataLosses += 1;
@@ -336,6 +346,7 @@ export class Simulation {
   /** From now on a majority runs, nothing is lost, and detectors are right. */
   private makePeace(): void {
     this.network.partition(new Set());
+    this.around.isFull.show(false);
     const hasLearner = this.directories.some(isUnaccepted);
     const { leavesLeaderDeaf = false, events } = this.options;
     if (leavesLeaderDeaf && !hasLearner)

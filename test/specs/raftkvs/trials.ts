@@ -4,6 +4,8 @@ import {
   dataLosses,
   elections,
   everything,
+  failures,
+  growth,
   isolation,
   partitions,
   serverChanges,
@@ -28,6 +30,8 @@ export const trials = {
   dataLosses: { numServers: 3, events: dataLosses },
   lossesOfTwo: { numServers: 2, events: dataLosses },
   serverChanges: { numServers: 3, numSpares: 2, events: serverChanges },
+  failures: { numServers: 3, events: failures },
+  growth: { numServers: 1, numSpares: 2, events: growth },
   everything: { numServers: 3, numSpares: 2, events: everything },
 };
 

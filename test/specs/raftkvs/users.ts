@@ -69,6 +69,11 @@ export class Users {
     return true;
   }
 
+  /** A random user stops waiting for its request. */
+  abandon(): void {
+    this.pick(this.users).client.isAbandoned.show(true);
+  }
+
   /** Kills and restarts a random client. */
   restart(): void {
     const user = this.pick(this.users);
@@ -95,8 +100,11 @@ export class Users {
     const operation = user.pending;
     if (operation === undefined) throw new Error(`client ${user.client.id} got an answer nobody waits for`);
     user.pending = undefined;
-    // Such a request may have taken effect or not, like one that was never answered.
-    if (asFunction(answer).get('ended') === true) return;
+    // A request in doubt may have taken effect or not, like one that was never answered.
+    if (asFunction(answer).get('failure') !== undefined) {
+      operation.hasFailed = fieldOf(answer, 'isInDoubt') === false;
+      return;
+    }
     const ok = fieldOf(answer, 'ok') === true;
     const pair = ok ? [operation.key, fieldOf(answer, 'value')] : [];
     const found =

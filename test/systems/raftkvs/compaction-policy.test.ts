@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { makeRecordFromObject, makeTuple, makeTupleFrom } from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
 import { CompactionPolicy } from '../../../systems/raftkvs/server/compaction-policy.ts';
+import { memoryBudget } from '../../../systems/raftkvs/server/memory.ts';
 import { VirtualClock } from '../../specs/simulated-kernel.ts';
 
 class Policy extends CompactionPolicy {

@@ -94,7 +94,7 @@ describe('a message to a server', () => {
 
 describe('a message to a client', () => {
   it('may be an answer', () => {
-    expect(clientMessageCheck(config)(received(clientMessage))).toBe(true);
+    expect(clientMessageCheck()(received(clientMessage))).toBe(true);
   });
 
   it.each([
@@ -103,6 +103,6 @@ describe('a message to a client', () => {
     ['with an answer that is none', clientMessage.replace(answer, '"v"')],
     ['with a success that is none', clientMessage.replace('msuccess |-> TRUE', 'msuccess |-> 1')],
   ])('is refused if it is %s', (_what, text) => {
-    expect(clientMessageCheck(config)(received(text))).toBe(false);
+    expect(clientMessageCheck()(received(text))).toBe(false);
   });
 });

@@ -6,6 +6,7 @@ import type { Lane } from '../../../systems/raftkvs/client/request-pool.ts';
 /** A lane whose responses the test controls. */
 class ManualLane implements Lane<string, string> {
   readonly log: string[] = [];
+  abandoned = 0;
   private settle: { resolve: (answer: string) => void; reject: (error: Error) => void } | undefined;
 
   send(request: string): Promise<string> {
@@ -14,6 +15,10 @@ class ManualLane implements Lane<string, string> {
     return new Promise((resolve, reject) => {
       this.settle = { resolve, reject };
     });
+  }
+
+  abandon(): void {
+    this.abandoned += 1;
   }
 
   async answer(answer: string): Promise<void> {
@@ -103,9 +108,10 @@ describe('a pool of clients', () => {
   });
 
   it('abandons a request that times out, and warns that it may take effect', async () => {
-    const { clock, pool } = setUp(1, { timeout: 100 });
+    const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const answer = pool.submit('a');
     clock.pass(100);
+    expect(lane(lanes, 0).abandoned).toBe(1);
     await expect(answer).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
     await expect(answer).rejects.toThrow(/majority of the servers.*may still take effect/u);
   });

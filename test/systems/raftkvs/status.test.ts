@@ -14,6 +14,8 @@ const status: ServerStatus = {
   leader: 2,
   commitIndex: 5,
   logLength: 6,
+  usedBytes: 900,
+  quotaBytes: 4_096,
   snapshotIndex: 0,
   cluster: 'c',
   incarnation: 'i',

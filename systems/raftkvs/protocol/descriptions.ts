@@ -1,0 +1,70 @@
+import { makeTuple } from 'mpcal-ts/runtime';
+import type { Hub, OutgoingChannel, Registration, Value } from 'mpcal-ts/runtime';
+import { z } from 'zod';
+import { parseAddress } from '../../shared/address.ts';
+
+/**
+ * The messages by which a process finds out which server listens at an address. The spec knows only ids, so these use
+ * mailboxes of their own. They are JSON, and readers ignore unknown fields.
+ */
+
+/** Announced by servers that describe themselves, and that accept requests with the name of a cluster. */
+export const descriptionFeature = 'raftkvs/3';
+
+const address = z.string().refine((text) => text.length <= 300 && parseAddress(text) !== undefined);
+const id = z.int().positive();
+
+/** Node `node` asks the server at `address`. */
+export const inquirySchema = z.object({ node: id, address });
+
+export type Inquiry = z.infer<typeof inquirySchema>;
+
+const descriptionSchema = z.object({
+  id,
+  incarnation: z.string(),
+  /** Empty until the cluster has committed its name. */
+  cluster: z.string(),
+  hasLeader: z.boolean(),
+  /** The log index of the membership. */
+  index: z.int(),
+  members: z.array(z.object({ id, mailboxAddr: address, monitorAddr: address })).max(1_000),
+});
+
+/** A server's account of itself and its cluster. */
+export type Description = z.infer<typeof descriptionSchema>;
+
+/** The reply repeats the address of the inquiry, which the server itself may not know. */
+export const replySchema = z.object({ address, description: descriptionSchema });
+
+export const inquiryMailbox: Value = 'inquiries';
+
+export function replyMailbox(node: number): Value {
+  return makeTuple('descriptions', node);
+}
+
+export function sendJson(channel: OutgoingChannel, message: Inquiry | z.infer<typeof replySchema>): void {
+  const payload = Buffer.from(JSON.stringify(message));
+  channel.reserve(payload.length);
+  channel.send(payload);
+}
+
+const longestMessageBytes = 1024 * 1024;
+
+/** Passes each message for `mailbox` to `receive`. The hub counts and reports those that do not fit `schema`. */
+export function receiveJson<Message>(
+  hub: Hub,
+  mailbox: Value,
+  schema: z.ZodType<Message>,
+  receive: (message: Message) => void,
+): Registration {
+  return hub.register(mailbox, {
+    capacityMessages: 1,
+    capacityBytes: longestMessageBytes,
+    accept: (payload, origin) => {
+      if (origin !== undefined || payload.length > longestMessageBytes) return 'invalid';
+      const { success, data } = schema.safeParse(JSON.parse(new TextDecoder().decode(payload)));
+      if (success) receive(data);
+      return success ? 'taken' : 'invalid';
+    },
+  });
+}

@@ -1,0 +1,72 @@
+import type { Hub, Value } from 'mpcal-ts/runtime';
+import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
+import { Inquirer } from '../protocol/inquirer.ts';
+import { NodeIds } from '../protocol/node-ids.ts';
+
+/**
+ * The addresses that a server knows, from its configuration file and from the membership.
+ *
+ * If the two differ, either may be right: the file may name another route or a server that has moved, and the id may
+ * have been removed and added elsewhere. So we ask both addresses, and prefer the file if it leads to the same server.
+ */
+export class AddressBook {
+  private readonly config: RaftkvsConfig;
+  private readonly self: number;
+  private readonly onChange: (server: number) => void;
+  private readonly inquirer: Inquirer;
+  private readonly learned = new Map<number, ServerAddresses>();
+  private readonly chosen: Map<number, ServerAddresses>;
+
+  constructor(config: RaftkvsConfig, self: number, hub: Hub, onChange: (server: number) => void) {
+    this.config = config;
+    this.self = self;
+    this.onChange = onChange;
+    this.chosen = new Map(config.servers);
+    this.inquirer = new Inquirer(hub, config, self, () => this.choose());
+  }
+
+  server(id: number): ServerAddresses | undefined {
+    return this.chosen.get(id);
+  }
+
+  mailboxOf(node: Value): string | undefined {
+    if (typeof node !== 'number') return undefined;
+    const client = new NodeIds(this.config.numServers).clientOf(node);
+    return client > 0 ? this.config.clients.get(client) : this.server(node)?.mailboxAddr;
+  }
+
+  /** Records the addresses at which servers were added. */
+  learn(servers: ReadonlyMap<number, ServerAddresses>): void {
+    const disputed = new Set<string>();
+    for (const [id, addresses] of servers) {
+      if (id === this.self) continue;
+      this.learned.set(id, addresses);
+      const { mailboxAddr } = this.config.servers.get(id) ?? addresses;
+      if (mailboxAddr !== addresses.mailboxAddr) disputed.add(mailboxAddr).add(addresses.mailboxAddr);
+    }
+    this.inquirer.watch(disputed);
+    this.choose();
+  }
+
+  close(): void {
+    this.inquirer.close();
+  }
+
+  private choose(): void {
+    for (const [id, learned] of this.learned) {
+      const listed = this.config.servers.get(id) ?? learned;
+      const [atListed, atLearned] = [this.incarnationAt(listed, id), this.incarnationAt(learned, id)];
+      const best = atLearned === undefined || atLearned === atListed ? listed : learned;
+      const before = this.chosen.get(id);
+      if (before?.mailboxAddr === best.mailboxAddr && before.monitorAddr === best.monitorAddr) continue;
+      this.chosen.set(id, best);
+      this.onChange(id);
+    }
+  }
+
+  /** Undefined unless server `id` answers there. */
+  private incarnationAt({ mailboxAddr }: ServerAddresses, id: number): string | undefined {
+    const { description, isCurrent } = this.inquirer.at(mailboxAddr);
+    return isCurrent && description?.id === id ? description.incarnation : undefined;
+  }
+}

@@ -1,0 +1,76 @@
+import type { ChannelOptions, DurableStore, Hub, Registration } from 'mpcal-ts/runtime';
+import {
+  inquiryMailbox,
+  inquirySchema,
+  receiveJson,
+  replyMailbox,
+  sendJson,
+} from '../protocol/descriptions.ts';
+import type { Description, Inquiry } from '../protocol/descriptions.ts';
+
+/** An inquirer hears of changes for this long after its last inquiry. */
+const leaseMilliseconds = 10_000;
+const mostInquirers = 65_536;
+
+export interface DescriberOptions {
+  readonly hub: Hub;
+  readonly link: ChannelOptions;
+  readonly store: DurableStore;
+  readonly addressOf: (node: number) => string | undefined;
+  readonly describe: () => Description;
+}
+
+/** Answers the inquiries of clients and other servers, and tells them of changes. */
+export class Describer {
+  private readonly options: DescriberOptions;
+  private readonly registration: Registration;
+  /** In the order in which their leases end. */
+  private readonly inquirers = new Map<string, Inquiry & { readonly endMilliseconds: number }>();
+
+  constructor(options: DescriberOptions) {
+    this.options = options;
+    this.registration = receiveJson(options.hub, inquiryMailbox, inquirySchema, (inquiry) => {
+      const key = `${inquiry.node} ${inquiry.address}`;
+      this.inquirers.delete(key);
+      this.inquirers.set(key, { ...inquiry, endMilliseconds: this.now() + leaseMilliseconds });
+      this.endLeases();
+      this.tell([inquiry]);
+    });
+  }
+
+  /** Call when the membership or the leader has changed. */
+  announce(): void {
+    this.endLeases();
+    if (this.inquirers.size > 0) this.tell([...this.inquirers.values()]);
+  }
+
+  close(): void {
+    this.inquirers.clear();
+    this.registration.end();
+  }
+
+  private now(): number {
+    return this.options.hub.environment.clock.nowMilliseconds();
+  }
+
+  private endLeases(): void {
+    for (const [key, { endMilliseconds }] of this.inquirers) {
+      if (endMilliseconds > this.now() && this.inquirers.size <= mostInquirers) return;
+      this.inquirers.delete(key);
+    }
+  }
+
+  private tell(inquirers: readonly Inquiry[]): void {
+    const { hub, link, store, addressOf, describe } = this.options;
+    const description = describe();
+    // Clients keep the name of a cluster for good, so a crash must not undo it.
+    store.release(() => {
+      for (const { node, address } of hub.isClosed ? [] : inquirers) {
+        const [route, mailbox] = [addressOf(node), replyMailbox(node)];
+        const channel =
+          route === undefined ? hub.openRouted(mailbox, link) : hub.openRelaxed(route, mailbox, link);
+        sendJson(channel, { address, description });
+      }
+    });
+  }
+}

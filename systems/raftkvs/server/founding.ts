@@ -1,0 +1,30 @@
+import type { RaftkvsConfig } from '../config/config.ts';
+
+/** A learner's knowledge of its situation at start-up. */
+export interface Circumstances {
+  /** It knows of no other server. */
+  readonly isAlone: boolean;
+  /** It had another data directory before, so there was a cluster. */
+  readonly hadDirectory: boolean;
+  /** Nothing on its disk says who belonged to that cluster. */
+  readonly hasLostMembers: boolean;
+  /** An operator has chosen to trust its data directory. */
+  readonly isVouchedFor: boolean;
+}
+
+/** The number of election timeouts that a majority of new servers waits for the rest. */
+const foundingTimeouts = 10;
+/** Leaves an operator time to start other survivors, or to stop this one. */
+const shortestTakeOverMilliseconds = 10_000;
+/** Running servers dial a missing peer at least this often. */
+const redialMilliseconds = 1_500;
+
+/** The spec's `foundingTimeout`: the time that a learner waits for silent servers before it proceeds without them. */
+export function foundingMilliseconds(
+  { timeout, timeoutOffset }: RaftkvsConfig['leaderElection'],
+  { isAlone, hadDirectory, hasLostMembers, isVouchedFor }: Circumstances,
+): number {
+  if (isVouchedFor) return Math.max(shortestTakeOverMilliseconds, foundingTimeouts * timeout);
+  if (!isAlone) return hadDirectory ? Infinity : foundingTimeouts * timeout;
+  return hasLostMembers ? Infinity : redialMilliseconds + timeout + timeoutOffset;
+}

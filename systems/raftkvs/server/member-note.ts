@@ -1,0 +1,46 @@
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { codeOf } from '../../shared/text.ts';
+import type { ServerAddresses } from '../config/config.ts';
+import { readServerAddresses, serverAddressesText } from '../config/server-addresses.ts';
+
+/**
+ * Lists the added servers in a file beside a data directory. A server whose directory is lost or outdated then knows
+ * whom to ask, even if its configuration file names only the founders.
+ */
+export class MemberNote {
+  private readonly path: string;
+  /** The servers in the file at start-up. Undefined if the file was missing or damaged. */
+  readonly remembered: ReadonlyMap<number, ServerAddresses> | undefined;
+  private text: string | undefined;
+
+  constructor(directory: string) {
+    this.path = join(dirname(directory), `.${basename(directory)}.members`);
+    try {
+      this.text = readFileSync(this.path, 'utf8');
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') throw error;
+    }
+    this.remembered = this.text === undefined ? undefined : parse(this.text);
+  }
+
+  /** Writes synchronously, because the note must be there before an added server can become a voter. */
+  write(servers: ReadonlyMap<number, ServerAddresses>): void {
+    const text = [...servers].map(([id, addresses]) => `${id} ${serverAddressesText(addresses)}\n`).join('');
+    if (text === this.text) return;
+    writeFileSync(`${this.path}.new`, text, { flush: true });
+    renameSync(`${this.path}.new`, this.path);
+    this.text = text;
+  }
+}
+
+function parse(text: string): ReadonlyMap<number, ServerAddresses> | undefined {
+  const servers = new Map<number, ServerAddresses>();
+  for (const line of text.split(/\r?\n/u).filter((one) => one !== '')) {
+    const [, id, rest = ''] = /^([1-9]\d{0,2}) (.*)$/u.exec(line) ?? [];
+    const addresses = readServerAddresses(rest);
+    if (addresses === undefined) return undefined;
+    servers.set(Number(id), addresses);
+  }
+  return servers;
+}

@@ -1,0 +1,282 @@
+import {
+  cardinality,
+  ensureMPCalContextConfigs,
+  fieldOf,
+  withDurability,
+  withScheduler,
+} from 'mpcal-ts/runtime';
+import type { Environment, Hub, Monitor, MPCalContext, Scheduler, Value } from 'mpcal-ts/runtime';
+import type { Logger } from '../../shared/log.ts';
+import { messageOf } from '../../shared/text.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { defaultSnapshotEntries } from '../config/schema.ts';
+import { RaftkvsError } from '../errors.ts';
+import { bindServer } from '../protocol/bind-server.ts';
+import type { Interpose } from '../protocol/bind-server.ts';
+import { clusterConstants } from '../protocol/constants.ts';
+import type { Description } from '../protocol/descriptions.ts';
+import { everybody, serversOf, votersOf } from '../protocol/members.ts';
+import { NodeIds } from '../protocol/node-ids.ts';
+import { lastIndexOf, newServerVariables, nil } from '../protocol/server-variables.ts';
+import type { ServerVariables } from '../protocol/server-variables.ts';
+import { CompactionPolicy } from './compaction-policy.ts';
+import { Contacts } from './contacts.ts';
+import { foundingMilliseconds } from './founding.ts';
+import type { Circumstances } from './founding.ts';
+import { ServerLog } from './log.ts';
+import type { MemoryBudget } from './memory.ts';
+import { newServerMetrics } from './metrics.ts';
+import type { ServerMetrics } from './metrics.ts';
+import { ServerNetwork } from './network.ts';
+import { serverParameters } from './parameters.ts';
+import { Quota } from './quota.ts';
+import type { Observable, ServerStatus } from './status.ts';
+import type { ServerStorage } from './storage.ts';
+import { WaitReport } from './wait-report.ts';
+
+/** A server that runs in this process. */
+export interface RunningServer extends Observable {
+  readonly id: number;
+  /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
+  readonly failed: Promise<never>;
+  /** Flushes to disk and releases the addresses and the directory. Idempotent. */
+  stop(): Promise<void>;
+}
+
+/** Milliseconds between reports of connections dropped because of misbehaving peers. */
+const dropReportInterval = 10_000;
+
+interface ServerParts {
+  readonly environment: Environment;
+  readonly scheduler: Scheduler;
+  readonly interpose: Interpose | undefined;
+  readonly logger: Logger;
+  readonly storage: ServerStorage;
+  readonly hub: Hub;
+  readonly monitor: Monitor;
+  readonly isVouchedFor: boolean;
+  readonly budget: MemoryBudget;
+}
+
+export class Server implements RunningServer {
+  readonly id: number;
+  readonly failed: Promise<never>;
+  private readonly config: RaftkvsConfig;
+  private readonly parts: ServerParts;
+  private readonly variables: ServerVariables;
+  private readonly network: ServerNetwork;
+  private readonly contexts: readonly MPCalContext[];
+  private readonly serverMetrics: ServerMetrics;
+  private readonly contacts: Contacts;
+  private readonly quota: Quota;
+  private readonly log: ServerLog;
+  private readonly waitReport: WaitReport;
+  private readonly reports: readonly NodeJS.Timeout[];
+  private stopping: Promise<void> | undefined = undefined;
+
+  constructor(config: RaftkvsConfig, id: number, parts: ServerParts) {
+    const { environment, scheduler, interpose, logger, storage, hub, monitor, isVouchedFor, budget } = parts;
+    this.id = id;
+    this.config = config;
+    this.parts = parts;
+    this.serverMetrics = newServerMetrics({
+      status: () => this.status(),
+      networkCounters: () => hub.counters,
+    });
+    this.log = new ServerLog(logger, storage);
+    this.waitReport = new WaitReport(logger, config);
+    this.contacts = new Contacts(config, storage);
+    this.network = new ServerNetwork(config, id, {
+      ...parts,
+      onMessage: (message) => {
+        this.log.message(message);
+        this.waitReport.message(message);
+      },
+      describe: () => this.description(),
+    });
+    const compaction = new CompactionPolicy(
+      config.snapshotEntries ?? defaultSnapshotEntries,
+      budget,
+      environment.clock,
+    );
+    this.variables = this.newVariables(compaction);
+    this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
+    const circumstances = { ...this.contacts.circumstances, isVouchedFor };
+    const resources = { ...this.network.resources, storage, compaction, isFull: this.quota, circumstances };
+    const parameters = serverParameters(config, id, this.variables, resources, environment);
+    const shared = ensureMPCalContextConfigs(
+      clusterConstants(config, this.contacts.ids),
+      withScheduler(scheduler),
+      withDurability(storage.store),
+    );
+    this.contexts = bindServer(new NodeIds(config.numServers), id, parameters, shared, interpose);
+    this.reportStart(circumstances);
+    this.learn(this.variables.members.value);
+    this.failed = this.run();
+    // Callers need not await `failed`.
+    this.failed.catch(() => undefined);
+    this.reports = [
+      setInterval(() => this.reportDrops(), dropReportInterval).unref(),
+      setInterval(() => this.review(), 1_000).unref(),
+    ];
+    monitor.register(id);
+  }
+
+  status(): ServerStatus {
+    const { storage } = this.parts;
+    const leader = Number(this.variables.leader.value);
+    const members = this.variables.members.value;
+    const voters = votersOf(members);
+    return {
+      id: this.id,
+      role: this.variables.state.value as ServerStatus['role'],
+      term: Number(storage.currentTerm.value),
+      leader: leader === nil ? null : leader,
+      commitIndex: Number(this.variables.commitIndex.value),
+      logLength: lastIndexOf(this.variables.log.value),
+      keys: cardinality(this.variables.smDomain.value),
+      usedBytes: this.quota.measure(),
+      quotaBytes: this.quota.limitBytes,
+      snapshotIndex: fieldOf(storage.snapshot.value, 'index') as number,
+      cluster: storage.cluster.value === '' ? null : (storage.cluster.value as string),
+      incarnation: storage.incarnation,
+      isLearner: storage.isLearner.value === true || !voters.includes(this.id),
+      servers: [...serversOf(members).keys()],
+      voters,
+    };
+  }
+
+  metrics(): Promise<string> {
+    return this.serverMetrics.text();
+  }
+
+  stop(): Promise<void> {
+    this.stopping ??= this.shutDown();
+    return this.stopping;
+  }
+
+  private run(): Promise<never> {
+    return new Promise((_resolve, reject) => {
+      for (const context of this.contexts) {
+        context.run().catch((cause: unknown) => {
+          this.parts.monitor.markFailed(this.id);
+          this.parts.logger.fatal({ event: 'failed', err: cause }, `cannot continue: ${messageOf(cause)}`);
+          reject(
+            new RaftkvsError('RAFTKVS_FAILED', `server ${this.id} cannot continue: ${messageOf(cause)}`, {
+              cause,
+            }),
+          );
+        });
+      }
+    });
+  }
+
+  private newVariables(compaction: CompactionPolicy): ServerVariables {
+    const { recovered, snapshot } = this.parts.storage;
+    compaction.observeLog(recovered);
+    return newServerVariables(recovered, snapshot.value, {
+      state: (state) => {
+        // The term may belong to the same section, and is committed after the role.
+        queueMicrotask(() => this.log.role(state));
+        this.quota.forgetLog();
+        if (state === 'candidate') this.serverMetrics.electionStarted();
+        if (state === 'leader') this.serverMetrics.leadershipWon();
+      },
+      leader: (leader) =>
+        queueMicrotask(() => {
+          this.log.leader(leader, this.id);
+          this.network.describer.announce();
+        }),
+      members: (members) => {
+        this.learn(members);
+        this.log.members(members, this.id);
+        queueMicrotask(() => this.network.describer.announce());
+      },
+      log: (log, before) => {
+        compaction.observeLog(log);
+        // The quota holds on to the data that it measured last, which a snapshot is meant to release.
+        if (fieldOf(log, 'index') !== fieldOf(before, 'index')) queueMicrotask(() => this.quota.measure());
+      },
+      matchIndex: (matches, before) => compaction.observeMatches(matches, before),
+      transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
+    });
+  }
+
+  private description(): Description {
+    const { storage } = this.parts;
+    const members = this.variables.members.value;
+    return {
+      id: this.id,
+      incarnation: storage.incarnation,
+      cluster: storage.cluster.value as string,
+      hasLeader: this.variables.leader.value !== nil,
+      index: fieldOf(members, 'index') as number,
+      members: this.located([...serversOf(members).keys()]),
+    };
+  }
+
+  private located(ids: readonly number[]): Description['members'] {
+    return ids.flatMap((id) => {
+      const addresses = this.network.addresses.server(id);
+      return addresses === undefined ? [] : [{ id, ...addresses }];
+    });
+  }
+
+  private learn(members: Value): void {
+    this.network.addresses.learn(this.contacts.added(members));
+    try {
+      this.contacts.remember(members);
+    } catch (error) {
+      this.log.noteFailed(error);
+    }
+  }
+
+  private reportStart(circumstances: Circumstances): void {
+    const { config, id, quota } = this;
+    const { logger, storage, budget } = this.parts;
+    const addresses = config.servers.get(id);
+    logger.info(
+      { event: 'start', id, ...addresses },
+      `server ${id} of ${config.servers.size} at ${addresses?.mailboxAddr}`,
+    );
+    this.log.recovered();
+    if (circumstances.isVouchedFor && storage.isLearner.value === true)
+      this.log.vouchedFor(foundingMilliseconds(config.leaderElection, circumstances));
+    if (quota.limitBytes > budget.quotaBytes) this.log.largeQuota(quota.limitBytes, budget.quotaBytes);
+    this.log.usage(quota.measure(), quota.limitBytes);
+  }
+
+  /** Runs every second, and reports the conditions that need an operator. */
+  private review(): void {
+    const { leader, servers, isLearner, usedBytes, quotaBytes } = this.status();
+    const members = this.variables.members.value;
+    // A learner that was accepted no longer needs the servers that it only remembered.
+    this.learn(members);
+    this.log.standing();
+    this.log.usage(usedBytes, quotaBytes);
+    const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));
+    for (const { id, mailboxAddr } of others)
+      if (this.config.servers.get(id)?.mailboxAddr !== mailboxAddr) this.log.unlisted(id, mailboxAddr);
+    if (leader !== null || !servers.includes(this.id)) this.waitReport.end();
+    else this.waitReport.wait(new Map(others.map(({ id, mailboxAddr }) => [id, mailboxAddr])), isLearner);
+  }
+
+  private reportDrops(): void {
+    this.log.drops(this.parts.hub.counters, 'mailbox');
+    this.log.drops(this.parts.monitor.counters, 'monitor');
+  }
+
+  private async shutDown(): Promise<void> {
+    const { storage, hub, monitor, logger } = this.parts;
+    for (const report of this.reports) clearInterval(report);
+    this.reportDrops();
+    await Promise.all([monitor.close(), ...this.contexts.map((context) => context.stop())]);
+    // Committed messages are sent once the disk has synced. After a storage failure, none are sent.
+    if (storage.store.failure === undefined) await storage.store.whenIdle();
+    await this.network.close();
+    await hub.close();
+    if (storage.store.failure === undefined) await storage.store.close();
+    else await storage.store.storage.close();
+    logger.info({ event: 'stopped' }, `server ${this.id} stopped`);
+  }
+}

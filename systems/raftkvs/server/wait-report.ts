@@ -1,0 +1,62 @@
+import type { TlaFunctionLike } from 'mpcal-ts/runtime';
+import type { Logger } from '../../shared/log.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+
+const secondsBetweenReminders = 60;
+
+/** Tells the operator why a server has no leader, and which servers it is waiting for. */
+export class WaitReport {
+  private readonly logger: Logger;
+  private readonly config: RaftkvsConfig;
+  /** The servers that were heard since the last leader, each with true if it is a learner. */
+  private readonly heard = new Map<number, boolean>();
+  private seconds = 0;
+  private isWaiting = true;
+  private reported = '';
+
+  constructor(logger: Logger, config: RaftkvsConfig) {
+    this.logger = logger;
+    this.config = config;
+  }
+
+  message(message: TlaFunctionLike): void {
+    if (!this.isWaiting || message.get('mterm') === undefined) return;
+    this.heard.set(message.get('msource') as number, (message.get('mlearner') ?? '') !== '');
+  }
+
+  /** Call every second while the server knows a leader, or is not a member. */
+  end(): void {
+    [this.isWaiting, this.seconds, this.reported] = [false, 0, ''];
+    this.heard.clear();
+  }
+
+  /**
+   * Call every second otherwise.
+   * @param others The addresses of all other servers that may have data.
+   */
+  wait(others: ReadonlyMap<number, string>, isLearner: boolean): void {
+    const { timeout, timeoutOffset } = this.config.leaderElection;
+    this.isWaiting = true;
+    this.seconds += 1;
+    if (1_000 * (this.seconds - 2) < timeout + timeoutOffset) return;
+    const silent = [...others.keys()].filter((id) => !this.heard.has(id));
+    if (silent.length === 0) return;
+    const names = silent.map((id) => `server ${id} at ${others.get(id)}`).join(', ');
+    const needsAll = isLearner || [...this.heard.values()].includes(true);
+    const text = `has no leader, and hears nothing from ${names}. ${this.remedy(silent, needsAll)}`;
+    if (text !== this.reported || this.seconds % secondsBetweenReminders === 0)
+      this.logger.warn({ event: 'waiting', silent }, text);
+    this.reported = text;
+  }
+
+  private remedy(silent: readonly number[], needsAll: boolean): string {
+    if (!needsAll) return 'Start a majority of the voters';
+    const start =
+      'A new or restored data directory counts only when all servers have answered, because any may have newer data. ' +
+      'Start them, with empty directories if theirs are lost';
+    const { numServers, servers } = this.config;
+    return silent.some((id) => id > numServers && servers.has(id))
+      ? `${start}. If a server is not a member, delete it from addedServers and restart the others`
+      : start;
+  }
+}
