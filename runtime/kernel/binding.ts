@@ -1,5 +1,5 @@
 import { admit } from '../tla/host/refusal.ts';
-import { TlaEvaluationError, TlaValueError, requireValue } from '../tla/index.ts';
+import { TlaValueError, requireValue } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
@@ -100,10 +100,7 @@ export function missingConstants(
   );
 }
 
-/**
- * Adds a check of each result. A wrong one is an evaluation error, like an overflow. Blocking the section would only
- * hide it, because a pure operator gives the same result on every retry.
- */
+/** Adds a check of each result. */
 function bindOperator(
   archetype: MPCalArchetype,
   name: string,
@@ -118,13 +115,7 @@ function bindOperator(
       return admit(operator(...args), 'its result');
     } catch (cause) {
       if (!(cause instanceof TlaValueError)) throw cause;
-      throw new TlaEvaluationError(
-        cause.code,
-        `the constant operator ${name}: ${cause.message}`,
-        args,
-        undefined,
-        { cause },
-      );
+      throw new TlaValueError(`the constant operator ${name}`, cause.path, cause.problem);
     }
   };
 }

@@ -80,7 +80,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   private readonly effects: Effect[] = [];
   private vetoes = 0;
-  /** Set if a resource has supplied a wrong value since the last commit. */
+  /** Set if the host has supplied a wrong value since the last commit. */
   private refusal: ArchetypeError | undefined = undefined;
   private lastWarning = '';
   private stopRequested = false;
@@ -257,14 +257,14 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       return section.body(this, this.frame as never);
     } catch (error) {
       if (error === blockedSignal) return BLOCKED;
-      if (error instanceof TlaValueError && this.touched.length > 0) return this.refuse(section, error);
+      if (error instanceof TlaValueError) return this.refuse(section, error);
       this.abortTouched();
       this.end(new ArchetypeError(section.name, this.self, error));
       return undefined;
     }
   }
 
-  /** Blocks an attempt that was given a wrong value, because the resource may have a right one later. Warns once. */
+  /** Blocks an attempt that was given a wrong value, because another choice or a later read may work. Warns once. */
   protected refuse(section: MPCalCriticalSection, error: TlaValueError): typeof BLOCKED {
     this.refusal = new ArchetypeError(section.name, this.self, error);
     const warning = new RefusedValueWarning(section.name, this.self, error);
@@ -276,6 +276,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private park(): void {
     if (this.stopRequested) {
       this.end(undefined);
+      return;
+    }
+    if (this.refusal !== undefined && this.parkedOn.length === 0) {
+      // Nothing could ever wake the section.
+      this.end(this.refusal);
       return;
     }
     this.phase = 'parked';

@@ -59,7 +59,7 @@ export class ArchetypeError extends Error {
   }
 }
 
-/** A section is blocked because a resource gave it something that is not a TLA+ value. */
+/** A section is blocked because the host gave it something that is not a TLA+ value. */
 export class RefusedValueWarning extends Error {
   readonly code = 'VALUE_REFUSED';
 

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync, watch } from 'node:fs';
 import { mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
@@ -34,7 +35,9 @@ export function nodeFileAccess(root: string): FileAccess {
   return {
     async read(path) {
       await requireInside(path);
-      return readFile(path, 'utf8');
+      const bytes = await readFile(path);
+      if (isUtf8(bytes)) return bytes.toString('utf8');
+      throw new ResourceError('RESOURCE_FILE', `the file ${path} is not text in UTF-8; convert it first`);
     },
 
     async stage(path, content) {

@@ -7,12 +7,14 @@ export class TlaValueError extends TypeError {
   readonly code = 'not-a-value';
   /** Leads from the supplied value to the refused part, such as `.items[2].price`. Empty if the whole was refused. */
   readonly path: string;
+  /** Completes a sentence about the refused part, and gives the remedy. */
+  readonly problem: string;
 
-  /** `problem` completes a sentence about the refused part, and gives the remedy. */
   constructor(place: string, path: string, problem: string) {
     super(`${place}: the value${path === '' ? '' : ` at ${path}`} ${problem}`);
     this.name = 'TlaValueError';
     this.path = path;
+    this.problem = problem;
   }
 }
 

@@ -233,6 +233,11 @@ describe('a file system', () => {
     expect(codeOf(() => files.writeAt(harness.attempt(), 'a', '\ud800'))).toBe('RESOURCE_BAD_VALUE');
   });
 
+  it('rejects a file that is not UTF-8', async () => {
+    await writeFile(join(root, 'latin'), Buffer.from('café', 'latin1'));
+    await expect(read('latin')).rejects.toThrow('is not text in UTF-8');
+  });
+
   it('rejects symbolic links that point outside the directory', async () => {
     await writeFile(join(directory, 'secret'), 'secret');
     await symlink(join(directory, 'secret'), join(root, 'link'));

@@ -157,7 +157,7 @@ describe('the bindings of a context', () => {
     );
   });
 
-  it('a wrong result of a constant operator fails its section, which writes nothing', async () => {
+  it('a wrong result of a constant operator fails a section that nothing could wake', async () => {
     for (const given of nonValues) {
       for (const price of [(): Value => given, (): Value => rt.makeTuple(given)]) {
         const { error, refs } = await run(shop, 'AShop', { ...right, constantOperators: { Price: price } });
@@ -167,6 +167,31 @@ describe('the bindings of a context', () => {
       }
     }
   });
+});
+
+it('a context outlives a wrong result of a constant operator', async () => {
+  const module = load(spec('archetype AHalf(ref n, ref out) { halve: out := Half(n); }', { before: 'CONSTANT Half(_)' }));
+  const { environment, scheduler } = makeWorld();
+  const warnings: string[] = [];
+  Object.assign(environment, { warn: ({ message }: Error) => warnings.push(message) });
+  const [n, out] = [new Gauge(), rt.newLocalSharedVariable(0)];
+  const running = rt
+    .newMPCalContext(
+      1,
+      archetypeOf(module, 'AHalf'),
+      rt.defineConstantOperator('Half', (whole) => rt.makeRecordFromObject({ half: Number(whole) / 2 })),
+      rt.ensureArchetypeRefParam('n', n),
+      rt.ensureArchetypeRefParam('out', out),
+      rt.withScheduler(scheduler),
+    )
+    .run();
+  for (const reading of [3, 4]) {
+    n.show(reading);
+    await environment.runUntilIdle();
+  }
+  await running;
+  expect(String(out.value)).toBe('[half |-> 2]');
+  expect(warnings).toEqual([expect.stringContaining('the constant operator Half: the value at .half is 1.5')]);
 });
 
 describe('a custom resource with a wrong value', () => {
