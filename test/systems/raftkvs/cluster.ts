@@ -1,16 +1,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'vitest';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
-import type { RaftkvsConfig } from '../../../systems/raftkvs/config/config.ts';
+import type { RaftkvsConfig, ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
 import type { Interpose } from '../../../systems/raftkvs/protocol/bind-server.ts';
 import { startServer } from '../../../systems/raftkvs/server/bootstrap.ts';
 import type { RunningServer, ServerOptions } from '../../../systems/raftkvs/server/bootstrap.ts';
 import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
 import { silentLogger } from '../../../systems/shared/log.ts';
+import type { Logger } from '../../../systems/shared/log.ts';
 
 export interface TestClusterOptions {
   readonly servers: number;
@@ -44,6 +46,31 @@ export class TestCluster {
     return cluster;
   }
 
+  /** Starts a cluster with short timeouts, waits until it works, and stops it at the end of the test. */
+  static async during(
+    { onTestFinished }: TestContext,
+    options: Partial<TestClusterOptions> = {},
+  ): Promise<TestCluster> {
+    const cluster = await TestCluster.start({ servers: 3, clients: 1, settings: quickSettings, ...options });
+    onTestFinished(() => cluster.stop());
+    await cluster.settled();
+    return cluster;
+  }
+
+  /** Starts and adds servers at new addresses, and returns a configuration that lists them. */
+  async grow(ids: readonly number[]): Promise<RaftkvsConfig> {
+    const servers = new Map(this.config.servers);
+    for (const id of ids) servers.set(id, await freeAddresses());
+    const config = { ...this.config, servers };
+    const operator = await this.connect({ clientIds: [] }, config);
+    for (const id of ids) {
+      await this.startServer(id, {}, config);
+      await operator.addServer(id, servers.get(id) as ServerAddresses);
+    }
+    await Promise.all([this.settled(), operator.close()]);
+    return config;
+  }
+
   async startServer(
     id: number,
     options: Partial<ServerOptions> = {},
@@ -64,8 +91,21 @@ export class TestCluster {
     await server?.stop();
   }
 
-  async connect(options: ConnectOptions = {}): Promise<RaftkvsClient> {
-    const connection = await connect(this.config, {
+  async stopServers(): Promise<void> {
+    await Promise.all([...this.servers.keys()].map((id) => this.stopServer(id)));
+  }
+
+  /** Deletes the directory of a stopped server, and the notes beside it. */
+  replaceDisk(id: number): void {
+    for (const name of [`server-${id}`, `.server-${id}.last`, `.server-${id}.members`])
+      rmSync(join(this.config.dataDir, name), { recursive: true });
+  }
+
+  async connect(
+    options: ConnectOptions = {},
+    cluster: Parameters<typeof connect>[0] = this.config,
+  ): Promise<RaftkvsClient> {
+    const connection = await connect(cluster, {
       requestTimeoutMilliseconds: 60_000,
       ...this.interposition,
       ...options,
@@ -108,7 +148,7 @@ export class TestCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.connections.map((connection) => connection.close()));
-    await Promise.all([...this.servers.keys()].map((id) => this.stopServer(id)));
+    await this.stopServers();
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
@@ -128,6 +168,25 @@ async function unusedPorts(count: number): Promise<readonly number[]> {
   const ports = (await freePorts(count)).filter((port) => !assignedPorts.has(port));
   for (const port of ports) assignedPorts.add(port);
   return ports.length === count ? ports : [...ports, ...(await unusedPorts(count - ports.length))];
+}
+
+export async function freeAddresses(): Promise<ServerAddresses> {
+  const [mailbox, monitor] = await unusedPorts(2);
+  return { mailboxAddr: `127.0.0.1:${mailbox}`, monitorAddr: `127.0.0.1:${monitor}` };
+}
+
+/** A logger, and a function that waits for its first warning about an event. */
+export function watchedLogger(): {
+  readonly logger: Logger;
+  readonly warning: (event: string) => Promise<string>;
+} {
+  const warnings = new Map<string, string>();
+  const warn = ({ event }: { event: string }, text: string): void => void warnings.set(event, text);
+  return {
+    logger: Object.assign(silentLogger(), { warn }),
+    warning: (event) =>
+      until(`a warning ${event}`, () => warnings.has(event)).then(() => warnings.get(event) as string),
+  };
 }
 
 /** A configuration on free ports. */

@@ -17,7 +17,7 @@ class Policy extends CompactionPolicy {
 }
 
 it('compaction repeatedly cuts a long log to a quarter', () => {
-  const policy = new Policy(100, new VirtualClock());
+  const policy = new Policy(100, memoryBudget(2 ** 32), new VirtualClock());
   expect([policy.upTo(0, 99), policy.upTo(0, 100), policy.upTo(75, 25), policy.upTo(75, 100)]).toEqual([
     undefined,
     75,
@@ -27,14 +27,14 @@ it('compaction repeatedly cuts a long log to a quarter', () => {
 });
 
 it('compaction cuts a log of a few large entries by size', () => {
-  const policy = new Policy(1_000, new VirtualClock());
+  const policy = new Policy(1_000, memoryBudget(2 ** 32), new VirtualClock());
   const value = 'x'.repeat(1024 * 1024);
   expect([policy.upTo(0, 31, value), policy.upTo(0, 32, value)]).toEqual([undefined, 25]);
 });
 
 it('the log is held for a follower only while it makes progress', () => {
   const clock = new VirtualClock();
-  const policy = new Policy(100, clock);
+  const policy = new Policy(100, memoryBudget(2 ** 32), clock);
   policy.observeMatches(makeTuple(10), makeTuple(0));
   expect(policy.upTo(0, 200)).toBeUndefined();
   clock.advance(6_000);

@@ -3,18 +3,11 @@ import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { openLevelStorage } from '../../../runtime/index.ts';
 import { silentLogger } from '../../../systems/shared/log.ts';
-import { quickSettings, TestCluster, until } from './cluster.ts';
-
-async function started({ onTestFinished }: TestContext, running = [1, 2, 3]): Promise<TestCluster> {
-  const cluster = await TestCluster.start({ servers: 3, clients: 1, settings: quickSettings, running });
-  onTestFinished(() => cluster.stop());
-  await cluster.settled();
-  return cluster;
-}
+import { TestCluster, until } from './cluster.ts';
 
 /** Servers 1 and 2 acknowledge a write. Then server 2 loses it and server 1 stays away, while server 3 returns. */
 async function afterLoss(context: TestContext, isRestored: boolean): Promise<TestCluster> {
-  const cluster = await started(context);
+  const cluster = await TestCluster.during(context);
   const [directory, backup] = [cluster.directoryOf(2), cluster.directoryOf(99)];
   const store = await cluster.connect();
   await store.put('order', 'placed');
@@ -55,7 +48,7 @@ describe.concurrent('data directories', () => {
   });
 
   it('two emptied servers wait for the one that has the data', async (context) => {
-    const cluster = await started(context);
+    const cluster = await TestCluster.during(context);
     const store = await cluster.connect();
     await store.put('key', 'kept');
     await cluster.settled();
@@ -69,7 +62,7 @@ describe.concurrent('data directories', () => {
   });
 
   it('an older directory that is moved back cannot vote immediately', async (context) => {
-    const cluster = await started(context);
+    const cluster = await TestCluster.during(context);
     await cluster.stopServer(2);
     renameSync(cluster.directoryOf(2), cluster.directoryOf(99));
     await cluster.startServer(2);
@@ -82,7 +75,7 @@ describe.concurrent('data directories', () => {
   });
 
   it('a follower that lost entries without noticing catches up', async (context) => {
-    const cluster = await started(context);
+    const cluster = await TestCluster.during(context);
     await (await cluster.connect()).put('key', 'value');
     await cluster.settled();
     const follower = ((await cluster.leader()).id % 3) + 1;
@@ -96,7 +89,7 @@ describe.concurrent('data directories', () => {
   });
 
   it('a whole cluster is restored from the copy of one directory', async (context) => {
-    const cluster = await started(context);
+    const cluster = await TestCluster.during(context);
     const store = await cluster.connect();
     await store.put('key', 'kept');
     await cluster.settled();
@@ -110,7 +103,7 @@ describe.concurrent('data directories', () => {
   });
 
   it('two of three servers found a cluster, and the third gets a snapshot in parts', async (context) => {
-    const cluster = await started(context, [1, 2]);
+    const cluster = await TestCluster.during(context, { running: [1, 2] });
     const store = await cluster.connect({ clientIds: [] });
     const value = 'x'.repeat(30_000);
     await Promise.all(Array.from({ length: 100 }, (_, index) => store.put(`key${index}`, value)));
@@ -125,7 +118,7 @@ describe.concurrent('data directories', () => {
   });
 
   it('a directory of another cluster is reported and left as it is', async (context) => {
-    const [ours, theirs] = await Promise.all([started(context), started(context)]);
+    const [ours, theirs] = await Promise.all([TestCluster.during(context), TestCluster.during(context)]);
     await Promise.all([ours.stopServer(3), theirs.stopServer(3)]);
     rmSync(ours.directoryOf(3), { recursive: true });
     renameSync(theirs.directoryOf(3), ours.directoryOf(3));

@@ -1,16 +1,10 @@
 import { afterEach, expect, it } from 'vitest';
 import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
-import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
-import { quickSettings, TestCluster, until } from './cluster.ts';
+import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 
 let cluster: TestCluster;
 
 afterEach(() => cluster.stop());
-
-async function freeAddresses(): Promise<ServerAddresses> {
-  const [mailbox, monitor] = await freePorts(2);
-  return { mailboxAddr: `127.0.0.1:${mailbox}`, monitorAddr: `127.0.0.1:${monitor}` };
-}
 
 /** Starts a server that only its own configuration lists. */
 async function startAdded(id: number): Promise<ServerAddresses> {

@@ -99,7 +99,10 @@ describe('a message to a client', () => {
 
   it.each([
     ['to a server', vote],
-    ['with a hint at a client', clientMessage.replace('mleaderHint |-> 1', 'mleaderHint |-> 13')],
+    [
+      'with a hint at an id that no server can have',
+      clientMessage.replace('mleaderHint |-> 1', 'mleaderHint |-> 595'),
+    ],
     ['with an answer that is none', clientMessage.replace(answer, '"v"')],
     ['with a success that is none', clientMessage.replace('msuccess |-> TRUE', 'msuccess |-> 1')],
   ])('is refused if it is %s', (_what, text) => {

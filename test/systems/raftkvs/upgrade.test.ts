@@ -1,13 +1,15 @@
-import { execFileSync } from 'node:child_process';
-import { dirname } from 'node:path';
+import { readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
+import { silentLogger } from '../../../systems/shared/log.ts';
+import { unpack } from '../../archive.ts';
 import { quickSettings, TestCluster, until } from './cluster.ts';
 import { startFirstVersion } from './first-version.ts';
+import { secondVersion } from './second-version.ts';
 
-/** The data directories of three servers of the first version, and the pairs in them. */
-const archive = fileURLToPath(new URL('./format-1.tar.gz', import.meta.url));
+/** The pairs in format-1.tar.gz. */
 const stored = new Map(
   Array.from({ length: 150 }, (_, i) => [
     `${['key ', 'ключ-', 'k/'][i % 3]}${i}`,
@@ -15,10 +17,13 @@ const stored = new Map(
   ]),
 );
 
-async function withStoredData({ onTestFinished }: TestContext): Promise<TestCluster> {
-  const cluster = await TestCluster.start({ servers: 3, clients: 4, settings: quickSettings, running: [] });
-  onTestFinished(() => cluster.stop());
-  execFileSync('tar', ['-xzf', archive, '-C', dirname(cluster.config.dataDir)]);
+/** A stopped cluster with the data directories that three servers of an earlier version wrote. */
+async function withStoredData(context: TestContext, format = 1): Promise<TestCluster> {
+  const cluster = await TestCluster.during(context, { clients: 4, running: [] });
+  unpack(
+    fileURLToPath(new URL(`./format-${format}.tar.gz`, import.meta.url)),
+    dirname(cluster.config.dataDir),
+  );
   return cluster;
 }
 
@@ -55,5 +60,68 @@ describe.concurrent('an upgrade from the first version', () => {
     }
     expect(new Map(await store.list())).toEqual(expected);
     expect(old.flatMap(({ refused }) => refused)).toEqual([]);
+  });
+});
+
+describe.concurrent('an upgrade from the second version', () => {
+  it.for([[1, 2, 3], [1], [2], [3]].map((kept) => ({ kept })))(
+    'opens the directories $kept whole',
+    async ({ kept }, context) => {
+      const cluster = await withStoredData(context, 2);
+      const text = readFileSync(join(dirname(cluster.config.dataDir), 'expected.json'), 'utf8');
+      const { pairs, cluster: name, servers, voters } = JSON.parse(text) as Record<string, unknown>;
+      for (const id of [1, 2, 3]) {
+        if (!kept.includes(id)) rmSync(cluster.directoryOf(id), { recursive: true });
+        await cluster.startServer(id);
+      }
+      const store = await cluster.connect({ clientIds: [] });
+      expect(await store.list()).toEqual(pairs);
+      await store.put('new key', 'value');
+      await cluster.settled();
+      for (const id of [1, 2, 3])
+        expect(cluster.statusOf(id)).toMatchObject({ cluster: name, servers, voters, keys: 165 });
+    },
+  );
+
+  it('proceeds and rolls back one server at a time, while old and new clients write', async (context) => {
+    const cluster = await TestCluster.during(context, { running: [] });
+    const startOld = async (id: number): Promise<unknown> =>
+      cluster.servers.set(
+        id,
+        await secondVersion.startServer(cluster.config, id, { logger: silentLogger() }),
+      );
+    await Promise.all([1, 2, 3].map(startOld));
+    const oldClient = await secondVersion.connect(cluster.config, { clientIds: [] });
+    context.onTestFinished(() => oldClient.close());
+    const clients = [oldClient, await cluster.connect(), await cluster.connect({ clientIds: [] })];
+    let count = 0;
+    await oldClient.put('count', '0');
+    const write = async (): Promise<void> => {
+      for (const client of [...clients, ...clients]) {
+        expect(await client.compareAndSet('count', String(count), String(count + 1))).toBe(true);
+        count += 1;
+      }
+    };
+    for (const [step, id] of [1, 2, 3, 1].entries()) {
+      await cluster.settled();
+      const { incarnation } = cluster.statusOf(id);
+      await cluster.stopServer(id);
+      await write();
+      await (step < 3 ? cluster.startServer(id) : startOld(id));
+      expect(cluster.statusOf(id)).toMatchObject({ incarnation, isLearner: false });
+      await write();
+    }
+    await cluster.settled();
+    for (const server of cluster.servers.values())
+      expect(await server.metrics()).toContain('"messagesRefused"} 0');
+  });
+
+  it('does not let an old client take a refused write for stored', async (context) => {
+    const cluster = await TestCluster.during(context, { settings: `${quickSettings}\nquota: 1KB` });
+    const store = await secondVersion.connect(cluster.config, { clientIds: [] });
+    context.onTestFinished(() => store.close());
+    await store.put('large', 'x'.repeat(2_000));
+    await expect(store.put('more', 'x')).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
+    expect(await store.delete('large')).toBe(true);
   });
 });
