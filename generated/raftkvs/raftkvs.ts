@@ -2364,7 +2364,7 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
 }
 
 /**
- * DivergedTerm, raftkvs.tla:2545
+ * DivergedTerm, raftkvs.tla:2542
  * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
  * more; server 2, elected by the others, has entries of term 2 that nobody else has.
  */
@@ -2372,18 +2372,18 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2546 */
+/** DivergedLogs, raftkvs.tla:2543 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[25] !== undefined) return iface.memo[25];
   const Entry = (term: Value, number_: Value): Value => record$1(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2548_40), 1, $2548_40b),
+    /* client: */ add(multiply(6, numServers(iface), $2545_40), 1, $2545_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2550_33)
+      /* value: */ concat('old', toStringOf(number_), $2547_33)
     )
   );
   return (iface.memo[25] ??= makeFunction(
@@ -2391,17 +2391,17 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2552_45)
+      () => equals(i, 1, $2549_45)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2553_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2552_13
+        : equals(i, 2, $2550_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+      $2549_13
     ),
-    $2551_8
+    $2548_8
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2557
+ * LogsAfterLoss, raftkvs.tla:2554
  * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
@@ -2417,13 +2417,13 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$36(/* members: */ except(initialMembers(iface), 'index', 1, $2560_67)),
-              $2560_34
+              record$36(/* members: */ except(initialMembers(iface), 'index', 1, $2557_67)),
+              $2557_34
             )
           ),
           record$1(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2561_46), 1, $2561_46b),
+            /* client: */ add(multiply(6, numServers(iface), $2558_46), 1, $2558_46b),
             /* cmd: */ record$9(
               /* session: */ 0,
               /* idx: */ 1,
@@ -2434,17 +2434,17 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2563_26) ? 2 : equals(i, 2, $2563_47) ? 0 : 1,
-        $2560_13
+        equals(i, 1, $2560_26) ? 2 : equals(i, 2, $2560_47) ? 0 : 1,
+        $2557_13
       ),
-      $2559_9
+      $2556_9
     ),
-    $2558_5
+    $2555_5
   ));
 }
 
 /**
- * LogsAfterGrowth, raftkvs.tla:2571
+ * LogsAfterGrowth, raftkvs.tla:2568
  * For InitialLogs: server 1 founded the cluster, and the others joined it. Server 1 has lost its data since.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
@@ -2453,15 +2453,15 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
     () => record$4(
       /* index: */ 1,
       /* cluster: */ 'lost directory',
-      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $2572_74),
-      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $2573_36),
+      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $2569_74),
+      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $2570_36),
       /* voters: */ serverSet(iface),
       /* leaving: */ emptySet
     )
   );
   return (iface.memo[27] ??= makeFunction(
     serverSet(iface),
-    (i) => equals(i, 1, $2575_15)
+    (i) => equals(i, 1, $2572_15)
       ? emptyLog(iface)
       : logAnd$lazy(
         iface,
@@ -2470,11 +2470,11 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
           () => ownEntry(
             iface,
             1,
-            mergeFunctions(command(iface, members(iface)), record$36(/* members: */ grown()), $2575_69)
+            mergeFunctions(command(iface, members(iface)), record$36(/* members: */ grown()), $2572_69)
           )
         )
       ),
-    $2574_8
+    $2571_8
   ));
 }
 
@@ -2812,21 +2812,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1301
+  // raftkvs.tla:1300
   frame.idx = 1;
-  // raftkvs.tla:1303
+  // raftkvs.tla:1302
   frame.reply = emptyTuple;
-  // raftkvs.tla:1304
+  // raftkvs.tla:1303
   frame.waiting = emptySet;
-  // raftkvs.tla:1305
+  // raftkvs.tla:1304
   frame.reads = emptyTuple;
-  // raftkvs.tla:1306
+  // raftkvs.tla:1305
   frame.asked = emptyTuple;
-  // raftkvs.tla:1307
+  // raftkvs.tla:1306
   frame.round = 0;
-  // raftkvs.tla:1308
+  // raftkvs.tla:1307
   frame.confirmed = emptySet;
-  // raftkvs.tla:1310
+  // raftkvs.tla:1309
   frame.incoming = nothingOf(iface, 0, 0);
 }
 
@@ -2849,15 +2849,18 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1316
+  // raftkvs.tla:1315
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1317
+      // raftkvs.tla:1316
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1319
-      if (memberOf(fieldOf(m, 'mtype', $1319_21), clientRequests(iface), $1319_21b)) {
+      // raftkvs.tla:1318
+      if (memberOf(fieldOf(m, 'mtype', $1318_21), clientRequests(iface), $1318_21b)) {
+        // raftkvs.tla:1319
+        const config = iface.readAt(frame.members, srvId);
+        if (config === undefined) return BLOCKED;
         // raftkvs.tla:776
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
@@ -2869,15 +2872,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         } else {
           // raftkvs.tla:779
-          const members_2 = iface.readAt(frame.members, srvId);
-          if (members_2 === undefined) return BLOCKED;
-          if (!(notEquals(clusterOf(iface, m), unknown_(iface), $779_20) &&
-            notEquals(fieldOf(m, 'mcluster', $779_46), fieldOf(members_2, 'cluster', $779_59), $779_46b))) {
+          if (!(inDomain('mcluster', m, $779_35, $779_20) &&
+            notEquals(fieldOf(m, 'mcluster', $779_47), fieldOf(config, 'cluster', $779_60), $779_47b))) {
             // raftkvs.tla:782
-            const members_3 = iface.readAt(frame.members, srvId);
-            if (members_3 === undefined) return BLOCKED;
             if (equals(fieldOf(m, 'mtype', $782_20), clientCommandRequest(iface), $782_20b) &&
-              equals(fieldOf(members_3, 'index', $782_54), 0, $782_54b)) {
+              equals(fieldOf(config, 'index', $782_54), 0, $782_54b)) {
               // raftkvs.tla:785
               const known = iface.read(frame.versions);
               if (known === undefined) return BLOCKED;
@@ -2913,11 +2912,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (xlog === undefined) return BLOCKED;
               const committed = iface.readAt(frame.commitIndex, srvId);
               if (committed === undefined) return BLOCKED;
+              const term = iface.readAt(frame.currentTerm, srvId);
+              if (term === undefined) return BLOCKED;
               // raftkvs.tla:794
-              const currentTerm = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm === undefined) return BLOCKED;
               if (isRead(iface, fieldOf(m, 'mcmd', $794_28)) &&
-                equals(termAt(iface, xlog, committed), currentTerm, $794_39)) {
+                equals(termAt(iface, xlog, committed), term, $794_39)) {
                 // raftkvs.tla:797
                 reads = append(reads, m, $797_30);
               } else {
@@ -2959,45 +2958,37 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     ))
                       return BLOCKED;
                   }
-                } else {
+                } else if (lessThan(
+                  len(fieldOf(fieldOf(m, 'mcmd', $803_32), 'value', $803_32b), $803_28),
+                  longValue(iface),
+                  $803_28b
+                ) ||
+                  !isPending(iface, m, xlog, committed, term)) {
                   // raftkvs.tla:803
-                  const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-                  if (currentTerm_2 === undefined) return BLOCKED;
-                  if (lessThan(
-                    len(fieldOf(fieldOf(m, 'mcmd', $803_32), 'value', $803_32b), $803_28),
-                    longValue(iface),
-                    $803_28b
-                  ) ||
-                    !isPending(iface, m, xlog, committed, currentTerm_2)) {
-                    // raftkvs.tla:805
-                    const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-                    if (currentTerm_3 === undefined) return BLOCKED;
-                    const entry = lazy(
-                      () => record$1(
-                        /* term: */ currentTerm_3,
-                        /* client: */ fieldOf(m, 'msource', $806_74),
-                        /* cmd: */ fieldOf(m, 'mcmd', $806_93)
-                      )
-                    );
-                    const matched = iface.readAt(frame.matchIndex, srvId);
-                    if (matched === undefined) return BLOCKED;
-                    const members_4 = iface.readAt(frame.members, srvId);
-                    if (members_4 === undefined) return BLOCKED;
-                    const isOnlyVoter = lazy(
-                      () => equals(cardinality(fieldOf(members_4, 'voters', $808_51), $808_39), 1, $808_39b)
-                    );
-                    // raftkvs.tla:810
-                    if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
-                    // raftkvs.tla:811
-                    if (exists(
-                      interval(1, len(matched, $811_41), $811_38),
-                      (j) => equals(applyFunction(matched, j, $811_56), lastIndex(iface, xlog), $811_56b) &&
-                        (notEquals(j, srvId, $811_89) || isOnlyVoter()),
-                      $811_29
-                    )) {
-                      // raftkvs.tla:813
-                      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-                    }
+                  // raftkvs.tla:805
+                  const entry = lazy(
+                    () => record$1(
+                      /* term: */ term,
+                      /* client: */ fieldOf(m, 'msource', $806_60),
+                      /* cmd: */ fieldOf(m, 'mcmd', $806_79)
+                    )
+                  );
+                  const matched = iface.readAt(frame.matchIndex, srvId);
+                  if (matched === undefined) return BLOCKED;
+                  const isOnlyVoter = lazy(
+                    () => equals(cardinality(fieldOf(config, 'voters', $808_51), $808_39), 1, $808_39b)
+                  );
+                  // raftkvs.tla:810
+                  if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
+                  // raftkvs.tla:811
+                  if (exists(
+                    interval(1, len(matched, $811_41), $811_38),
+                    (j) => equals(applyFunction(matched, j, $811_56), lastIndex(iface, xlog), $811_56b) &&
+                      (notEquals(j, srvId, $811_89) || isOnlyVoter()),
+                    $811_29
+                  )) {
+                    // raftkvs.tla:813
+                    if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                   }
                 }
               }
@@ -3005,16 +2996,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1321
+        // raftkvs.tla:1320
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!isForeign(iface, m, cluster)) {
-          // raftkvs.tla:1322
-          if (notEquals(fieldOf(m, 'mtype', $1322_25), preVoteRequest(iface), $1322_25b)) {
+        if (isForeign(iface, m, cluster)) {
+          // raftkvs.tla:936
+          const isLearner = iface.readAt(frame.isLearner, srvId);
+          if (isLearner === undefined) return BLOCKED;
+          if (asBoolean(isLearner, $936_13) && notEquals(clusterOf(iface, m), unknown_(iface), $936_33)) {
+            // raftkvs.tla:928
+            const origins = iface.readAt(frame.origins, srvId);
+            if (origins === undefined) return BLOCKED;
+            const origins_2 = iface.readAt(frame.origins, srvId);
+            if (origins_2 === undefined) return BLOCKED;
+            if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+              (equals('data', 'data', $928_56) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75), 'data', $928_75b))) {
+              // raftkvs.tla:929
+              const origins_3 = iface.readAt(frame.origins, srvId);
+              if (origins_3 === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.origins,
+                srvId,
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $929_32), 'data'), origins_3, $929_31)
+              ))
+                return BLOCKED;
+              // raftkvs.tla:930
+              if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+            }
+          }
+        } else {
+          // raftkvs.tla:936
+          const isLearner = iface.readAt(frame.isLearner, srvId);
+          if (isLearner === undefined) return BLOCKED;
+          if (asBoolean(isLearner, $936_13) && notEquals(clusterOf(iface, m), unknown_(iface), $936_33)) {
+            // raftkvs.tla:928
+            const origins = iface.readAt(frame.origins, srvId);
+            if (origins === undefined) return BLOCKED;
+            const origins_2 = iface.readAt(frame.origins, srvId);
+            if (origins_2 === undefined) return BLOCKED;
+            if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+              (equals('data', 'data', $928_56) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75), 'data', $928_75b))) {
+              // raftkvs.tla:929
+              const origins_3 = iface.readAt(frame.origins, srvId);
+              if (origins_3 === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.origins,
+                srvId,
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $929_32), 'data'), origins_3, $929_31)
+              ))
+                return BLOCKED;
+              // raftkvs.tla:930
+              if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+            }
+          }
+          // raftkvs.tla:1324
+          if (notEquals(fieldOf(m, 'mtype', $1324_25), preVoteRequest(iface), $1324_25b)) {
             // raftkvs.tla:719
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1322_64), currentTerm, $719_13)) {
+            if (greaterThan(fieldOf(m, 'mterm', $1324_64), currentTerm, $719_13)) {
               // raftkvs.tla:720
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -3076,11 +3118,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:671
                 if (asBoolean(debug(iface), $671_13)) {
                   // raftkvs.tla:671
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1322_64)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1324_64)));
                 }
               }
               // raftkvs.tla:738
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1322_64))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1324_64))) return BLOCKED;
               // raftkvs.tla:739
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:740
@@ -3089,24 +3131,24 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1324
-          if (memberOf(fieldOf(m, 'mtype', $1324_25), leaderResponses(iface), $1324_25b)) {
-            // raftkvs.tla:1325
+          // raftkvs.tla:1326
+          if (memberOf(fieldOf(m, 'mtype', $1326_25), leaderResponses(iface), $1326_25b)) {
+            // raftkvs.tla:1327
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1325_32), currentTerm, $1325_32b) &&
-              equals(state, leader(iface), $1326_32) &&
-              inDomain(fieldOf(m, 'msource', $1327_32), matchIndex, $1327_46, $1327_32b)) {
-              // raftkvs.tla:1328
-              if (equals(fieldOf(m, 'mtype', $1328_33), appendEntriesResponse(iface), $1328_33b)) {
-                // raftkvs.tla:1329
+            if (equals(fieldOf(m, 'mterm', $1327_32), currentTerm, $1327_32b) &&
+              equals(state, leader(iface), $1328_32) &&
+              inDomain(fieldOf(m, 'msource', $1329_32), matchIndex, $1329_46, $1329_32b)) {
+              // raftkvs.tla:1330
+              if (equals(fieldOf(m, 'mtype', $1330_33), appendEntriesResponse(iface), $1330_33b)) {
+                // raftkvs.tla:1331
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1329_37), lastIndex(iface, log), $1329_37b)) {
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1331_37), lastIndex(iface, log), $1331_37b)) {
                   // raftkvs.tla:871
                   {
                     const name = lazy(() => learnerOf(iface, m));
@@ -3329,125 +3371,125 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1330_40), installSnapshotResponse(iface), $1330_40b)) {
-                // raftkvs.tla:1330
-                // raftkvs.tla:1035
-                const j = lazy(() => fieldOf(m, 'msource', $1036_17));
+              } else if (equals(fieldOf(m, 'mtype', $1332_40), installSnapshotResponse(iface), $1332_40b)) {
+                // raftkvs.tla:1332
+                // raftkvs.tla:1040
+                const j = lazy(() => fieldOf(m, 'msource', $1041_17));
                 const under = iface.readAt(frame.transfers, srvId);
                 if (under === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), under, $1039_28, $1039_22)
-                    ? applyFunction(under, j(), $1039_46)
+                  () => inDomain(j(), under, $1044_28, $1044_22)
+                    ? applyFunction(under, j(), $1044_46)
                     : fresh()
                 );
-                // raftkvs.tla:1041
+                // raftkvs.tla:1046
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $1041_17),
-                  fieldOf(log, 'index', $1041_40),
-                  $1041_17b
+                  applyFunction(nextIndex, j(), $1046_17),
+                  fieldOf(log, 'index', $1046_40),
+                  $1046_17b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $1041_60),
-                    fieldOf(fieldOf(was(), 'snapshot', $1041_71), 'index', $1041_71b),
-                    $1041_60b
+                    fieldOf(m, 'mindex', $1046_60),
+                    fieldOf(fieldOf(was(), 'snapshot', $1046_71), 'index', $1046_71b),
+                    $1046_60b
                   ) &&
-                  equals(fieldOf(m, 'masked', $1041_93), fieldOf(was(), 'part', $1041_104), $1041_93b)) {
-                  // raftkvs.tla:1042
+                  equals(fieldOf(m, 'masked', $1046_93), fieldOf(was(), 'part', $1046_104), $1046_93b)) {
+                  // raftkvs.tla:1047
                   const arrived = greaterOrEqual(
-                    fieldOf(m, 'mpart', $1044_34),
-                    fieldOf(was(), 'part', $1044_45),
-                    $1044_34b
+                    fieldOf(m, 'mpart', $1049_34),
+                    fieldOf(was(), 'part', $1049_45),
+                    $1049_34b
                   ) &&
-                    !asBoolean(fieldOf(was(), 'isLast', $1044_58), $1044_58)
+                    !asBoolean(fieldOf(was(), 'isLast', $1049_58), $1049_58)
                     ? was()
                     : equals(
-                      fieldOf(m, 'mpart', $1045_39),
-                      subtract(fieldOf(was(), 'part', $1045_49), 1, $1045_49b),
-                      $1045_39b
+                      fieldOf(m, 'mpart', $1050_39),
+                      subtract(fieldOf(was(), 'part', $1050_49), 1, $1050_49b),
+                      $1050_39b
                     ) &&
-                      greaterThan(fieldOf(m, 'mpart', $1045_65), 0, $1045_65b)
+                      greaterThan(fieldOf(m, 'mpart', $1050_65), 0, $1050_65b)
                       ? except(
-                        except(was(), 'part', () => fieldOf(m, 'mpart', $1046_57), $1046_36),
+                        except(was(), 'part', () => fieldOf(m, 'mpart', $1051_57), $1051_36),
                         'to',
-                        () => fieldOf(was(), 'from', $1046_73),
-                        $1046_36
+                        () => fieldOf(was(), 'from', $1051_73),
+                        $1051_36
                       )
                       : fresh();
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(arrived, 'snapshot', $1048_44), 'sm', $1048_44b),
-                      fieldOf(arrived, 'to', $1048_65)
+                      fieldOf(fieldOf(arrived, 'snapshot', $1053_44), 'sm', $1053_44b),
+                      fieldOf(arrived, 'to', $1053_65)
                     )
                   );
                   const sent = except(
                     except(
                       except(
-                        except(arrived, 'part', (old) => add(old, 1, $1049_53), $1049_28),
+                        except(arrived, 'part', (old) => add(old, 1, $1054_53), $1054_28),
                         'from',
-                        () => fieldOf(arrived, 'to', $1049_69),
-                        $1049_28
+                        () => fieldOf(arrived, 'to', $1054_69),
+                        $1054_28
                       ),
                       'to',
-                      () => fieldOf(content(), 'last', $1050_51),
-                      $1049_28
+                      () => fieldOf(content(), 'last', $1055_51),
+                      $1054_28
                     ),
                     'isLast',
-                    () => fieldOf(content(), 'isLast', $1050_76),
-                    $1049_28
+                    () => fieldOf(content(), 'isLast', $1055_76),
+                    $1054_28
                   );
-                  // raftkvs.tla:1052
+                  // raftkvs.tla:1057
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent), under, $1052_41)
+                    mergeFunctions(singletonFunction(j(), sent), under, $1057_41)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:1053
+                  // raftkvs.tla:1058
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $1053_48),
-                      fieldOf(sent, 'snapshot', $1053_57),
-                      fieldOf(sent, 'part', $1053_72),
+                      fieldOf(m, 'mterm', $1058_48),
+                      fieldOf(sent, 'snapshot', $1058_57),
+                      fieldOf(sent, 'part', $1058_72),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1332_40), 0, $1332_40b)) {
-                // raftkvs.tla:1332
-                // raftkvs.tla:1333
+              } else if (equals(fieldOf(m, 'mround', $1334_40), 0, $1334_40b)) {
+                // raftkvs.tla:1334
+                // raftkvs.tla:1335
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1333_68), $1333_49)
+                  unionWith(heard, fieldOf(m, 'msource', $1335_68), $1335_49)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1334_40), round, $1334_40b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1334_60)) {
-                // raftkvs.tla:1334
-                // raftkvs.tla:1335
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1335_62), $1335_46);
+              } else if (equals(fieldOf(m, 'mround', $1336_40), round, $1336_40b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1336_60)) {
+                // raftkvs.tla:1336
+                // raftkvs.tla:1337
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1337_62), $1337_46);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1338_32), leaderRequests(iface), $1338_32b)) {
-            // raftkvs.tla:1338
-            // raftkvs.tla:1339
+          } else if (memberOf(fieldOf(m, 'mtype', $1340_32), leaderRequests(iface), $1340_32b)) {
+            // raftkvs.tla:1340
+            // raftkvs.tla:1341
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1339_29), currentTerm, $1339_29b)) {
-              // raftkvs.tla:1341
+            if (lessThan(fieldOf(m, 'mterm', $1341_29), currentTerm, $1341_29b)) {
+              // raftkvs.tla:1343
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
@@ -3458,7 +3500,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   0,
                   0,
                   srvId,
-                  fieldOf(m, 'msource', $1341_100)
+                  fieldOf(m, 'msource', $1343_100)
                 )
               );
             } else {
@@ -3477,16 +3519,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:749
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1343_39), $749_13)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1345_39), $749_13)) {
                 // raftkvs.tla:749
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1343_39))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1345_39))) return BLOCKED;
               }
               // raftkvs.tla:750
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:751
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1344
-              if (equals(fieldOf(m, 'mtype', $1344_33), appendEntriesRequest(iface), $1344_33b)) {
+              // raftkvs.tla:1346
+              if (equals(fieldOf(m, 'mtype', $1346_33), appendEntriesRequest(iface), $1346_33b)) {
                 // raftkvs.tla:822
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -3568,9 +3610,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     idx = add(committed(), 1, $848_32);
                   }
                   // raftkvs.tla:850
-                  const isLearner = iface.readAt(frame.isLearner, srvId);
-                  if (isLearner === undefined) return BLOCKED;
-                  if (asBoolean(isLearner, $850_25)) {
+                  const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+                  if (isLearner_2 === undefined) return BLOCKED;
+                  if (asBoolean(isLearner_2, $850_25)) {
                     // raftkvs.tla:853
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
@@ -3617,128 +3659,128 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1346_40), readIndexRequest(iface), $1346_40b)) {
-                // raftkvs.tla:1346
-                // raftkvs.tla:1347
+              } else if (equals(fieldOf(m, 'mtype', $1348_40), readIndexRequest(iface), $1348_40b)) {
+                // raftkvs.tla:1348
+                // raftkvs.tla:1349
                 reply = makeTuple(
                   readIndexAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $1347_60),
-                    fieldOf(m, 'mround', $1347_69),
+                    fieldOf(m, 'mterm', $1349_60),
+                    fieldOf(m, 'mround', $1349_69),
                     srvId,
-                    fieldOf(m, 'msource', $1347_86)
+                    fieldOf(m, 'msource', $1349_86)
                   )
                 );
               } else {
-                // raftkvs.tla:1003
+                // raftkvs.tla:1008
                 const incoming_2 = incoming;
                 const had = lazy(
                   () => equals(
-                    fieldOf(incoming_2, 'index', $1004_22),
-                    fieldOf(m, 'mindex', $1004_39),
-                    $1004_22b
+                    fieldOf(incoming_2, 'index', $1009_22),
+                    fieldOf(m, 'mindex', $1009_39),
+                    $1009_22b
                   ) &&
-                    equals(fieldOf(incoming_2, 'term', $1004_51), fieldOf(m, 'mterm', $1004_67), $1004_51b)
+                    equals(fieldOf(incoming_2, 'term', $1009_51), fieldOf(m, 'mterm', $1009_67), $1009_51b)
                     ? incoming_2
-                    : nothingOf(iface, fieldOf(m, 'mindex', $1005_34), fieldOf(m, 'mterm', $1005_44))
+                    : nothingOf(iface, fieldOf(m, 'mindex', $1010_34), fieldOf(m, 'mterm', $1010_44))
                 );
                 const done = lazy(
                   () => appendEntriesAnswer(
                     iface,
-                    fieldOf(m, 'mterm', $1006_40),
+                    fieldOf(m, 'mterm', $1011_40),
                     true,
-                    fieldOf(m, 'mindex', $1006_55),
-                    fieldOf(m, 'mindex', $1006_65),
+                    fieldOf(m, 'mindex', $1011_55),
+                    fieldOf(m, 'mindex', $1011_65),
                     srvId,
-                    fieldOf(m, 'msource', $1006_82)
+                    fieldOf(m, 'msource', $1011_82)
                   )
                 );
-                // raftkvs.tla:1008
+                // raftkvs.tla:1013
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (agrees$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $1008_36),
-                  lazy(() => fieldOf(m, 'mindexTerm', $1008_46))
+                  fieldOf(m, 'mindex', $1013_36),
+                  lazy(() => fieldOf(m, 'mindexTerm', $1013_46))
                 )) {
-                  // raftkvs.tla:1009
+                  // raftkvs.tla:1014
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $1010_24), emptyTuple, $1010_24b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $1015_24), emptyTuple, $1015_24b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $1010_45),
-                    add(fieldOf(had(), 'part', $1010_55), 1, $1010_55b),
-                    $1010_45b
+                    fieldOf(m, 'mpart', $1015_45),
+                    add(fieldOf(had(), 'part', $1015_55), 1, $1015_55b),
+                    $1015_45b
                   )) {
-                  // raftkvs.tla:1010
-                  // raftkvs.tla:1011
+                  // raftkvs.tla:1015
+                  // raftkvs.tla:1016
                   reply = makeTuple(
                     installSnapshotAnswer(
                       iface,
-                      fieldOf(m, 'mterm', $1011_50),
+                      fieldOf(m, 'mterm', $1016_50),
                       m,
-                      fieldOf(had(), 'part', $1011_62)
+                      fieldOf(had(), 'part', $1016_62)
                     )
                   );
                 } else {
-                  // raftkvs.tla:1013
-                  const content = applyFunction(fieldOf(m, 'mcontent', $1014_31), 1, $1014_31b);
+                  // raftkvs.tla:1018
+                  const content = applyFunction(fieldOf(m, 'mcontent', $1019_31), 1, $1019_31b);
                   const new_ = lazy(
                     () => record$6(
                       /* data: */ mergeFunctions(
-                        fieldOf(had(), 'data', $1015_37),
-                        fieldOf(content, 'data', $1015_49),
-                        $1015_37b
+                        fieldOf(had(), 'data', $1020_37),
+                        fieldOf(content, 'data', $1020_49),
+                        $1020_37b
                       ),
                       /* sessions: */ mergeFunctions(
-                        fieldOf(had(), 'sessions', $1015_76),
-                        fieldOf(content, 'sessions', $1015_92),
-                        $1015_76b
+                        fieldOf(had(), 'sessions', $1020_76),
+                        fieldOf(content, 'sessions', $1020_92),
+                        $1020_76b
                       ),
-                      /* opened: */ fieldOf(m, 'mopened', $1016_39)
+                      /* opened: */ fieldOf(m, 'mopened', $1021_39)
                     )
                   );
                   const start = lazy(
                     () => record$40(
-                      /* index: */ fieldOf(m, 'mindex', $1017_40),
-                      /* term: */ fieldOf(m, 'mindexTerm', $1017_59)
+                      /* index: */ fieldOf(m, 'mindex', $1022_40),
+                      /* term: */ fieldOf(m, 'mindexTerm', $1022_59)
                     )
                   );
-                  // raftkvs.tla:1019
-                  if (!asBoolean(fieldOf(content, 'isLast', $1019_26), $1019_26)) {
-                    // raftkvs.tla:1020
+                  // raftkvs.tla:1024
+                  if (!asBoolean(fieldOf(content, 'isLast', $1024_26), $1024_26)) {
+                    // raftkvs.tla:1025
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $1020_58), $1020_37),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $1025_58), $1025_37),
                         'data',
-                        () => fieldOf(new_(), 'data', $1020_76),
-                        $1020_37
+                        () => fieldOf(new_(), 'data', $1025_76),
+                        $1025_37
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $1020_99),
-                      $1020_37
+                      () => fieldOf(new_(), 'sessions', $1025_99),
+                      $1025_37
                     );
-                    // raftkvs.tla:1021
+                    // raftkvs.tla:1026
                     reply = makeTuple(
                       installSnapshotAnswer(
                         iface,
-                        fieldOf(m, 'mterm', $1021_58),
+                        fieldOf(m, 'mterm', $1026_58),
                         m,
-                        fieldOf(m, 'mpart', $1021_70)
+                        fieldOf(m, 'mpart', $1026_70)
                       )
                     );
                   } else {
-                    // raftkvs.tla:992
+                    // raftkvs.tla:997
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $992_55))
+                      record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $997_55))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:993
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $993_23)))
+                    // raftkvs.tla:998
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $998_23)))
                       return BLOCKED;
-                    // raftkvs.tla:994
+                    // raftkvs.tla:999
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -3746,41 +3788,41 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         start(),
                         record$42(
                           /* start: */ start(),
-                          /* members: */ fieldOf(m, 'mmembers', $1023_40),
+                          /* members: */ fieldOf(m, 'mmembers', $1028_40),
                           /* sm: */ new_()
                         ),
-                        $994_28
+                        $999_28
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:995
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $1023_40)))
+                    // raftkvs.tla:1000
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $1028_40)))
                       return BLOCKED;
-                    // raftkvs.tla:996
+                    // raftkvs.tla:1001
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:997
+                    // raftkvs.tla:1002
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $997_35), $997_28)
+                      domain(fieldOf(new_(), 'data', $1002_35), $1002_28)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:998
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $998_31)))
+                    // raftkvs.tla:1003
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $1003_31)))
                       return BLOCKED;
-                    // raftkvs.tla:1024
+                    // raftkvs.tla:1029
                     idx = 1;
-                    // raftkvs.tla:1025
+                    // raftkvs.tla:1030
                     incoming = nothingOf(iface, 0, 0);
-                    // raftkvs.tla:1026
+                    // raftkvs.tla:1031
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1352_32), requestVoteRequest(iface), $1352_32b)) {
-            // raftkvs.tla:1352
-            // raftkvs.tla:935
+          } else if (equals(fieldOf(m, 'mtype', $1354_32), requestVoteRequest(iface), $1354_32b)) {
+            // raftkvs.tla:1354
+            // raftkvs.tla:940
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -3788,29 +3830,29 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $936_24), currentTerm, $936_24b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $937_50)], $937_44), $937_24) &&
+              const grant = equals(fieldOf(m, 'mterm', $941_24), currentTerm, $941_24b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $942_50)], $942_44), $942_24) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:940
+              // raftkvs.tla:945
               if (grant) {
-                // raftkvs.tla:941
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $941_36))) return BLOCKED;
-                // raftkvs.tla:942
+                // raftkvs.tla:946
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $946_36))) return BLOCKED;
+                // raftkvs.tla:947
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:944
+              // raftkvs.tla:949
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
-              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $944_63)));
+              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $949_63)));
             }
-            // raftkvs.tla:946
-            const isLearner = iface.readAt(frame.isLearner, srvId);
-            if (isLearner === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $946_13)) {
-              // raftkvs.tla:948
+            // raftkvs.tla:951
+            const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+            if (isLearner_2 === undefined) return BLOCKED;
+            if (asBoolean(isLearner_2, $951_13)) {
+              // raftkvs.tla:953
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $948_17), fieldOf(versions, 'old', $948_31), $948_17b)) {
+              if (memberOf(fieldOf(m, 'msource', $953_17), fieldOf(versions, 'old', $953_31), $953_17b)) {
                 // raftkvs.tla:928
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
@@ -3818,7 +3860,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 if (origins_2 === undefined) return BLOCKED;
                 if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $948_61), 0, $948_61b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $953_61), 0, $953_61b) ? 'new' : 'data',
                     'data',
                     $928_56
                   ) &&
@@ -3836,7 +3878,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     mergeFunctions(
                       singletonFunction(
                         fieldOf(m, 'msource', $929_32),
-                        equals(fieldOf(m, 'mlastLogIndex', $948_61), 0, $948_61b) ? 'new' : 'data'
+                        equals(fieldOf(m, 'mlastLogIndex', $953_61), 0, $953_61b) ? 'new' : 'data'
                       ),
                       origins_3,
                       $929_31
@@ -3848,58 +3890,58 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1354_32), requestVoteResponse(iface), $1354_32b)) {
-            // raftkvs.tla:1354
-            // raftkvs.tla:957
+          } else if (equals(fieldOf(m, 'mtype', $1356_32), requestVoteResponse(iface), $1356_32b)) {
+            // raftkvs.tla:1356
+            // raftkvs.tla:962
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $957_13), currentTerm, $957_13b) &&
-              equals(state, candidate(iface), $957_45)) {
-              // raftkvs.tla:958
+            if (equals(fieldOf(m, 'mterm', $962_13), currentTerm, $962_13b) &&
+              equals(state, candidate(iface), $962_45)) {
+              // raftkvs.tla:963
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $958_66), $958_38)
+                unionWith(votesResponded, fieldOf(m, 'msource', $963_66), $963_38)
               ))
                 return BLOCKED;
-              // raftkvs.tla:959
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $959_17), $959_17)) {
-                // raftkvs.tla:953
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $953_13)) {
-                  // raftkvs.tla:953
+              // raftkvs.tla:964
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $964_17), $964_17)) {
+                // raftkvs.tla:958
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $958_13)) {
+                  // raftkvs.tla:958
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $953_88), $953_62)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $958_88), $958_62)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:961
+                // raftkvs.tla:966
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $961_59), $961_33);
-                // raftkvs.tla:962
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $966_59), $966_33);
+                // raftkvs.tla:967
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:963
+                // raftkvs.tla:968
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:964
+                  // raftkvs.tla:969
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1356_32), preVoteRequest(iface), $1356_32b)) {
-            // raftkvs.tla:1356
-            // raftkvs.tla:973
+          } else if (equals(fieldOf(m, 'mtype', $1358_32), preVoteRequest(iface), $1358_32b)) {
+            // raftkvs.tla:1358
+            // raftkvs.tla:978
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -3907,68 +3949,68 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $974_22) &&
-                (equals(leader_2, nil(iface), $974_48) || asBoolean(leaseTimeout, $974_71))
+              () => notEquals(state, leader(iface), $979_22) &&
+                (equals(leader_2, nil(iface), $979_48) || asBoolean(leaseTimeout, $979_71))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $975_31), currentTerm, $975_31b) &&
+            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $980_31), currentTerm, $980_31b) &&
               isUpToDate(iface, m, log);
-            // raftkvs.tla:978
-            if (grant && lessThan(fieldOf(m, 'msource', $978_26), srvId, $978_26b)) {
-              // raftkvs.tla:978
+            // raftkvs.tla:983
+            if (grant && lessThan(fieldOf(m, 'msource', $983_26), srvId, $983_26b)) {
+              // raftkvs.tla:983
               if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
             }
-            // raftkvs.tla:979
+            // raftkvs.tla:984
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteAnswer(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $979_58),
+                fieldOf(m, 'mterm', $984_58),
                 grant,
                 srvId,
-                fieldOf(m, 'msource', $979_81)
+                fieldOf(m, 'msource', $984_81)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1358_32), preVoteResponse(iface), $1358_32b)) {
-            // raftkvs.tla:1358
-            // raftkvs.tla:984
+          } else if (equals(fieldOf(m, 'mtype', $1360_32), preVoteResponse(iface), $1360_32b)) {
+            // raftkvs.tla:1360
+            // raftkvs.tla:989
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $984_13), $984_13) &&
-              equals(fieldOf(m, 'masked', $984_31), add(currentTerm, 1, $984_42), $984_31b) &&
-              notEquals(preVotes, emptySet, $984_68)) {
-              // raftkvs.tla:953
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $953_13)) {
-                // raftkvs.tla:953
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $989_13), $989_13) &&
+              equals(fieldOf(m, 'masked', $989_31), add(currentTerm, 1, $989_42), $989_31b) &&
+              notEquals(preVotes, emptySet, $989_68)) {
+              // raftkvs.tla:958
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $958_13)) {
+                // raftkvs.tla:958
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $953_88), $953_62)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $958_88), $958_62)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:986
+              // raftkvs.tla:991
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $986_54), $986_32)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $991_54), $991_32)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1360_32), joinRequest(iface), $1360_32b)) {
-            // raftkvs.tla:1360
-            // raftkvs.tla:1361
+          } else if (equals(fieldOf(m, 'mtype', $1362_32), joinRequest(iface), $1362_32b)) {
+            // raftkvs.tla:1362
+            // raftkvs.tla:1363
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -3978,19 +4020,19 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1361_81),
+                equals(lastIndex(iface, log), 0, $1363_81),
                 srvId,
-                fieldOf(m, 'msource', $1362_54)
+                fieldOf(m, 'msource', $1364_54)
               )
             );
           } else {
-            // raftkvs.tla:1060
-            const isLearner = iface.readAt(frame.isLearner, srvId);
-            if (isLearner === undefined) return BLOCKED;
+            // raftkvs.tla:1065
+            const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+            if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner, $1060_13) &&
-              equals(fieldOf(m, 'mincarnation', $1060_33), incarnation, $1060_33b)) {
+            if (asBoolean(isLearner_2, $1065_13) &&
+              equals(fieldOf(m, 'mincarnation', $1065_33), incarnation, $1065_33b)) {
               // raftkvs.tla:928
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
@@ -3998,9 +4040,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (origins_2 === undefined) return BLOCKED;
               if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1061_28), $1061_28)
+                  !asBoolean(fieldOf(m, 'misEmpty', $1066_28), $1066_28)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1061_59) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $1066_59) ? 'empty' : 'new',
                   'data',
                   $928_56
                 ) &&
@@ -4018,9 +4060,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   mergeFunctions(
                     singletonFunction(
                       fieldOf(m, 'msource', $929_32),
-                      !asBoolean(fieldOf(m, 'misEmpty', $1061_28), $1061_28)
+                      !asBoolean(fieldOf(m, 'misEmpty', $1066_28), $1066_28)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $1061_59) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $1066_59) ? 'empty' : 'new'
                     ),
                     origins_3,
                     $929_31
@@ -4032,16 +4074,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
           }
-          // raftkvs.tla:1367
-          if (greaterThan(len(reply, $1367_25), 0, $1367_25b)) {
+          // raftkvs.tla:1369
+          if (greaterThan(len(reply, $1369_25), 0, $1369_25b)) {
             // raftkvs.tla:691
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1368_30));
+              const plain = lazy(() => applyFunction(reply, 1, $1370_30));
               const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
               // raftkvs.tla:692
-              const isLearner = iface.readAt(frame.isLearner, srvId);
-              if (isLearner === undefined) return BLOCKED;
-              if (!asBoolean(isLearner, $692_18)) {
+              const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+              if (isLearner_2 === undefined) return BLOCKED;
+              if (!asBoolean(isLearner_2, $692_18)) {
                 // raftkvs.tla:681
                 if (asBoolean(exploreFail(iface), $681_13)) {
                   // raftkvs.tla:682
@@ -4135,40 +4177,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:1369
+            // raftkvs.tla:1371
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1374
-      if (notMemberOf(fieldOf(m, 'mtype', $1374_21), clientRequests(iface), $1374_21b)) {
-        // raftkvs.tla:1375
-        const isLearner = iface.readAt(frame.isLearner, srvId);
-        if (isLearner === undefined) return BLOCKED;
-        if (asBoolean(isLearner, $1375_25) && notEquals(clusterOf(iface, m), unknown_(iface), $1375_45)) {
-          // raftkvs.tla:928
-          const origins = iface.readAt(frame.origins, srvId);
-          if (origins === undefined) return BLOCKED;
-          const origins_2 = iface.readAt(frame.origins, srvId);
-          if (origins_2 === undefined) return BLOCKED;
-          if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
-            (equals('data', 'data', $928_56) &&
-              notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75), 'data', $928_75b))) {
-            // raftkvs.tla:929
-            const origins_3 = iface.readAt(frame.origins, srvId);
-            if (origins_3 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.origins,
-              srvId,
-              mergeFunctions(singletonFunction(fieldOf(m, 'msource', $929_32), 'data'), origins_3, $929_31)
-            ))
-              return BLOCKED;
-            // raftkvs.tla:930
-            if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-          }
-        }
-      }
-      // raftkvs.tla:1379
+      // raftkvs.tla:1376
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -4181,33 +4195,33 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1383
-      if (!notEquals(waiting, emptySet, $1383_23)) return BLOCKED;
-      // raftkvs.tla:1384
+      // raftkvs.tla:1380
+      if (!notEquals(waiting, emptySet, $1380_23)) return BLOCKED;
+      // raftkvs.tla:1381
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
         const hint_set = hints(iface, srvId, leader_2, config);
-        const hint_count = elementCount(hint_set, $1384_57);
+        const hint_count = elementCount(hint_set, $1381_57);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1384_57);
-        // raftkvs.tla:1385
-        if (notEquals(hint, srvId, $1385_25)) {
-          // raftkvs.tla:1385
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1381_57);
+        // raftkvs.tla:1382
+        if (notEquals(hint, srvId, $1382_25)) {
+          // raftkvs.tla:1382
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1385_48)) return BLOCKED;
+          if (!!asBoolean(fd, $1382_48)) return BLOCKED;
         }
-        // raftkvs.tla:1386
-        const request = choose(waiting, () => true, $1386_37);
-        // raftkvs.tla:1387
-        waiting = differenceWith(waiting, request, $1387_36);
-        // raftkvs.tla:1388
+        // raftkvs.tla:1383
+        const request = choose(waiting, () => true, $1383_37);
+        // raftkvs.tla:1384
+        waiting = differenceWith(waiting, request, $1384_36);
+        // raftkvs.tla:1385
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1388_29),
+          fieldOf(request, 'msource', $1385_29),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -4216,26 +4230,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1395
-      if (!(notEquals(reads, emptyTuple, $1395_23) && equals(asked, emptyTuple, $1395_39))) return BLOCKED;
-      // raftkvs.tla:1396
+      // raftkvs.tla:1392
+      if (!(notEquals(reads, emptyTuple, $1392_23) && equals(asked, emptyTuple, $1392_39))) return BLOCKED;
+      // raftkvs.tla:1393
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1397
-        if (!(equals(arrived, 0, $1397_27) ||
-          greaterOrEqual(len(reads, $1397_42), maxAppendEntries(iface), $1397_42b)))
+        // raftkvs.tla:1394
+        if (!(equals(arrived, 0, $1394_27) ||
+          greaterOrEqual(len(reads, $1394_42), maxAppendEntries(iface), $1394_42b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1399
+      // raftkvs.tla:1396
       asked = reads;
-      // raftkvs.tla:1400
+      // raftkvs.tla:1397
       reads = emptyTuple;
-      // raftkvs.tla:1401
-      round = add(round, 1, $1401_26);
-      // raftkvs.tla:1402
-      confirmed = makeSet([srvId], $1402_30);
-      // raftkvs.tla:1403
+      // raftkvs.tla:1398
+      round = add(round, 1, $1398_26);
+      // raftkvs.tla:1399
+      confirmed = makeSet([srvId], $1399_30);
+      // raftkvs.tla:1400
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -4245,40 +4259,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1416
+      // raftkvs.tla:1413
+      if (!notEquals(asked, emptyTuple, $1413_23)) return BLOCKED;
+      // raftkvs.tla:1414
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
-      if (!(notEquals(asked, emptyTuple, $1416_23) && hasQuorum(iface, members_2, confirmed))) return BLOCKED;
+      if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1431
-      if (!greaterThan(idx, 1, $1431_23)) return BLOCKED;
-      // raftkvs.tla:1432
+      // raftkvs.tla:1429
+      if (!greaterThan(idx, 1, $1429_23)) return BLOCKED;
+      // raftkvs.tla:1430
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1432_62), add(from_, maxApply(iface), $1432_71));
-        // raftkvs.tla:1433
-        if (lessThan(from_, to, $1433_25)) {
-          // raftkvs.tla:1434
+        const to = lesser(iface, subtract(idx, 1, $1430_62), add(from_, maxApply(iface), $1430_71));
+        // raftkvs.tla:1431
+        if (lessThan(from_, to, $1431_25)) {
+          // raftkvs.tla:1432
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1434_62), to, sm, smDomain);
+          const applied = applyLog(iface, log, add(from_, 1, $1432_62), to, sm, smDomain);
+          // raftkvs.tla:1433
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1433_42))) return BLOCKED;
+          // raftkvs.tla:1434
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1434_48))) return BLOCKED;
           // raftkvs.tla:1435
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1435_42))) return BLOCKED;
-          // raftkvs.tla:1436
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1436_48))) return BLOCKED;
-          // raftkvs.tla:1437
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1440
-        if (equals(to, subtract(idx, 1, $1440_30), $1440_25)) {
-          // raftkvs.tla:1440
+        // raftkvs.tla:1438
+        if (equals(to, subtract(idx, 1, $1438_30), $1438_25)) {
+          // raftkvs.tla:1438
           idx = 1;
         }
       }
@@ -4292,10 +4308,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1406
+  // raftkvs.tla:1403
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1406_32), $1406_24)) {
+  if (lessOrEqual(next, len(matchIndex, $1403_32), $1403_24)) {
     // raftkvs.tla:676
     if (asBoolean(exploreFail(iface), $676_13)) {
       // raftkvs.tla:676
@@ -4303,10 +4319,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1408
+    // raftkvs.tla:1405
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1408_25) && memberOf(next, fieldOf(members_2, 'voters', $1408_50), $1408_41)) {
+    if (notEquals(next, srvId, $1405_25) && memberOf(next, fieldOf(members_2, 'voters', $1405_50), $1405_41)) {
       // raftkvs.tla:681
       if (asBoolean(exploreFail(iface), $681_13)) {
         // raftkvs.tla:682
@@ -4346,8 +4362,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1412
-    next = add(next, 1, $1412_29);
+    // raftkvs.tla:1409
+    next = add(next, 1, $1409_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4357,8 +4373,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1419
-  if (notEquals(asked, emptyTuple, $1419_24)) {
+  // raftkvs.tla:1417
+  if (notEquals(asked, emptyTuple, $1417_24)) {
     // raftkvs.tla:676
     if (asBoolean(exploreFail(iface), $676_13)) {
       // raftkvs.tla:676
@@ -4366,30 +4382,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1421
+    // raftkvs.tla:1419
     {
-      const request = lazy(() => head(asked, $1421_37));
-      // raftkvs.tla:1422
+      const request = lazy(() => head(asked, $1419_37));
+      // raftkvs.tla:1420
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1422_29),
+        fieldOf(request(), 'msource', $1420_29),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1422_62),
+          fieldOf(request(), 'mcmd', $1420_62),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1423_69)
+          fieldOf(request(), 'msource', $1421_69)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1425
-    asked = tail(asked, $1425_30);
+    // raftkvs.tla:1423
+    asked = tail(asked, $1423_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -4438,11 +4454,11 @@ class AServerRequestVoteFrame extends Frame {
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1463
+  // raftkvs.tla:1461
   frame.idx = 1;
-  // raftkvs.tla:1464
+  // raftkvs.tla:1462
   frame.term = 0;
-  // raftkvs.tla:1465
+  // raftkvs.tla:1463
   frame.isPreVote = false;
 }
 
@@ -4458,164 +4474,164 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1471
+  // raftkvs.tla:1469
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1471_17)) {
-    // raftkvs.tla:1474
+  if (equals(state, leader(iface), $1469_17)) {
+    // raftkvs.tla:1472
     const quorumTimeout = iface.read(frame.quorumTimeout);
     if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $1474_23) && asBoolean(quorumTimeout, $1474_37))) return BLOCKED;
-    // raftkvs.tla:1475
+    if (!(asBoolean(sendPulses(iface), $1472_23) && asBoolean(quorumTimeout, $1472_37))) return BLOCKED;
+    // raftkvs.tla:1473
     const netLen = iface.readAt(frame.netLen, srvId);
     if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $1475_23)) return BLOCKED;
-    // raftkvs.tla:1476
+    if (!equals(netLen, 0, $1473_23)) return BLOCKED;
+    // raftkvs.tla:1474
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
     const heard = iface.readAt(frame.heard, srvId);
     if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1476_48)))) {
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1474_48)))) {
       // raftkvs.tla:714
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $714_28), false, srvId, srvId)))
         return BLOCKED;
     }
-    // raftkvs.tla:1477
+    // raftkvs.tla:1475
     const heard_2 = iface.readAt(frame.heard, srvId);
     if (heard_2 === undefined) return BLOCKED;
     if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:1478
+    // raftkvs.tla:1476
     if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:1479
+    // raftkvs.tla:1477
     if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:1480
+    // raftkvs.tla:1478
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:1482
+    // raftkvs.tla:1480
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:1483
+      // raftkvs.tla:1481
       switch (iface.choose(0, 2)) {
         case 0: {
-          // raftkvs.tla:1485
+          // raftkvs.tla:1483
           if (!isMember(iface, config, srvId)) {
-            // raftkvs.tla:1486
+            // raftkvs.tla:1484
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1486_45), $1486_35) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $1486_84), $1486_63)))
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1484_45), $1484_35) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $1484_84), $1484_63)))
               return BLOCKED;
           }
-          // raftkvs.tla:1488
-          if (asBoolean(learns, $1488_29)) {
-            // raftkvs.tla:1489
+          // raftkvs.tla:1486
+          if (asBoolean(learns, $1486_29)) {
+            // raftkvs.tla:1487
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $1489_35)) return BLOCKED;
-            // raftkvs.tla:1491
+            if (!greaterThan(lastIndex(iface, log), 0, $1487_35)) return BLOCKED;
+            // raftkvs.tla:1489
             if (equals(
-              union(contacts(iface), fieldOf(config, 'voters', $1491_47), $1491_33),
-              makeSet([srvId], $1491_63),
-              $1491_33b
+              union(contacts(iface), fieldOf(config, 'voters', $1489_47), $1489_33),
+              makeSet([srvId], $1489_63),
+              $1489_33b
             )) {
-              // raftkvs.tla:1492
+              // raftkvs.tla:1490
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
-              if (!(asBoolean(foundingTimeout, $1492_39) && equals(origins, emptyTuple, $1492_58)))
+              if (!(asBoolean(foundingTimeout, $1490_39) && equals(origins, emptyTuple, $1490_58)))
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:1495
+          // raftkvs.tla:1493
           const leaderTimeout = iface.read(frame.leaderTimeout);
           if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $1495_31)) return BLOCKED;
-          // raftkvs.tla:1497
+          if (!asBoolean(leaderTimeout, $1493_31)) return BLOCKED;
+          // raftkvs.tla:1495
           const netLen = iface.readAt(frame.netLen, srvId);
           if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $1497_31)) return BLOCKED;
-          // raftkvs.tla:1498
+          if (!equals(netLen, 0, $1495_31)) return BLOCKED;
+          // raftkvs.tla:1496
           const versions = iface.read(frame.versions);
           if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $1498_38), 0, $1498_38b) ||
-            asBoolean(learns, $1498_58) ||
-            equals(fieldOf(versions, 'new', $1498_68), founders(iface), $1498_68b);
+          isPreVote = greaterThan(fieldOf(config, 'index', $1496_38), 0, $1496_38b) ||
+            asBoolean(learns, $1496_58) ||
+            equals(fieldOf(versions, 'new', $1496_68), founders(iface), $1496_68b);
           break;
         }
         default: {
-          // raftkvs.tla:1500
+          // raftkvs.tla:1498
           const preVotes = iface.readAt(frame.preVotes, srvId);
           if (preVotes === undefined) return BLOCKED;
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $1500_31) && equals(leader_2, nil(iface), $1500_55) &&
-            equals(term, add(currentTerm, 1, $1500_85), $1500_78)))
+          if (!(notEquals(preVotes, emptySet, $1498_31) && equals(leader_2, nil(iface), $1498_55) &&
+            equals(term, add(currentTerm, 1, $1498_85), $1498_78)))
             return BLOCKED;
-          // raftkvs.tla:1501
+          // raftkvs.tla:1499
           const preVotes_2 = iface.readAt(frame.preVotes, srvId);
           if (preVotes_2 === undefined) return BLOCKED;
           const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
           if (learnerVotes === undefined) return BLOCKED;
           if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:1502
+          // raftkvs.tla:1500
           isPreVote = false;
         }
       }
-      // raftkvs.tla:1505
+      // raftkvs.tla:1503
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $1505_29);
-      // raftkvs.tla:1506
+      term = add(currentTerm, 1, $1503_29);
+      // raftkvs.tla:1504
       idx = 1;
-      // raftkvs.tla:1507
+      // raftkvs.tla:1505
       if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1508
+      // raftkvs.tla:1506
       if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // raftkvs.tla:1510
+      // raftkvs.tla:1508
       if (!iface.writeAt(
         frame.learnerVotes,
         srvId,
         notMemberOf(
           srvId,
-          union(fieldOf(config, 'voters', $1510_60), fieldOf(config, 'leaving', $1510_79), $1510_60b),
-          $1510_47
+          union(fieldOf(config, 'voters', $1508_60), fieldOf(config, 'leaving', $1508_79), $1508_60b),
+          $1508_47
         )
-          ? fieldOf(config, 'voters', $1510_99)
-          : asBoolean(learns, $1511_52) ? makeSet([srvId], $1511_64) : emptySet
+          ? fieldOf(config, 'voters', $1508_99)
+          : asBoolean(learns, $1509_52) ? makeSet([srvId], $1509_64) : emptySet
       ))
         return BLOCKED;
-      // raftkvs.tla:1512
-      if (asBoolean(isPreVote, $1512_25)) {
-        // raftkvs.tla:1513
+      // raftkvs.tla:1510
+      if (asBoolean(isPreVote, $1510_25)) {
+        // raftkvs.tla:1511
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:1514
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1514_44))) return BLOCKED;
+        // raftkvs.tla:1512
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1512_44))) return BLOCKED;
       } else {
-        // raftkvs.tla:1517
+        // raftkvs.tla:1515
         if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:1518
+        // raftkvs.tla:1516
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        // raftkvs.tla:1519
+        // raftkvs.tla:1517
         if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-        // raftkvs.tla:1520
+        // raftkvs.tla:1518
         if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+        // raftkvs.tla:1519
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1519_50))) return BLOCKED;
+        // raftkvs.tla:1520
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1520_48))) return BLOCKED;
         // raftkvs.tla:1521
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1521_50))) return BLOCKED;
-        // raftkvs.tla:1522
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1522_48))) return BLOCKED;
-        // raftkvs.tla:1523
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1523_50)), () => learnerVotes)) {
-          // raftkvs.tla:1523
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1521_50)), () => learnerVotes)) {
+          // raftkvs.tla:1521
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
         // raftkvs.tla:671
@@ -4637,10 +4653,10 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:1530
+  // raftkvs.tla:1528
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1530_20)) {
+  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1528_20)) {
     // raftkvs.tla:676
     if (asBoolean(exploreFail(iface), $676_13)) {
       // raftkvs.tla:676
@@ -4648,12 +4664,12 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1532
+    // raftkvs.tla:1530
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1532_21) && memberOf(idx, everybody(iface, members_3), $1532_36)) {
-      // raftkvs.tla:1533
-      if (asBoolean(isPreVote, $1533_25)) {
+    if (notEquals(idx, srvId, $1530_21) && memberOf(idx, everybody(iface, members_3), $1530_36)) {
+      // raftkvs.tla:1531
+      if (asBoolean(isPreVote, $1531_25)) {
         // raftkvs.tla:691
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
@@ -4756,12 +4772,12 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
           }
         }
       } else {
-        // raftkvs.tla:1535
+        // raftkvs.tla:1533
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1535_32) && equals(currentTerm, term, $1535_60)) {
+        if (equals(state, candidate(iface), $1533_32) && equals(currentTerm, term, $1533_60)) {
           // raftkvs.tla:691
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
@@ -4866,8 +4882,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:1539
-    idx = add(idx, 1, $1539_24);
+    // raftkvs.tla:1537
+    idx = add(idx, 1, $1537_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -4912,11 +4928,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1560
+  // raftkvs.tla:1558
   frame.isOwing = false;
-  // raftkvs.tla:1561
+  // raftkvs.tla:1559
   frame.inBulk = false;
-  // raftkvs.tla:1562
+  // raftkvs.tla:1560
   frame.heartbeat = false;
 }
 
@@ -4936,46 +4952,46 @@ function AServerAppendEntries_serverAppendEntriesLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1567
+  // raftkvs.tla:1565
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1567_19)) return BLOCKED;
-  // raftkvs.tla:1568
-  if (asBoolean(isOwing, $1568_17)) {
-    // raftkvs.tla:1568
+  if (!equals(state, leader(iface), $1565_19)) return BLOCKED;
+  // raftkvs.tla:1566
+  if (asBoolean(isOwing, $1566_17)) {
+    // raftkvs.tla:1566
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:1569
-  if (asBoolean(inBulk, $1569_17)) {
-    // raftkvs.tla:1569
+  // raftkvs.tla:1567
+  if (asBoolean(inBulk, $1567_17)) {
+    // raftkvs.tla:1567
     isOwing = false;
   } else {
-    // raftkvs.tla:1569
+    // raftkvs.tla:1567
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:1570
-  if (!asBoolean(heartbeat, $1570_18) && !asBoolean(inBulk, $1570_32)) {
-    // raftkvs.tla:1573
+  // raftkvs.tla:1568
+  if (!asBoolean(heartbeat, $1568_18) && !asBoolean(inBulk, $1568_32)) {
+    // raftkvs.tla:1571
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1574
+    // raftkvs.tla:1572
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1574_27) ||
+    if (!(equals(arrived, 0, $1572_27) ||
       greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1574_42),
+        subtract(lastIndex(iface, log), commitIndex, $1572_42),
         maxAppendEntries(iface),
-        $1574_42b
+        $1572_42b
       )))
       return BLOCKED;
   }
-  // raftkvs.tla:1577
+  // raftkvs.tla:1575
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -4990,10 +5006,10 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1580
+  // raftkvs.tla:1578
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1580_27), $1580_20)) {
+  if (lessOrEqual(idx, len(matchIndex, $1578_27), $1578_20)) {
     // raftkvs.tla:676
     if (asBoolean(exploreFail(iface), $676_13)) {
       // raftkvs.tla:676
@@ -5001,23 +5017,23 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1582
+    // raftkvs.tla:1580
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $1582_21) || notEquals(state, leader(iface), $1582_36))) {
-      // raftkvs.tla:1584
+    if (!(equals(idx, srvId, $1580_21) || notEquals(state, leader(iface), $1580_36))) {
+      // raftkvs.tla:1582
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $1584_28) && !asBoolean(heartbeat, $1584_53) && !asBoolean(inBulk, $1584_67)) {
-        // raftkvs.tla:1586
-        if (!asBoolean(isOwing, $1586_26)) {
-          // raftkvs.tla:1587
+      if (memberOf(idx, spare, $1582_28) && !asBoolean(heartbeat, $1582_53) && !asBoolean(inBulk, $1582_67)) {
+        // raftkvs.tla:1584
+        if (!asBoolean(isOwing, $1584_26)) {
+          // raftkvs.tla:1585
           isOwing = true;
-          // raftkvs.tla:1588
+          // raftkvs.tla:1586
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1591
+        // raftkvs.tla:1589
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -5028,16 +5044,16 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $1596_33));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $1594_33));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $1598_32), 1, $1598_32b));
-        // raftkvs.tla:1601
+        const prev = lazy(() => subtract(applyFunction(next, idx, $1596_32), 1, $1596_32b));
+        // raftkvs.tla:1599
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $1601_63), $1601_55) &&
-            lessThan(match(), fieldOf(config, 'index', $1601_89), $1601_81))) {
-          // raftkvs.tla:1602
-          if (asBoolean(heartbeat, $1602_33) && asBoolean(sendPulses(iface), $1602_46)) {
+          (memberOf(idx, fieldOf(config, 'leaving', $1599_63), $1599_55) &&
+            lessThan(match(), fieldOf(config, 'index', $1599_89), $1599_81))) {
+          // raftkvs.tla:1600
+          if (asBoolean(heartbeat, $1600_33) && asBoolean(sendPulses(iface), $1600_46)) {
             // raftkvs.tla:681
             if (asBoolean(exploreFail(iface), $681_13)) {
               // raftkvs.tla:682
@@ -5069,27 +5085,27 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:1605
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1605_41), $1605_33)) {
-            // raftkvs.tla:1610
-            const entries = equals(match(), prev(), $1610_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:1611
-            if (notEquals(entries, emptyTuple, $1611_41)) {
-              // raftkvs.tla:1612
+          // raftkvs.tla:1603
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1603_41), $1603_33)) {
+            // raftkvs.tla:1608
+            const entries = equals(match(), prev(), $1608_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:1609
+            if (notEquals(entries, emptyTuple, $1609_41)) {
+              // raftkvs.tla:1610
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $1612_90), $1612_83), 1, $1612_83b),
-                  $1612_61
+                  () => add(add(prev(), len(entries, $1610_90), $1610_83), 1, $1610_83b),
+                  $1610_61
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:1614
-            if (asBoolean(heartbeat, $1614_41) || notEquals(entries, emptyTuple, $1614_54)) {
+            // raftkvs.tla:1612
+            if (asBoolean(heartbeat, $1612_41) || notEquals(entries, emptyTuple, $1612_54)) {
               // raftkvs.tla:681
               if (asBoolean(exploreFail(iface), $681_13)) {
                 // raftkvs.tla:682
@@ -5135,16 +5151,16 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $1620_40)) {
+          } else if (asBoolean(heartbeat, $1618_40)) {
+            // raftkvs.tla:1618
             // raftkvs.tla:1620
-            // raftkvs.tla:1622
             const under = iface.readAt(frame.transfers, srvId);
             if (under === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent = lazy(
-              () => inDomain(idx, under, $1624_55, $1624_47)
-                ? applyFunction(under, idx, $1624_73)
+              () => inDomain(idx, under, $1622_55, $1622_47)
+                ? applyFunction(under, idx, $1622_73)
                 : newTransfer(iface, snapshot)
             );
             // raftkvs.tla:681
@@ -5161,8 +5177,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent(), 'snapshot', $1627_71),
-                        fieldOf(sent(), 'part', $1627_86),
+                        fieldOf(sent(), 'snapshot', $1625_71),
+                        fieldOf(sent(), 'part', $1625_86),
                         emptyTuple,
                         srvId,
                         idx
@@ -5191,8 +5207,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent(), 'snapshot', $1627_71),
-                    fieldOf(sent(), 'part', $1627_86),
+                    fieldOf(sent(), 'snapshot', $1625_71),
+                    fieldOf(sent(), 'part', $1625_86),
                     emptyTuple,
                     srvId,
                     idx
@@ -5207,32 +5223,32 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:1634
-    idx = add(idx, 1, $1634_24);
+    // raftkvs.tla:1632
+    idx = add(idx, 1, $1632_24);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:1636
+  // raftkvs.tla:1634
   heartbeat = false;
-  // raftkvs.tla:1637
+  // raftkvs.tla:1635
   inBulk = false;
-  // raftkvs.tla:1639
+  // raftkvs.tla:1637
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1639_17)) {
-    // raftkvs.tla:1640
+  if (equals(state, leader(iface), $1637_17)) {
+    // raftkvs.tla:1638
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1641
-    if (lessThan(applyFunction(matched, srvId, $1641_25), lastIndex(iface, xlog), $1641_25b)) {
-      // raftkvs.tla:1643
+    // raftkvs.tla:1639
+    if (lessThan(applyFunction(matched, srvId, $1639_25), lastIndex(iface, xlog), $1639_25b)) {
+      // raftkvs.tla:1641
       const isAnswering = iface.readAt(frame.isAnswering, srvId);
       if (isAnswering === undefined) return BLOCKED;
-      if (!!asBoolean(isAnswering, $1643_32)) return BLOCKED;
-      // raftkvs.tla:1644
+      if (!!asBoolean(isAnswering, $1641_32)) return BLOCKED;
+      // raftkvs.tla:1642
       if (!iface.writeAt(
         frame.plog,
         srvId,
@@ -5241,17 +5257,17 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
           /* entries: */ entriesFrom(
             iface,
             xlog,
-            add(applyFunction(matched, srvId, $1645_71), 1, $1645_71b),
+            add(applyFunction(matched, srvId, $1643_71), 1, $1643_71b),
             lastIndex(iface, xlog)
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1646
+      // raftkvs.tla:1644
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1646_46)
+        except(matched, srvId, () => lastIndex(iface, xlog), $1644_46)
       ))
         return BLOCKED;
     }
@@ -5293,7 +5309,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1668
+  // raftkvs.tla:1666
   frame.newCommitIndex = 0;
 }
 
@@ -5310,11 +5326,11 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1673
+  // raftkvs.tla:1671
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1673_19)) return BLOCKED;
-  // raftkvs.tla:1674
+  if (!equals(state, leader(iface), $1671_19)) return BLOCKED;
+  // raftkvs.tla:1672
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -5324,53 +5340,53 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1676_35), matchIndex, joining);
-    // raftkvs.tla:1679
+    const matched = counted(iface, fieldOf(members_2, 'voters', $1674_35), matchIndex, joining);
+    // raftkvs.tla:1677
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $1679_42),
-          (k) => greaterThan(applyFunction(matched, k, $1679_59), committed, $1679_59b),
-          $1679_35,
-          $1679_23
+          domain(matched, $1677_42),
+          (k) => greaterThan(applyFunction(matched, k, $1677_59), committed, $1677_59b),
+          $1677_35,
+          $1677_23
         ),
         2,
-        $1679_23b
+        $1677_23b
       ),
-      cardinality(domain(matched, $1679_103), $1679_91),
-      $1679_23c
+      cardinality(domain(matched, $1677_103), $1677_91),
+      $1677_23c
     ))
       return BLOCKED;
-    // raftkvs.tla:1680
+    // raftkvs.tla:1678
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
+    // raftkvs.tla:1679
+    if (!greaterThan(agreed, committed, $1679_27)) return BLOCKED;
     // raftkvs.tla:1681
-    if (!greaterThan(agreed, committed, $1681_27)) return BLOCKED;
-    // raftkvs.tla:1683
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1683_27)) return BLOCKED;
-    // raftkvs.tla:1684
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1681_27)) return BLOCKED;
+    // raftkvs.tla:1682
     newCommitIndex = agreed;
-    // raftkvs.tla:1685
-    if (asBoolean(thrifty(iface), $1685_25)) {
-      // raftkvs.tla:1686
+    // raftkvs.tla:1683
+    if (asBoolean(thrifty(iface), $1683_25)) {
+      // raftkvs.tla:1684
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $1686_48),
-          (k) => lessThan(applyFunction(matched, k, $1686_65), agreed, $1686_65b),
-          $1686_41
+          domain(matched, $1684_48),
+          (k) => lessThan(applyFunction(matched, k, $1684_65), agreed, $1684_65b),
+          $1684_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1687
+      // raftkvs.tla:1685
       if (!iface.writeAt(
         frame.isAnswering,
         srvId,
-        lessOrEqual(subtract(agreed, committed, $1687_47), maxAppendEntries(iface), $1687_47b)
+        lessOrEqual(subtract(agreed, committed, $1685_47), maxAppendEntries(iface), $1685_47b)
       ))
         return BLOCKED;
     }
@@ -5382,10 +5398,10 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1695
+  // raftkvs.tla:1693
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1695_20)) {
+  if (lessThan(commitIndex, newCommitIndex, $1693_20)) {
     // raftkvs.tla:676
     if (asBoolean(exploreFail(iface), $676_13)) {
       // raftkvs.tla:676
@@ -5393,67 +5409,67 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
     }
-    // raftkvs.tla:1697
+    // raftkvs.tla:1695
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1701_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1699_50)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1702_29) ? far() : add(from_, 1, $1702_71)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1700_29) ? far() : add(from_, 1, $1700_71)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1703_46), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $1701_46), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
+      // raftkvs.tla:1704
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1704_34))) return BLOCKED;
+      // raftkvs.tla:1705
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1705_40))) return BLOCKED;
       // raftkvs.tla:1706
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1706_34))) return BLOCKED;
-      // raftkvs.tla:1707
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1707_40))) return BLOCKED;
-      // raftkvs.tla:1708
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1709
-      if (equals(fieldOf(entry(), 'term', $1709_25), ownTerm(), $1709_25b)) {
-        // raftkvs.tla:1710
+      // raftkvs.tla:1707
+      if (equals(fieldOf(entry(), 'term', $1707_25), ownTerm(), $1707_25b)) {
+        // raftkvs.tla:1708
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $1710_63)),
-          lazy(() => applyFunction(applied, 2, $1710_75)),
+          lazy(() => applyFunction(applied, 1, $1708_63)),
+          lazy(() => applyFunction(applied, 2, $1708_75)),
           () => srvId
         );
-        // raftkvs.tla:1711
-        if (greaterThan(len(answer_2, $1711_33), 0, $1711_33b)) {
-          // raftkvs.tla:1712
+        // raftkvs.tla:1709
+        if (greaterThan(len(answer_2, $1709_33), 0, $1709_33b)) {
+          // raftkvs.tla:1710
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1712_37), 'type', $1712_37b),
+            fieldOf(fieldOf(entry(), 'cmd', $1710_37), 'type', $1710_37b),
             openSession(iface),
-            $1712_37c
+            $1710_37c
           ) ||
             equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1712_69), 'type', $1712_69b),
+              fieldOf(fieldOf(entry(), 'cmd', $1710_69), 'type', $1710_69b),
               changeServer(iface),
-              $1712_69c
+              $1710_69c
             )) {
-            // raftkvs.tla:1713
+            // raftkvs.tla:1711
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1713_41),
-              withServers(iface, applyFunction(answer_2, 1, $1713_70), members_2)
+              fieldOf(entry(), 'client', $1711_41),
+              withServers(iface, applyFunction(answer_2, 1, $1711_70), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:1715
+            // raftkvs.tla:1713
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $1715_41),
-              applyFunction(answer_2, 1, $1715_58)
+              fieldOf(entry(), 'client', $1713_41),
+              applyFunction(answer_2, 1, $1713_58)
             ))
               return BLOCKED;
           }
@@ -5462,9 +5478,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:1722
+  // raftkvs.tla:1720
   if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
-  // raftkvs.tla:1725
+  // raftkvs.tla:1723
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5473,9 +5489,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1725_20) &&
+  if (equals(state, leader(iface), $1723_20) &&
     isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1727_20), commitIndex_2, $1727_20b)) {
+    lessOrEqual(fieldOf(members_3, 'index', $1725_20), commitIndex_2, $1725_20b)) {
     // raftkvs.tla:714
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
@@ -5530,7 +5546,7 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1751
+  // raftkvs.tla:1749
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5538,55 +5554,55 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1753
+    // raftkvs.tla:1751
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1753_24) &&
-      equals(state, candidate(iface), $1754_24) &&
+    if (asBoolean(signal, $1751_24) &&
+      equals(state, candidate(iface), $1752_24) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1756
+      // raftkvs.tla:1754
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1756_55), $1756_48),
-          () => add(lastIndex(iface, xlog), 1, $1756_74),
-          $1756_41
+          domain(fieldOf(config, 'servers', $1754_55), $1754_48),
+          () => add(lastIndex(iface, xlog), 1, $1754_74),
+          $1754_41
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1757
+      // raftkvs.tla:1755
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $1757_56), $1757_49),
-          (j) => equals(j, srvId, $1757_78) ? lastIndex(iface, xlog) : 0,
-          $1757_42
+          domain(fieldOf(config, 'servers', $1755_56), $1755_49),
+          (j) => equals(j, srvId, $1755_78) ? lastIndex(iface, xlog) : 0,
+          $1755_42
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1758
+      // raftkvs.tla:1756
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1759
+      // raftkvs.tla:1757
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1761
+      // raftkvs.tla:1759
       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1762
+      // raftkvs.tla:1760
       if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1763
+      // raftkvs.tla:1761
       if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1764
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1764_41))) return BLOCKED;
-      // raftkvs.tla:1765
+      // raftkvs.tla:1762
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1762_41))) return BLOCKED;
+      // raftkvs.tla:1763
       if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1766
-      if (greaterThan(fieldOf(config, 'index', $1766_25), 0, $1766_25b)) {
-        // raftkvs.tla:1768
+      // raftkvs.tla:1764
+      if (greaterThan(fieldOf(config, 'index', $1764_25), 0, $1764_25b)) {
+        // raftkvs.tla:1766
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5596,7 +5612,7 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:1770
+      // raftkvs.tla:1768
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
       // raftkvs.tla:671
       if (asBoolean(debug(iface), $671_13)) {
@@ -5641,33 +5657,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1790
+  // raftkvs.tla:1788
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1790_28));
-    // raftkvs.tla:1791
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $1788_28));
+    // raftkvs.tla:1789
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1791_21)) {
-      // raftkvs.tla:1793
+    if (notEquals(state, leader(iface), $1789_21)) {
+      // raftkvs.tla:1791
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1793_27), nil(iface), $1793_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1794_28), 0, $1794_28b)) {
-      // raftkvs.tla:1794
-      // raftkvs.tla:1797
+      if (!notEquals(fieldOf(changesCh, 'msource', $1791_27), nil(iface), $1791_27b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $1792_28), 0, $1792_28b)) {
+      // raftkvs.tla:1792
+      // raftkvs.tla:1795
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1798
-        if (!equals(fieldOf(known, 'old', $1798_31), emptySet, $1798_31b)) return BLOCKED;
-        // raftkvs.tla:1799
-        if (notEquals(fieldOf(known, 'new', $1799_29), founders(iface), $1799_29b)) {
-          // raftkvs.tla:1799
+        // raftkvs.tla:1796
+        if (!equals(fieldOf(known, 'old', $1796_31), emptySet, $1796_31b)) return BLOCKED;
+        // raftkvs.tla:1797
+        if (notEquals(fieldOf(known, 'new', $1797_29), founders(iface), $1797_29b)) {
+          // raftkvs.tla:1797
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1799_59)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $1797_59)) return BLOCKED;
         }
       }
       // raftkvs.tla:763
@@ -5677,7 +5693,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $1801_35),
+          except(config(), 'cluster', incarnation, $1799_35),
           'index',
           () => add(lastIndex(iface, xlog), 1, $763_69),
           $763_44
@@ -5729,13 +5745,13 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
       // raftkvs.tla:770
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1803
+      // raftkvs.tla:1801
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:1804
+          // raftkvs.tla:1802
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1804_65));
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $1802_65));
           // raftkvs.tla:757
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -5750,7 +5766,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
-          // raftkvs.tla:1806
+          // raftkvs.tla:1804
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -5759,38 +5775,38 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           if (heard === undefined) return BLOCKED;
           const working = lazy(
             () => setFilter(
-              unionWith(union(reachable, heard, $1808_50), srvId, $1808_50b),
-              (j) => !inDomain(j, learners, $1809_54, $1809_48) ||
+              unionWith(union(reachable, heard, $1806_50), srvId, $1806_50b),
+              (j) => !inDomain(j, learners, $1807_54, $1807_48) ||
                 equals(
-                  fieldOf(applyFunction(learners, j, $1809_73), 'name', $1809_73b),
+                  fieldOf(applyFunction(learners, j, $1807_73), 'name', $1807_73b),
                   fieldOf(
-                    applyFunction(fieldOf(config(), 'incarnations', $1809_92), j, $1809_92b),
+                    applyFunction(fieldOf(config(), 'incarnations', $1807_92), j, $1807_92b),
                     'name',
-                    $1809_92c
+                    $1807_92c
                   ),
-                  $1809_73c
+                  $1807_73c
                 ),
-              $1808_43
+              $1806_43
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $1810_59),
-              lazy(() => fieldOf(cmd(), 'value', $1810_71)),
+              fieldOf(cmd(), 'server', $1808_59),
+              lazy(() => fieldOf(cmd(), 'value', $1808_71)),
               working
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1811_41) &&
+            () => equals(refusal_2(), noValue(iface), $1809_41) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $1811_80),
-                fieldOf(sm, 'sessions', $1811_97)
+                fieldOf(request, 'msource', $1809_80),
+                fieldOf(sm, 'sessions', $1809_97)
               )
           );
           // raftkvs.tla:763
@@ -5802,8 +5818,8 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1813_80)),
-                  fieldOf(cmd(), 'value', $1813_92)
+                  lazy(() => fieldOf(cmd(), 'server', $1811_80)),
+                  fieldOf(cmd(), 'value', $1811_92)
                 )
                 : config(),
               'index',
@@ -5824,9 +5840,9 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$1(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1814_47),
+                    /* client: */ fieldOf(request, 'msource', $1812_47),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $1814_64),
+                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $1812_64),
                       record$36(/* members: */ indexed),
                       $766_49
                     )
@@ -5859,38 +5875,38 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         case 1: {
-          // raftkvs.tla:1819
+          // raftkvs.tla:1817
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1819_37);
-          const j_count = elementCount(j_set, $1819_37);
+          const j_set = domain(joining, $1817_37);
+          const j_count = elementCount(j_set, $1817_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1819_37);
+          const j = elementAt(j_set, iface.choose(1, j_count), $1817_37);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1819_67), 'name', $1819_67b));
-          // raftkvs.tla:1820
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1817_67), 'name', $1817_67b));
+          // raftkvs.tla:1818
           if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:1821
+          // raftkvs.tla:1819
           if (equals(
             fieldOf(
-              applyFunction(fieldOf(config(), 'incarnations', $1821_33), j, $1821_33b),
+              applyFunction(fieldOf(config(), 'incarnations', $1819_33), j, $1819_33b),
               'name',
-              $1821_33c
+              $1819_33c
             ),
             name(),
-            $1821_33d
+            $1819_33d
           )) {
-            // raftkvs.tla:1823
+            // raftkvs.tla:1821
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $1823_48), $1823_39) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $1821_48), $1821_39) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $1823_65), 'since', $1823_65b),
+                fieldOf(applyFunction(joining_3, j, $1821_65), 'since', $1821_65b),
                 lastIndex(iface, log),
-                $1823_65c
+                $1821_65c
               )))
               return BLOCKED;
           }
@@ -5908,18 +5924,18 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
-          // raftkvs.tla:1826
+          // raftkvs.tla:1824
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1826_72))
+            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1824_72))
           );
           // raftkvs.tla:763
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1827_47),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $1825_47),
               'index',
               () => add(lastIndex(iface, xlog), 1, $763_69),
               $763_44
@@ -5973,19 +5989,19 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           break;
         }
         default: {
-          // raftkvs.tla:1833
+          // raftkvs.tla:1831
           const j_set = setFilter(
             difference(
-              domain(fieldOf(config(), 'servers', $1833_51), $1833_44),
-              fieldOf(config(), 'voters', $1833_68),
-              $1833_44b
+              domain(fieldOf(config(), 'servers', $1831_51), $1831_44),
+              fieldOf(config(), 'voters', $1831_68),
+              $1831_44b
             ),
             (k) => isMember(iface, config(), k),
-            $1833_37
+            $1831_37
           );
-          const j_count = elementCount(j_set, $1833_37);
+          const j_count = elementCount(j_set, $1831_37);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1833_37);
+          const j = elementAt(j_set, iface.choose(2, j_count), $1831_37);
           // raftkvs.tla:757
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
@@ -6000,35 +6016,35 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
-          // raftkvs.tla:1835
+          // raftkvs.tla:1833
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $1835_44, $1835_35)) return BLOCKED;
-          // raftkvs.tla:1836
+          if (!!inDomain(j, joining, $1833_44, $1833_35)) return BLOCKED;
+          // raftkvs.tla:1834
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1836_35),
+            applyFunction(matchIndex, j, $1834_35),
             greater(
               iface,
-              fieldOf(config(), 'index', $1836_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1836_81)
+              fieldOf(config(), 'index', $1834_67),
+              subtract(commitIndex_3, maxAppendEntries(iface), $1834_81)
             ),
-            $1836_35b
+            $1834_35b
           ))
             return BLOCKED;
-          // raftkvs.tla:1837
+          // raftkvs.tla:1835
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1837_45))) return BLOCKED;
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1835_45))) return BLOCKED;
           // raftkvs.tla:763
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1838_69), $1838_43),
+              except(config(), 'voters', (old) => unionWith(old, j, $1836_69), $1836_43),
               'index',
               () => add(lastIndex(iface, xlog), 1, $763_69),
               $763_44
@@ -6114,7 +6130,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1855
+  // raftkvs.tla:1853
   frame.greeted = emptySet;
 }
 
@@ -6128,58 +6144,58 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1860
+  // raftkvs.tla:1858
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1861
+    // raftkvs.tla:1859
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1863
+        // raftkvs.tla:1861
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1863_27) &&
-          notEquals(fieldOf(config, 'cluster', $1863_55), unknown_(iface), $1863_55b)))
+        if (!(equals(cluster, unknown_(iface), $1861_27) &&
+          notEquals(fieldOf(config, 'cluster', $1861_55), unknown_(iface), $1861_55b)))
           return BLOCKED;
-        // raftkvs.tla:1864
+        // raftkvs.tla:1862
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1864_49), $1864_27)) return BLOCKED;
-        // raftkvs.tla:1865
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1865_39))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1862_49), $1862_27)) return BLOCKED;
+        // raftkvs.tla:1863
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1863_39))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1868
+        // raftkvs.tla:1866
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1868_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1868_64), $1868_57, $1868_47)))
+        if (!(asBoolean(isLearner, $1866_27) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1866_64), $1866_57, $1866_47)))
           return BLOCKED;
-        // raftkvs.tla:1869
+        // raftkvs.tla:1867
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1869_27), srvId, $1869_27b),
+            applyFunction(fieldOf(config, 'incarnations', $1867_27), srvId, $1867_27b),
             'name',
-            $1869_27c
+            $1867_27c
           ),
           incarnation,
-          $1869_27d
+          $1867_27d
         ))
           return BLOCKED;
-        // raftkvs.tla:1870
+        // raftkvs.tla:1868
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1870_49), srvId, $1870_49b),
+            applyFunction(fieldOf(config, 'incarnations', $1868_49), srvId, $1868_49b),
             'index',
-            $1870_49c
+            $1868_49c
           ),
-          $1870_27
+          $1868_27
         ))
           return BLOCKED;
         // raftkvs.tla:708
@@ -6189,29 +6205,29 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:1874
+        // raftkvs.tla:1872
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1874_27) && asBoolean(isVouchedFor, $1874_47))) return BLOCKED;
-        // raftkvs.tla:1875
+        if (!(asBoolean(isLearner, $1872_27) && asBoolean(isVouchedFor, $1872_47))) return BLOCKED;
+        // raftkvs.tla:1873
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:1876
-        if (equals(fieldOf(config, 'index', $1876_32), 0, $1876_32b) ||
+        // raftkvs.tla:1874
+        if (equals(fieldOf(config, 'index', $1874_32), 0, $1874_32b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $1877_57),
-                  (j) => notEquals(applyFunction(known, j, $1877_72), 'new', $1877_72b),
-                  $1877_50
+                  domain(known, $1875_57),
+                  (j) => notEquals(applyFunction(known, j, $1875_72), 'new', $1875_72b),
+                  $1875_50
                 ),
                 srvId,
-                $1877_50b
+                $1875_50b
               )
             )
           )) {
@@ -6220,22 +6236,22 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           // raftkvs.tla:709
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:1880
+          // raftkvs.tla:1878
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:1881
+              // raftkvs.tla:1879
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $1881_75),
-                  (j) => notEquals(applyFunction(known, j, $1881_90), 'data', $1881_90b),
-                  $1881_66
+                  domain(known, $1879_75),
+                  (j) => notEquals(applyFunction(known, j, $1879_90), 'data', $1879_90b),
+                  $1879_66
                 )))
                 return BLOCKED;
-              // raftkvs.tla:1882
+              // raftkvs.tla:1880
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1882_39)) return BLOCKED;
-              // raftkvs.tla:1083
+              if (!asBoolean(foundingTimeout, $1880_39)) return BLOCKED;
+              // raftkvs.tla:1088
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const start = lazy(
@@ -6251,8 +6267,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $1086_38),
-                  fieldOf(start(), 'index', $1086_62),
+                  add(commitIndex, 1, $1091_38),
+                  fieldOf(start(), 'index', $1091_62),
                   sm,
                   smDomain
                 )
@@ -6262,27 +6278,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $1087_21),
+                    except(config, 'cluster', incarnation, $1092_21),
                     'voters',
-                    () => makeSet([srvId], $1087_79),
-                    $1087_21
+                    () => makeSet([srvId], $1092_79),
+                    $1092_21
                   ),
                   'leaving',
                   emptySet,
-                  $1087_21
+                  $1092_21
                 )
               );
-              // raftkvs.tla:992
+              // raftkvs.tla:997
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $992_55))
+                record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $997_55))
               ))
                 return BLOCKED;
-              // raftkvs.tla:993
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $993_23)))
+              // raftkvs.tla:998
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $998_23)))
                 return BLOCKED;
-              // raftkvs.tla:994
+              // raftkvs.tla:999
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -6291,28 +6307,28 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$42(
                     /* start: */ start(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $1089_35)
+                    /* sm: */ applyFunction(applied(), 1, $1094_35)
                   ),
-                  $994_28
+                  $999_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:995
+              // raftkvs.tla:1000
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:996
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $1089_35))) return BLOCKED;
-              // raftkvs.tla:997
+              // raftkvs.tla:1001
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $1094_35))) return BLOCKED;
+              // raftkvs.tla:1002
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $1089_35), 'data', $997_35), $997_28)
+                domain(fieldOf(applyFunction(applied(), 1, $1094_35), 'data', $1002_35), $1002_28)
               ))
                 return BLOCKED;
-              // raftkvs.tla:998
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $998_31)))
+              // raftkvs.tla:1003
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $1003_31)))
                 return BLOCKED;
-              // raftkvs.tla:1090
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $1090_31))) return BLOCKED;
+              // raftkvs.tla:1095
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $1095_31))) return BLOCKED;
               // raftkvs.tla:708
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:709
@@ -6320,23 +6336,23 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               break;
             }
             default: {
-              // raftkvs.tla:1067
+              // raftkvs.tla:1072
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:1068
+                  // raftkvs.tla:1073
                   const j_set = difference(
                     difference(
                       everybody(iface, config),
-                      unionWith(domain(known, $1885_60), srvId, $1885_60b),
-                      $1885_39
+                      unionWith(domain(known, $1883_60), srvId, $1883_60b),
+                      $1883_39
                     ),
                     greeted,
-                    $1068_25
+                    $1073_25
                   );
-                  const j_count = elementCount(j_set, $1068_25);
+                  const j_count = elementCount(j_set, $1073_25);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $1068_25);
-                  // raftkvs.tla:1069
+                  const j = elementAt(j_set, iface.choose(3, j_count), $1073_25);
+                  // raftkvs.tla:1074
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isNew(iface, versions, j)) return BLOCKED;
@@ -6449,19 +6465,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:1071
-                  greeted = unionWith(greeted, j, $1071_28);
-                  // raftkvs.tla:1072
+                  // raftkvs.tla:1076
+                  greeted = unionWith(greeted, j, $1076_28);
+                  // raftkvs.tla:1077
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:1075
+                  // raftkvs.tla:1080
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $1075_19) && asBoolean(joinTimeout, $1075_35)))
+                  if (!(notEquals(greeted, emptySet, $1080_19) && asBoolean(joinTimeout, $1080_35)))
                     return BLOCKED;
-                  // raftkvs.tla:1076
+                  // raftkvs.tla:1081
                   greeted = emptySet;
                 }
               }
@@ -6471,83 +6487,83 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:1891
+        // raftkvs.tla:1889
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1891_27) && memberOf(srvId, founders(iface), $1891_47))) return BLOCKED;
-        // raftkvs.tla:1892
+        if (!(asBoolean(isLearner, $1889_27) && memberOf(srvId, founders(iface), $1889_47))) return BLOCKED;
+        // raftkvs.tla:1890
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1892_27)) return BLOCKED;
-        // raftkvs.tla:1893
+        if (!equals(lastIndex(iface, log), 0, $1890_27)) return BLOCKED;
+        // raftkvs.tla:1891
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1893_35);
-        // raftkvs.tla:1894
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1891_35);
+        // raftkvs.tla:1892
         if (!forAll(
-          domain(known, $1894_40),
-          (j) => notEquals(applyFunction(known, j, $1894_55), 'data', $1894_55b),
-          $1894_31
+          domain(known, $1892_40),
+          (j) => notEquals(applyFunction(known, j, $1892_55), 'data', $1892_55b),
+          $1892_31
         ))
           return BLOCKED;
-        // raftkvs.tla:1895
-        if (equals(contacts(iface), makeSet([srvId], $1895_40), $1895_29)) {
-          // raftkvs.tla:1897
+        // raftkvs.tla:1893
+        if (equals(contacts(iface), makeSet([srvId], $1893_40), $1893_29)) {
+          // raftkvs.tla:1895
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $1897_35)) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $1895_35)) return BLOCKED;
           // raftkvs.tla:708
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:709
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $1899_55), $1899_36)) {
+        } else if (subsetOf(contacts(iface), domain(known, $1897_55), $1897_36)) {
+          // raftkvs.tla:1897
+          // raftkvs.tla:708
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:709
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
           // raftkvs.tla:1899
-          // raftkvs.tla:708
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:709
-          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1901
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1903
+          // raftkvs.tla:1901
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:1904
+              // raftkvs.tla:1902
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $1904_55),
-                  (j) => equals(applyFunction(known, j, $1904_70), 'new', $1904_70b),
-                  $1904_48
+                  domain(known, $1902_55),
+                  (j) => equals(applyFunction(known, j, $1902_70), 'new', $1902_70b),
+                  $1902_48
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1905
+              // raftkvs.tla:1903
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1905_39)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1903_39)) return BLOCKED;
               // raftkvs.tla:708
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:709
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1907
+              // raftkvs.tla:1905
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1067
+              // raftkvs.tla:1072
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:1068
+                  // raftkvs.tla:1073
                   const j_set = difference(
-                    difference(contacts(iface), domain(known, $1909_50), $1909_39),
+                    difference(contacts(iface), domain(known, $1907_50), $1907_39),
                     greeted,
-                    $1068_25
+                    $1073_25
                   );
-                  const j_count = elementCount(j_set, $1068_25);
+                  const j_count = elementCount(j_set, $1073_25);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $1068_25);
-                  // raftkvs.tla:1069
+                  const j = elementAt(j_set, iface.choose(9, j_count), $1073_25);
+                  // raftkvs.tla:1074
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isNew(iface, versions, j)) return BLOCKED;
@@ -6660,19 +6676,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:1071
-                  greeted = unionWith(greeted, j, $1071_28);
-                  // raftkvs.tla:1072
+                  // raftkvs.tla:1076
+                  greeted = unionWith(greeted, j, $1076_28);
+                  // raftkvs.tla:1077
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:1075
+                  // raftkvs.tla:1080
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $1075_19) && asBoolean(joinTimeout, $1075_35)))
+                  if (!(notEquals(greeted, emptySet, $1080_19) && asBoolean(joinTimeout, $1080_35)))
                     return BLOCKED;
-                  // raftkvs.tla:1076
+                  // raftkvs.tla:1081
                   greeted = emptySet;
                 }
               }
@@ -6716,15 +6732,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
   }
-  // raftkvs.tla:1928
+  // raftkvs.tla:1926
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1930
-    if (!greaterThan(fieldOf(config, 'index', $1930_23), 0, $1930_23b)) return BLOCKED;
-    // raftkvs.tla:1931
+    // raftkvs.tla:1928
+    if (!greaterThan(fieldOf(config, 'index', $1928_23), 0, $1928_23b)) return BLOCKED;
+    // raftkvs.tla:1929
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6732,7 +6748,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $1934_34) ? applyFunction(matchIndex, srvId, $1934_61) : committed
+      () => equals(state, leader(iface), $1932_34) ? applyFunction(matchIndex, srvId, $1932_61) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6741,12 +6757,12 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1941
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1941_35), $1941_27) &&
-      greaterOrEqual(written(), committed, $1941_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1941_73), committed, $1941_73b)))
+    // raftkvs.tla:1939
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1939_35), $1939_27) &&
+      greaterOrEqual(written(), committed, $1939_49) &&
+      lessOrEqual(fieldOf(config, 'index', $1939_73), committed, $1939_73b)))
       return BLOCKED;
-    // raftkvs.tla:1942
+    // raftkvs.tla:1940
     if (!iface.writeAt(
       frame.snapshot,
       srvId,
@@ -6759,26 +6775,26 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1947
+    // raftkvs.tla:1945
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$39(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1947_70), $1947_62)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1945_70), $1945_62)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:1948
+    // raftkvs.tla:1946
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1948_25) &&
+    if (equals(state_2, leader(iface), $1946_25) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1948_69), $1948_62), $1948_50),
+        cardinality(domain(fieldOf(now, 'sessions', $1946_69), $1946_62), $1946_50),
         maxSessions(iface),
-        $1948_50b
+        $1946_50b
       )) {
-      // raftkvs.tla:1950
+      // raftkvs.tla:1948
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6791,16 +6807,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => ownEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1951_94), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $1949_94), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:1952
+      // raftkvs.tla:1950
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:1954
+      // raftkvs.tla:1952
       if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6817,14 +6833,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1964
+  // raftkvs.tla:1962
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1966
+  // raftkvs.tla:1964
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -6849,25 +6865,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1975
+  // raftkvs.tla:1973
   frame.leader = nil(iface);
-  // raftkvs.tla:1978
+  // raftkvs.tla:1976
   frame.reqIdx = 0;
-  // raftkvs.tla:1979
+  // raftkvs.tla:1977
   frame.isInDoubt = false;
-  // raftkvs.tla:1980
+  // raftkvs.tla:1978
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1984
+  // raftkvs.tla:1982
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:1985
-  reqIdx = add(reqIdx, 1, $1985_23);
+  // raftkvs.tla:1983
+  reqIdx = add(reqIdx, 1, $1983_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6879,134 +6895,126 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:1988
+  // raftkvs.tla:1986
   const isAbandoned = iface.read(frame.isAbandoned);
   if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $1988_17)) {
-    // raftkvs.tla:1097
+  if (asBoolean(isAbandoned, $1986_17)) {
+    // raftkvs.tla:1102
     if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
       return BLOCKED;
-    // raftkvs.tla:1098
+    // raftkvs.tla:1103
     req = nil(iface);
-    // raftkvs.tla:1099
+    // raftkvs.tla:1104
     isInDoubt = false;
-    // raftkvs.tla:1990
+    // raftkvs.tla:1988
     frame.req = req;
     frame.isInDoubt = isInDoubt;
     return label$AClient_clientLoop;
   } else {
-    // raftkvs.tla:1992
+    // raftkvs.tla:1990
     const known = iface.read(frame.servers);
     if (known === undefined) return BLOCKED;
-    // raftkvs.tla:1993
-    if (equals(leader_2, nil(iface), $1993_25)) {
-      // raftkvs.tla:1994
+    // raftkvs.tla:1991
+    if (equals(leader_2, nil(iface), $1991_25)) {
+      // raftkvs.tla:1992
       const i_set = setFilter(
-        domain(known, $1994_44),
-        (j) => fieldOf(applyFunction(known, j, $1994_59), 'isMember', $1994_59b),
-        $1994_37
+        domain(known, $1992_44),
+        (j) => fieldOf(applyFunction(known, j, $1992_59), 'isMember', $1992_59b),
+        $1992_37
       );
-      const i_count = elementCount(i_set, $1994_37);
+      const i_count = elementCount(i_set, $1992_37);
       if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $1994_37);
-      // raftkvs.tla:1996
+      const i = elementAt(i_set, iface.choose(0, i_count), $1992_37);
+      // raftkvs.tla:1994
       switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:1996
+          // raftkvs.tla:1994
           const fd = iface.readAt(frame.fd, i);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1996_45)) return BLOCKED;
+          if (!!asBoolean(fd, $1994_45)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:1996
+          // raftkvs.tla:1994
           const timeout = iface.read(frame.timeout);
           if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $1996_65)) return BLOCKED;
+          if (!asBoolean(timeout, $1994_65)) return BLOCKED;
         }
       }
-      // raftkvs.tla:1997
+      // raftkvs.tla:1995
       leader_2 = i;
     }
-    // raftkvs.tla:2000
-    if (equals(session, nil(iface), $2000_25) && inDomain(leader_2, known, $2000_53, $2000_42) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $2000_69), 'isOld', $2000_69b), $2000_69b)) {
-      // raftkvs.tla:2000
-      session = fieldOf(req, 'session', $2000_103);
+    // raftkvs.tla:1998
+    if (equals(session, nil(iface), $1998_25) && inDomain(leader_2, known, $1998_53, $1998_42) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $1998_69), 'isOld', $1998_69b), $1998_69b)) {
+      // raftkvs.tla:1998
+      session = fieldOf(req, 'session', $1998_103);
     }
-    // raftkvs.tla:2001
-    if (inDomain(leader_2, known, $2001_36, $2001_25) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $2001_53), 'isOld', $2001_53b), $2001_53b) ||
-        notEquals(session, nil(iface), $2001_76) && isOfFirstVersion(iface, req))) {
-      // raftkvs.tla:2002
-      {
-        const name = lazy(() => fieldOf(applyFunction(known, leader_2, $2002_38), 'cluster', $2002_38b));
-        // raftkvs.tla:681
-        if (asBoolean(exploreFail(iface), $681_13)) {
-          // raftkvs.tla:682
-          switch (iface.choose(2, 2)) {
-            case 0: {
-              // raftkvs.tla:682
-              if (!iface.writeAt(
-                frame.net,
-                leader_2,
-                notEquals(session, nil(iface), $2004_37)
-                  ? clientRequest(iface, req, session, reqIdx, name(), iface.self, leader_2)
-                  : clientRequest(
-                    iface,
-                    openSessionCommand(iface, req),
-                    nil(iface),
-                    fieldOf(req, 'nonce', $2005_83),
-                    name(),
-                    iface.self,
-                    leader_2
-                  )
-              ))
-                return BLOCKED;
-              break;
-            }
-            default: {
-              // raftkvs.tla:682
-              const fd = iface.readAt(frame.fd, leader_2);
-              if (fd === undefined) return BLOCKED;
-              if (!asBoolean(fd, $682_57)) return BLOCKED;
-            }
-          }
-        } else {
-          // raftkvs.tla:684
-          if (!iface.writeAt(
-            frame.net,
-            leader_2,
-            notEquals(session, nil(iface), $2004_37)
-              ? clientRequest(iface, req, session, reqIdx, name(), iface.self, leader_2)
-              : clientRequest(
+    // raftkvs.tla:1999
+    if (inDomain(leader_2, known, $1999_36, $1999_25) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $1999_53), 'isOld', $1999_53b), $1999_53b) ||
+        notEquals(session, nil(iface), $1999_76) && isOfFirstVersion(iface, req))) {
+      // raftkvs.tla:681
+      if (asBoolean(exploreFail(iface), $681_13)) {
+        // raftkvs.tla:682
+        switch (iface.choose(2, 2)) {
+          case 0: {
+            // raftkvs.tla:682
+            if (!iface.writeAt(
+              frame.net,
+              leader_2,
+              clientRequest(
                 iface,
-                openSessionCommand(iface, req),
-                nil(iface),
-                fieldOf(req, 'nonce', $2005_83),
-                name(),
+                equals(session, nil(iface), $2001_47) ? openSessionCommand(iface, req) : req,
+                session,
+                equals(session, nil(iface), $2002_47) ? fieldOf(req, 'nonce', $2002_66) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $2003_44), 'cluster', $2003_44b),
                 iface.self,
                 leader_2
               )
-          ))
-            return BLOCKED;
+            ))
+              return BLOCKED;
+            break;
+          }
+          default: {
+            // raftkvs.tla:682
+            const fd = iface.readAt(frame.fd, leader_2);
+            if (fd === undefined) return BLOCKED;
+            if (!asBoolean(fd, $682_57)) return BLOCKED;
+          }
         }
+      } else {
+        // raftkvs.tla:684
+        if (!iface.writeAt(
+          frame.net,
+          leader_2,
+          clientRequest(
+            iface,
+            equals(session, nil(iface), $2001_47) ? openSessionCommand(iface, req) : req,
+            session,
+            equals(session, nil(iface), $2002_47) ? fieldOf(req, 'nonce', $2002_66) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $2003_44), 'cluster', $2003_44b),
+            iface.self,
+            leader_2
+          )
+        ))
+          return BLOCKED;
       }
-      // raftkvs.tla:2007
+      // raftkvs.tla:2004
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:2010
+      // raftkvs.tla:2007
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $2010_31)) return BLOCKED;
-      // raftkvs.tla:2011
+      if (!asBoolean(timeout, $2007_31)) return BLOCKED;
+      // raftkvs.tla:2008
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:2012
+      // raftkvs.tla:2009
       leader_2 = nil(iface);
-      // raftkvs.tla:2013
+      // raftkvs.tla:2010
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -7021,81 +7029,81 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:2019
-  switch (iface.choose(0, 3)) {
+  // raftkvs.tla:2016
+  switch (iface.choose(0, 2)) {
     case 0: {
-      // raftkvs.tla:2020
+      // raftkvs.tla:2017
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:2021
+      // raftkvs.tla:2018
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $2021_48);
-      // raftkvs.tla:2022
+      const result = fieldOf(message, 'mresponse', $2018_48);
+      // raftkvs.tla:2019
       resp = nil(iface);
-      // raftkvs.tla:2023
-      if (notEquals(fieldOf(result, 'session', $2023_25), session, $2023_25b) ||
+      // raftkvs.tla:2020
+      if (notEquals(fieldOf(result, 'session', $2020_25), session, $2020_25b) ||
         notEquals(
-          fieldOf(result, 'idx', $2023_53),
-          equals(session, nil(iface), $2023_70) ? fieldOf(req, 'nonce', $2023_89) : reqIdx,
-          $2023_53b
+          fieldOf(result, 'idx', $2020_53),
+          equals(session, nil(iface), $2020_70) ? fieldOf(req, 'nonce', $2020_89) : reqIdx,
+          $2020_53b
         )) {
-        // raftkvs.tla:2025
+        // raftkvs.tla:2022
         frame.resp = resp;
         return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $2026_33), $2026_33) &&
-        equals(fieldOf(result, 'value', $2026_53), storeFull(iface), $2026_53b)) {
-        // raftkvs.tla:2026
-        // raftkvs.tla:1097
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $2023_33), $2023_33) &&
+        equals(fieldOf(result, 'value', $2023_53), storeFull(iface), $2023_53b)) {
+        // raftkvs.tla:2023
+        // raftkvs.tla:1102
         if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
           return BLOCKED;
-        // raftkvs.tla:1098
+        // raftkvs.tla:1103
         req = nil(iface);
-        // raftkvs.tla:1099
+        // raftkvs.tla:1104
         isInDoubt = false;
         frame.req = req;
         frame.resp = resp;
         frame.isInDoubt = isInDoubt;
         return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:2029
-        leader_2 = fieldOf(message, 'mleaderHint', $2029_35);
-        // raftkvs.tla:2030
-        if (!asBoolean(fieldOf(message, 'msuccess', $2030_30), $2030_30) &&
-          (notEquals(leader_2, nil(iface), $2030_51) || equals(session, nil(iface), $2030_67))) {
-          // raftkvs.tla:2031
+        // raftkvs.tla:2026
+        leader_2 = fieldOf(message, 'mleaderHint', $2026_35);
+        // raftkvs.tla:2027
+        if (!asBoolean(fieldOf(message, 'msuccess', $2027_30), $2027_30) &&
+          (notEquals(leader_2, nil(iface), $2027_51) || equals(session, nil(iface), $2027_67))) {
+          // raftkvs.tla:2028
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $2032_36)) {
-          // raftkvs.tla:2032
-          // raftkvs.tla:2033
-          session = equals(fieldOf(result, 'opened', $2033_43), nil(iface), $2033_43b)
-            ? fieldOf(req, 'session', $2033_68)
-            : fieldOf(result, 'opened', $2033_85);
-          // raftkvs.tla:2034
+        } else if (equals(session, nil(iface), $2029_36)) {
+          // raftkvs.tla:2029
+          // raftkvs.tla:2030
+          session = equals(fieldOf(result, 'opened', $2030_43), nil(iface), $2030_43b)
+            ? fieldOf(req, 'session', $2030_68)
+            : fieldOf(result, 'opened', $2030_85);
+          // raftkvs.tla:2031
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:2035
-          if (asBoolean(fieldOf(message, 'msuccess', $2035_36), $2035_36)) {
-            // raftkvs.tla:1097
+          // raftkvs.tla:2032
+          if (asBoolean(fieldOf(message, 'msuccess', $2032_36), $2032_36)) {
+            // raftkvs.tla:1102
             if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-            // raftkvs.tla:1098
+            // raftkvs.tla:1103
             req = nil(iface);
-            // raftkvs.tla:1099
+            // raftkvs.tla:1104
             isInDoubt = false;
           } else {
-            // raftkvs.tla:1097
+            // raftkvs.tla:1102
             if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
               return BLOCKED;
-            // raftkvs.tla:1098
+            // raftkvs.tla:1103
             req = nil(iface);
-            // raftkvs.tla:1099
+            // raftkvs.tla:1104
             isInDoubt = false;
-            // raftkvs.tla:2039
+            // raftkvs.tla:2036
             session = nil(iface);
           }
           frame.leader = leader_2;
@@ -7107,36 +7115,27 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
         }
       }
     }
-    case 1: {
-      // raftkvs.tla:2044
-      const fd = iface.readAt(frame.fd, leader_2);
-      if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $2044_23)) return BLOCKED;
-      // raftkvs.tla:2045
-      const netLen = iface.readAt(frame.netLen, iface.self);
-      if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $2045_23)) return BLOCKED;
-      // raftkvs.tla:1104
-      isInDoubt = notEquals(session, nil(iface), $1104_22);
-      // raftkvs.tla:1105
-      leader_2 = nil(iface);
-      // raftkvs.tla:2047
-      frame.leader = leader_2;
-      frame.isInDoubt = isInDoubt;
-      return label$AClient_sendRequest;
-    }
     default: {
-      // raftkvs.tla:2049
+      // raftkvs.tla:2041
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
       const isAbandoned = iface.read(frame.isAbandoned);
       if (isAbandoned === undefined) return BLOCKED;
-      if (!(asBoolean(timeout, $2049_23) || asBoolean(isAbandoned, $2049_34))) return BLOCKED;
-      // raftkvs.tla:1104
-      isInDoubt = notEquals(session, nil(iface), $1104_22);
-      // raftkvs.tla:1105
+      if (!asBoolean(timeout, $2041_22) && !asBoolean(isAbandoned, $2041_34)) {
+        // raftkvs.tla:2042
+        const fd = iface.readAt(frame.fd, leader_2);
+        if (fd === undefined) return BLOCKED;
+        if (!asBoolean(fd, $2042_27)) return BLOCKED;
+        // raftkvs.tla:2043
+        const netLen = iface.readAt(frame.netLen, iface.self);
+        if (netLen === undefined) return BLOCKED;
+        if (!equals(netLen, 0, $2043_27)) return BLOCKED;
+      }
+      // raftkvs.tla:2046
+      isInDoubt = notEquals(session, nil(iface), $2046_30);
+      // raftkvs.tla:2047
       leader_2 = nil(iface);
-      // raftkvs.tla:2051
+      // raftkvs.tla:2048
       frame.leader = leader_2;
       frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
@@ -8497,14 +8496,15 @@ const $776_13 = site('raftkvs.tla', 776, 13, 'state[srvId] # Leader');
 const $778_17 = site('raftkvs.tla', 778, 17, 'Cardinality(waiting)');
 const $778_17b = site('raftkvs.tla', 778, 17, 'Cardinality(waiting) <= MaxSessions');
 const $778_67 = site('raftkvs.tla', 778, 67, 'waiting \\cup {m}');
-const $779_20 = site('raftkvs.tla', 779, 20, 'ClusterOf(m) # Unknown');
-const $779_46 = site('raftkvs.tla', 779, 46, 'm.mcluster');
-const $779_46b = site('raftkvs.tla', 779, 46, 'm.mcluster # members[srvId].cluster');
-const $779_59 = site('raftkvs.tla', 779, 59, 'members[srvId].cluster');
+const $779_20 = site('raftkvs.tla', 779, 20, '"mcluster" \\in DOMAIN m');
+const $779_35 = site('raftkvs.tla', 779, 35, 'DOMAIN m');
+const $779_47 = site('raftkvs.tla', 779, 47, 'm.mcluster');
+const $779_47b = site('raftkvs.tla', 779, 47, 'm.mcluster # config.cluster');
+const $779_60 = site('raftkvs.tla', 779, 60, 'config.cluster');
 const $782_20 = site('raftkvs.tla', 782, 20, 'm.mtype');
 const $782_20b = site('raftkvs.tla', 782, 20, 'm.mtype = ClientCommandRequest');
-const $782_54 = site('raftkvs.tla', 782, 54, 'members[srvId].index');
-const $782_54b = site('raftkvs.tla', 782, 54, 'members[srvId].index = 0');
+const $782_54 = site('raftkvs.tla', 782, 54, 'config.index');
+const $782_54b = site('raftkvs.tla', 782, 54, 'config.index = 0');
 const $786_21 = site('raftkvs.tla', 786, 21, 'm.mcmd');
 const $786_21b = site('raftkvs.tla', 786, 21, 'm.mcmd.type');
 const $786_21c = site('raftkvs.tla', 786, 21, 'm.mcmd.type = OpenSession');
@@ -8520,7 +8520,7 @@ const $790_20 = site('raftkvs.tla', 790, 20, 'm.mcmd');
 const $790_20b = site('raftkvs.tla', 790, 20, 'm.mcmd.type');
 const $790_20c = site('raftkvs.tla', 790, 20, 'm.mcmd.type = ChangeServer');
 const $794_28 = site('raftkvs.tla', 794, 28, 'm.mcmd');
-const $794_39 = site('raftkvs.tla', 794, 39, 'TermAt(xlog, committed) = currentTerm[srvId]');
+const $794_39 = site('raftkvs.tla', 794, 39, 'TermAt(xlog, committed) = term');
 const $797_30 = site('raftkvs.tla', 797, 30, 'Append(reads, m)');
 const $798_28 = site('raftkvs.tla', 798, 28, 'isFull[srvId]');
 const $798_55 = site('raftkvs.tla', 798, 55, 'm.mcmd');
@@ -8537,11 +8537,11 @@ const $803_28 = site('raftkvs.tla', 803, 28, 'Len(m.mcmd.value)');
 const $803_28b = site('raftkvs.tla', 803, 28, 'Len(m.mcmd.value) < LongValue');
 const $803_32 = site('raftkvs.tla', 803, 32, 'm.mcmd');
 const $803_32b = site('raftkvs.tla', 803, 32, 'm.mcmd.value');
-const $806_74 = site('raftkvs.tla', 806, 74, 'm.msource');
-const $806_93 = site('raftkvs.tla', 806, 93, 'm.mcmd');
-const $808_39 = site('raftkvs.tla', 808, 39, 'Cardinality(members[srvId].voters)');
-const $808_39b = site('raftkvs.tla', 808, 39, 'Cardinality(members[srvId].voters) = 1');
-const $808_51 = site('raftkvs.tla', 808, 51, 'members[srvId].voters');
+const $806_60 = site('raftkvs.tla', 806, 60, 'm.msource');
+const $806_79 = site('raftkvs.tla', 806, 79, 'm.mcmd');
+const $808_39 = site('raftkvs.tla', 808, 39, 'Cardinality(config.voters)');
+const $808_39b = site('raftkvs.tla', 808, 39, 'Cardinality(config.voters) = 1');
+const $808_51 = site('raftkvs.tla', 808, 51, 'config.voters');
 const $811_29 = site('raftkvs.tla', 811, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
 const $811_38 = site('raftkvs.tla', 811, 38, '1..Len(matched)');
 const $811_41 = site('raftkvs.tla', 811, 41, 'Len(matched)');
@@ -8660,601 +8660,600 @@ const $928_75b = site('raftkvs.tla', 928, 75, 'origins[srvId][m.msource] # "data
 const $928_90 = site('raftkvs.tla', 928, 90, 'm.msource');
 const $929_31 = site('raftkvs.tla', 929, 31, '(m.msource :> origin) @@ origins[srvId]');
 const $929_32 = site('raftkvs.tla', 929, 32, 'm.msource');
-const $936_24 = site('raftkvs.tla', 936, 24, 'm.mterm');
-const $936_24b = site('raftkvs.tla', 936, 24, 'm.mterm = currentTerm[srvId]');
-const $937_24 = site('raftkvs.tla', 937, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $937_44 = site('raftkvs.tla', 937, 44, '{Nil, m.msource}');
-const $937_50 = site('raftkvs.tla', 937, 50, 'm.msource');
-const $941_36 = site('raftkvs.tla', 941, 36, 'm.msource');
-const $944_63 = site('raftkvs.tla', 944, 63, 'm.msource');
-const $946_13 = site('raftkvs.tla', 946, 13, 'isLearner[srvId]');
-const $948_17 = site('raftkvs.tla', 948, 17, 'm.msource');
-const $948_17b = site('raftkvs.tla', 948, 17, 'm.msource \\in versions.old');
-const $948_31 = site('raftkvs.tla', 948, 31, 'versions.old');
-const $948_61 = site('raftkvs.tla', 948, 61, 'm.mlastLogIndex');
-const $948_61b = site('raftkvs.tla', 948, 61, 'm.mlastLogIndex = 0');
-const $953_13 = site('raftkvs.tla', 953, 13, 'LearnerOf(m) # Unknown');
-const $953_62 = site('raftkvs.tla', 953, 62, 'learnerVotes[srvId] \\cup {m.msource}');
-const $953_88 = site('raftkvs.tla', 953, 88, 'm.msource');
-const $957_13 = site('raftkvs.tla', 957, 13, 'm.mterm');
-const $957_13b = site('raftkvs.tla', 957, 13, 'm.mterm = currentTerm[srvId]');
-const $957_45 = site('raftkvs.tla', 957, 45, 'state[srvId] = Candidate');
-const $958_38 = site('raftkvs.tla', 958, 38, 'votesResponded[srvId] \\cup {m.msource}');
-const $958_66 = site('raftkvs.tla', 958, 66, 'm.msource');
-const $959_17 = site('raftkvs.tla', 959, 17, 'm.mvoteGranted');
-const $961_33 = site('raftkvs.tla', 961, 33, 'votesGranted[srvId] \\cup {m.msource}');
-const $961_59 = site('raftkvs.tla', 961, 59, 'm.msource');
-const $974_22 = site('raftkvs.tla', 974, 22, 'state[srvId] # Leader');
-const $974_48 = site('raftkvs.tla', 974, 48, 'leader[srvId] = Nil');
-const $974_71 = site('raftkvs.tla', 974, 71, 'leaseTimeout');
-const $975_31 = site('raftkvs.tla', 975, 31, 'm.mterm');
-const $975_31b = site('raftkvs.tla', 975, 31, 'm.mterm > currentTerm[srvId]');
-const $978_26 = site('raftkvs.tla', 978, 26, 'm.msource');
-const $978_26b = site('raftkvs.tla', 978, 26, 'm.msource < srvId');
-const $979_58 = site('raftkvs.tla', 979, 58, 'm.mterm');
-const $979_81 = site('raftkvs.tla', 979, 81, 'm.msource');
-const $984_13 = site('raftkvs.tla', 984, 13, 'm.mvoteGranted');
-const $984_31 = site('raftkvs.tla', 984, 31, 'm.masked');
-const $984_31b = site('raftkvs.tla', 984, 31, 'm.masked = currentTerm[srvId] + 1');
-const $984_42 = site('raftkvs.tla', 984, 42, 'currentTerm[srvId] + 1');
-const $984_68 = site('raftkvs.tla', 984, 68, 'preVotes[srvId] # {}');
-const $986_32 = site('raftkvs.tla', 986, 32, 'preVotes[srvId] \\cup {m.msource}');
-const $986_54 = site('raftkvs.tla', 986, 54, 'm.msource');
-const $992_55 = site('raftkvs.tla', 992, 55, 'last.index');
-const $993_23 = site('raftkvs.tla', 993, 23, 'last @@ [entries |-> <<>>]');
-const $994_28 = site('raftkvs.tla', 994, 28, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $997_28 = site('raftkvs.tla', 997, 28, 'DOMAIN xsm.data');
-const $997_35 = site('raftkvs.tla', 997, 35, 'xsm.data');
-const $998_31 = site('raftkvs.tla', 998, 31, 'last.index');
-const $1004_22 = site('raftkvs.tla', 1004, 22, 'incoming.index');
-const $1004_22b = site('raftkvs.tla', 1004, 22, 'incoming.index = m.mindex');
-const $1004_39 = site('raftkvs.tla', 1004, 39, 'm.mindex');
-const $1004_51 = site('raftkvs.tla', 1004, 51, 'incoming.term');
-const $1004_51b = site('raftkvs.tla', 1004, 51, 'incoming.term = m.mterm');
-const $1004_67 = site('raftkvs.tla', 1004, 67, 'm.mterm');
-const $1005_34 = site('raftkvs.tla', 1005, 34, 'm.mindex');
-const $1005_44 = site('raftkvs.tla', 1005, 44, 'm.mterm');
-const $1006_40 = site('raftkvs.tla', 1006, 40, 'm.mterm');
-const $1006_55 = site('raftkvs.tla', 1006, 55, 'm.mindex');
-const $1006_65 = site('raftkvs.tla', 1006, 65, 'm.mindex');
-const $1006_82 = site('raftkvs.tla', 1006, 82, 'm.msource');
-const $1008_36 = site('raftkvs.tla', 1008, 36, 'm.mindex');
-const $1008_46 = site('raftkvs.tla', 1008, 46, 'm.mindexTerm');
-const $1010_24 = site('raftkvs.tla', 1010, 24, 'm.mcontent');
-const $1010_24b = site('raftkvs.tla', 1010, 24, 'm.mcontent = <<>>');
-const $1010_45 = site('raftkvs.tla', 1010, 45, 'm.mpart');
-const $1010_45b = site('raftkvs.tla', 1010, 45, 'm.mpart # had.part + 1');
-const $1010_55 = site('raftkvs.tla', 1010, 55, 'had.part');
-const $1010_55b = site('raftkvs.tla', 1010, 55, 'had.part + 1');
-const $1011_50 = site('raftkvs.tla', 1011, 50, 'm.mterm');
-const $1011_62 = site('raftkvs.tla', 1011, 62, 'had.part');
-const $1014_31 = site('raftkvs.tla', 1014, 31, 'm.mcontent');
-const $1014_31b = site('raftkvs.tla', 1014, 31, 'm.mcontent[1]');
-const $1015_37 = site('raftkvs.tla', 1015, 37, 'had.data');
-const $1015_37b = site('raftkvs.tla', 1015, 37, 'had.data @@ content.data');
-const $1015_49 = site('raftkvs.tla', 1015, 49, 'content.data');
-const $1015_76 = site('raftkvs.tla', 1015, 76, 'had.sessions');
-const $1015_76b = site('raftkvs.tla', 1015, 76, 'had.sessions @@ content.sessions');
-const $1015_92 = site('raftkvs.tla', 1015, 92, 'content.sessions');
-const $1016_39 = site('raftkvs.tla', 1016, 39, 'm.mopened');
-const $1017_40 = site('raftkvs.tla', 1017, 40, 'm.mindex');
-const $1017_59 = site('raftkvs.tla', 1017, 59, 'm.mindexTerm');
-const $1019_26 = site('raftkvs.tla', 1019, 26, 'content.isLast');
-const $1020_37 = site('raftkvs.tla', 1020, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $1020_58 = site('raftkvs.tla', 1020, 58, 'm.mpart');
-const $1020_76 = site('raftkvs.tla', 1020, 76, 'new.data');
-const $1020_99 = site('raftkvs.tla', 1020, 99, 'new.sessions');
-const $1021_58 = site('raftkvs.tla', 1021, 58, 'm.mterm');
-const $1021_70 = site('raftkvs.tla', 1021, 70, 'm.mpart');
-const $1023_40 = site('raftkvs.tla', 1023, 40, 'm.mmembers');
-const $1036_17 = site('raftkvs.tla', 1036, 17, 'm.msource');
-const $1039_22 = site('raftkvs.tla', 1039, 22, 'j \\in DOMAIN under');
-const $1039_28 = site('raftkvs.tla', 1039, 28, 'DOMAIN under');
-const $1039_46 = site('raftkvs.tla', 1039, 46, 'under[j]');
-const $1041_17 = site('raftkvs.tla', 1041, 17, 'nextIndex[srvId][j]');
-const $1041_17b = site('raftkvs.tla', 1041, 17, 'nextIndex[srvId][j] <= log[srvId].index');
-const $1041_40 = site('raftkvs.tla', 1041, 40, 'log[srvId].index');
-const $1041_60 = site('raftkvs.tla', 1041, 60, 'm.mindex');
-const $1041_60b = site('raftkvs.tla', 1041, 60, 'm.mindex = was.snapshot.index');
-const $1041_71 = site('raftkvs.tla', 1041, 71, 'was.snapshot');
-const $1041_71b = site('raftkvs.tla', 1041, 71, 'was.snapshot.index');
-const $1041_93 = site('raftkvs.tla', 1041, 93, 'm.masked');
-const $1041_93b = site('raftkvs.tla', 1041, 93, 'm.masked = was.part');
-const $1041_104 = site('raftkvs.tla', 1041, 104, 'was.part');
-const $1044_34 = site('raftkvs.tla', 1044, 34, 'm.mpart');
-const $1044_34b = site('raftkvs.tla', 1044, 34, 'm.mpart >= was.part');
-const $1044_45 = site('raftkvs.tla', 1044, 45, 'was.part');
-const $1044_58 = site('raftkvs.tla', 1044, 58, 'was.isLast');
-const $1045_39 = site('raftkvs.tla', 1045, 39, 'm.mpart');
-const $1045_39b = site('raftkvs.tla', 1045, 39, 'm.mpart = was.part - 1');
-const $1045_49 = site('raftkvs.tla', 1045, 49, 'was.part');
-const $1045_49b = site('raftkvs.tla', 1045, 49, 'was.part - 1');
-const $1045_65 = site('raftkvs.tla', 1045, 65, 'm.mpart');
-const $1045_65b = site('raftkvs.tla', 1045, 65, 'm.mpart > 0');
-const $1046_36 = site('raftkvs.tla', 1046, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
-const $1046_57 = site('raftkvs.tla', 1046, 57, 'm.mpart');
-const $1046_73 = site('raftkvs.tla', 1046, 73, 'was.from');
-const $1048_44 = site('raftkvs.tla', 1048, 44, 'arrived.snapshot');
-const $1048_44b = site('raftkvs.tla', 1048, 44, 'arrived.snapshot.sm');
-const $1048_65 = site('raftkvs.tla', 1048, 65, 'arrived.to');
-const $1049_28 = site('raftkvs.tla', 1049, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
-const $1049_53 = site('raftkvs.tla', 1049, 53, '@ + 1');
-const $1049_69 = site('raftkvs.tla', 1049, 69, 'arrived.to');
-const $1050_51 = site('raftkvs.tla', 1050, 51, 'content.last');
-const $1050_76 = site('raftkvs.tla', 1050, 76, 'content.isLast');
-const $1052_41 = site('raftkvs.tla', 1052, 41, '(j :> sent) @@ under');
-const $1053_48 = site('raftkvs.tla', 1053, 48, 'm.mterm');
-const $1053_57 = site('raftkvs.tla', 1053, 57, 'sent.snapshot');
-const $1053_72 = site('raftkvs.tla', 1053, 72, 'sent.part');
-const $1060_13 = site('raftkvs.tla', 1060, 13, 'isLearner[srvId]');
-const $1060_33 = site('raftkvs.tla', 1060, 33, 'm.mincarnation');
-const $1060_33b = site('raftkvs.tla', 1060, 33, 'm.mincarnation = incarnation[srvId]');
-const $1061_28 = site('raftkvs.tla', 1061, 28, 'm.misEmpty');
-const $1061_59 = site('raftkvs.tla', 1061, 59, 'LearnerOf(m) = Unknown');
-const $1068_25 = site('raftkvs.tla', 1068, 25, 'silent \\ greeted');
-const $1071_28 = site('raftkvs.tla', 1071, 28, 'greeted \\cup {j}');
-const $1075_19 = site('raftkvs.tla', 1075, 19, 'greeted # {}');
-const $1075_35 = site('raftkvs.tla', 1075, 35, 'joinTimeout');
-const $1086_38 = site('raftkvs.tla', 1086, 38, 'commitIndex[srvId] + 1');
-const $1086_62 = site('raftkvs.tla', 1086, 62, 'start.index');
-const $1087_21 = site('raftkvs.tla', 1087, 21, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $1087_79 = site('raftkvs.tla', 1087, 79, '{srvId}');
-const $1089_35 = site('raftkvs.tla', 1089, 35, 'applied[1]');
-const $1090_31 = site('raftkvs.tla', 1090, 31, 'alone.cluster');
-const $1104_22 = site('raftkvs.tla', 1104, 22, 'session # Nil');
-const $1319_21 = site('raftkvs.tla', 1319, 21, 'm.mtype');
-const $1319_21b = site('raftkvs.tla', 1319, 21, 'm.mtype \\in ClientRequests');
-const $1322_25 = site('raftkvs.tla', 1322, 25, 'm.mtype');
-const $1322_25b = site('raftkvs.tla', 1322, 25, 'm.mtype # PreVoteRequest');
-const $1322_64 = site('raftkvs.tla', 1322, 64, 'm.mterm');
+const $936_13 = site('raftkvs.tla', 936, 13, 'isLearner[srvId]');
+const $936_33 = site('raftkvs.tla', 936, 33, 'ClusterOf(m) # Unknown');
+const $941_24 = site('raftkvs.tla', 941, 24, 'm.mterm');
+const $941_24b = site('raftkvs.tla', 941, 24, 'm.mterm = currentTerm[srvId]');
+const $942_24 = site('raftkvs.tla', 942, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $942_44 = site('raftkvs.tla', 942, 44, '{Nil, m.msource}');
+const $942_50 = site('raftkvs.tla', 942, 50, 'm.msource');
+const $946_36 = site('raftkvs.tla', 946, 36, 'm.msource');
+const $949_63 = site('raftkvs.tla', 949, 63, 'm.msource');
+const $951_13 = site('raftkvs.tla', 951, 13, 'isLearner[srvId]');
+const $953_17 = site('raftkvs.tla', 953, 17, 'm.msource');
+const $953_17b = site('raftkvs.tla', 953, 17, 'm.msource \\in versions.old');
+const $953_31 = site('raftkvs.tla', 953, 31, 'versions.old');
+const $953_61 = site('raftkvs.tla', 953, 61, 'm.mlastLogIndex');
+const $953_61b = site('raftkvs.tla', 953, 61, 'm.mlastLogIndex = 0');
+const $958_13 = site('raftkvs.tla', 958, 13, 'LearnerOf(m) # Unknown');
+const $958_62 = site('raftkvs.tla', 958, 62, 'learnerVotes[srvId] \\cup {m.msource}');
+const $958_88 = site('raftkvs.tla', 958, 88, 'm.msource');
+const $962_13 = site('raftkvs.tla', 962, 13, 'm.mterm');
+const $962_13b = site('raftkvs.tla', 962, 13, 'm.mterm = currentTerm[srvId]');
+const $962_45 = site('raftkvs.tla', 962, 45, 'state[srvId] = Candidate');
+const $963_38 = site('raftkvs.tla', 963, 38, 'votesResponded[srvId] \\cup {m.msource}');
+const $963_66 = site('raftkvs.tla', 963, 66, 'm.msource');
+const $964_17 = site('raftkvs.tla', 964, 17, 'm.mvoteGranted');
+const $966_33 = site('raftkvs.tla', 966, 33, 'votesGranted[srvId] \\cup {m.msource}');
+const $966_59 = site('raftkvs.tla', 966, 59, 'm.msource');
+const $979_22 = site('raftkvs.tla', 979, 22, 'state[srvId] # Leader');
+const $979_48 = site('raftkvs.tla', 979, 48, 'leader[srvId] = Nil');
+const $979_71 = site('raftkvs.tla', 979, 71, 'leaseTimeout');
+const $980_31 = site('raftkvs.tla', 980, 31, 'm.mterm');
+const $980_31b = site('raftkvs.tla', 980, 31, 'm.mterm > currentTerm[srvId]');
+const $983_26 = site('raftkvs.tla', 983, 26, 'm.msource');
+const $983_26b = site('raftkvs.tla', 983, 26, 'm.msource < srvId');
+const $984_58 = site('raftkvs.tla', 984, 58, 'm.mterm');
+const $984_81 = site('raftkvs.tla', 984, 81, 'm.msource');
+const $989_13 = site('raftkvs.tla', 989, 13, 'm.mvoteGranted');
+const $989_31 = site('raftkvs.tla', 989, 31, 'm.masked');
+const $989_31b = site('raftkvs.tla', 989, 31, 'm.masked = currentTerm[srvId] + 1');
+const $989_42 = site('raftkvs.tla', 989, 42, 'currentTerm[srvId] + 1');
+const $989_68 = site('raftkvs.tla', 989, 68, 'preVotes[srvId] # {}');
+const $991_32 = site('raftkvs.tla', 991, 32, 'preVotes[srvId] \\cup {m.msource}');
+const $991_54 = site('raftkvs.tla', 991, 54, 'm.msource');
+const $997_55 = site('raftkvs.tla', 997, 55, 'last.index');
+const $998_23 = site('raftkvs.tla', 998, 23, 'last @@ [entries |-> <<>>]');
+const $999_28 = site('raftkvs.tla', 999, 28, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $1002_28 = site('raftkvs.tla', 1002, 28, 'DOMAIN xsm.data');
+const $1002_35 = site('raftkvs.tla', 1002, 35, 'xsm.data');
+const $1003_31 = site('raftkvs.tla', 1003, 31, 'last.index');
+const $1009_22 = site('raftkvs.tla', 1009, 22, 'incoming.index');
+const $1009_22b = site('raftkvs.tla', 1009, 22, 'incoming.index = m.mindex');
+const $1009_39 = site('raftkvs.tla', 1009, 39, 'm.mindex');
+const $1009_51 = site('raftkvs.tla', 1009, 51, 'incoming.term');
+const $1009_51b = site('raftkvs.tla', 1009, 51, 'incoming.term = m.mterm');
+const $1009_67 = site('raftkvs.tla', 1009, 67, 'm.mterm');
+const $1010_34 = site('raftkvs.tla', 1010, 34, 'm.mindex');
+const $1010_44 = site('raftkvs.tla', 1010, 44, 'm.mterm');
+const $1011_40 = site('raftkvs.tla', 1011, 40, 'm.mterm');
+const $1011_55 = site('raftkvs.tla', 1011, 55, 'm.mindex');
+const $1011_65 = site('raftkvs.tla', 1011, 65, 'm.mindex');
+const $1011_82 = site('raftkvs.tla', 1011, 82, 'm.msource');
+const $1013_36 = site('raftkvs.tla', 1013, 36, 'm.mindex');
+const $1013_46 = site('raftkvs.tla', 1013, 46, 'm.mindexTerm');
+const $1015_24 = site('raftkvs.tla', 1015, 24, 'm.mcontent');
+const $1015_24b = site('raftkvs.tla', 1015, 24, 'm.mcontent = <<>>');
+const $1015_45 = site('raftkvs.tla', 1015, 45, 'm.mpart');
+const $1015_45b = site('raftkvs.tla', 1015, 45, 'm.mpart # had.part + 1');
+const $1015_55 = site('raftkvs.tla', 1015, 55, 'had.part');
+const $1015_55b = site('raftkvs.tla', 1015, 55, 'had.part + 1');
+const $1016_50 = site('raftkvs.tla', 1016, 50, 'm.mterm');
+const $1016_62 = site('raftkvs.tla', 1016, 62, 'had.part');
+const $1019_31 = site('raftkvs.tla', 1019, 31, 'm.mcontent');
+const $1019_31b = site('raftkvs.tla', 1019, 31, 'm.mcontent[1]');
+const $1020_37 = site('raftkvs.tla', 1020, 37, 'had.data');
+const $1020_37b = site('raftkvs.tla', 1020, 37, 'had.data @@ content.data');
+const $1020_49 = site('raftkvs.tla', 1020, 49, 'content.data');
+const $1020_76 = site('raftkvs.tla', 1020, 76, 'had.sessions');
+const $1020_76b = site('raftkvs.tla', 1020, 76, 'had.sessions @@ content.sessions');
+const $1020_92 = site('raftkvs.tla', 1020, 92, 'content.sessions');
+const $1021_39 = site('raftkvs.tla', 1021, 39, 'm.mopened');
+const $1022_40 = site('raftkvs.tla', 1022, 40, 'm.mindex');
+const $1022_59 = site('raftkvs.tla', 1022, 59, 'm.mindexTerm');
+const $1024_26 = site('raftkvs.tla', 1024, 26, 'content.isLast');
+const $1025_37 = site('raftkvs.tla', 1025, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $1025_58 = site('raftkvs.tla', 1025, 58, 'm.mpart');
+const $1025_76 = site('raftkvs.tla', 1025, 76, 'new.data');
+const $1025_99 = site('raftkvs.tla', 1025, 99, 'new.sessions');
+const $1026_58 = site('raftkvs.tla', 1026, 58, 'm.mterm');
+const $1026_70 = site('raftkvs.tla', 1026, 70, 'm.mpart');
+const $1028_40 = site('raftkvs.tla', 1028, 40, 'm.mmembers');
+const $1041_17 = site('raftkvs.tla', 1041, 17, 'm.msource');
+const $1044_22 = site('raftkvs.tla', 1044, 22, 'j \\in DOMAIN under');
+const $1044_28 = site('raftkvs.tla', 1044, 28, 'DOMAIN under');
+const $1044_46 = site('raftkvs.tla', 1044, 46, 'under[j]');
+const $1046_17 = site('raftkvs.tla', 1046, 17, 'nextIndex[srvId][j]');
+const $1046_17b = site('raftkvs.tla', 1046, 17, 'nextIndex[srvId][j] <= log[srvId].index');
+const $1046_40 = site('raftkvs.tla', 1046, 40, 'log[srvId].index');
+const $1046_60 = site('raftkvs.tla', 1046, 60, 'm.mindex');
+const $1046_60b = site('raftkvs.tla', 1046, 60, 'm.mindex = was.snapshot.index');
+const $1046_71 = site('raftkvs.tla', 1046, 71, 'was.snapshot');
+const $1046_71b = site('raftkvs.tla', 1046, 71, 'was.snapshot.index');
+const $1046_93 = site('raftkvs.tla', 1046, 93, 'm.masked');
+const $1046_93b = site('raftkvs.tla', 1046, 93, 'm.masked = was.part');
+const $1046_104 = site('raftkvs.tla', 1046, 104, 'was.part');
+const $1049_34 = site('raftkvs.tla', 1049, 34, 'm.mpart');
+const $1049_34b = site('raftkvs.tla', 1049, 34, 'm.mpart >= was.part');
+const $1049_45 = site('raftkvs.tla', 1049, 45, 'was.part');
+const $1049_58 = site('raftkvs.tla', 1049, 58, 'was.isLast');
+const $1050_39 = site('raftkvs.tla', 1050, 39, 'm.mpart');
+const $1050_39b = site('raftkvs.tla', 1050, 39, 'm.mpart = was.part - 1');
+const $1050_49 = site('raftkvs.tla', 1050, 49, 'was.part');
+const $1050_49b = site('raftkvs.tla', 1050, 49, 'was.part - 1');
+const $1050_65 = site('raftkvs.tla', 1050, 65, 'm.mpart');
+const $1050_65b = site('raftkvs.tla', 1050, 65, 'm.mpart > 0');
+const $1051_36 = site('raftkvs.tla', 1051, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
+const $1051_57 = site('raftkvs.tla', 1051, 57, 'm.mpart');
+const $1051_73 = site('raftkvs.tla', 1051, 73, 'was.from');
+const $1053_44 = site('raftkvs.tla', 1053, 44, 'arrived.snapshot');
+const $1053_44b = site('raftkvs.tla', 1053, 44, 'arrived.snapshot.sm');
+const $1053_65 = site('raftkvs.tla', 1053, 65, 'arrived.to');
+const $1054_28 = site('raftkvs.tla', 1054, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
+const $1054_53 = site('raftkvs.tla', 1054, 53, '@ + 1');
+const $1054_69 = site('raftkvs.tla', 1054, 69, 'arrived.to');
+const $1055_51 = site('raftkvs.tla', 1055, 51, 'content.last');
+const $1055_76 = site('raftkvs.tla', 1055, 76, 'content.isLast');
+const $1057_41 = site('raftkvs.tla', 1057, 41, '(j :> sent) @@ under');
+const $1058_48 = site('raftkvs.tla', 1058, 48, 'm.mterm');
+const $1058_57 = site('raftkvs.tla', 1058, 57, 'sent.snapshot');
+const $1058_72 = site('raftkvs.tla', 1058, 72, 'sent.part');
+const $1065_13 = site('raftkvs.tla', 1065, 13, 'isLearner[srvId]');
+const $1065_33 = site('raftkvs.tla', 1065, 33, 'm.mincarnation');
+const $1065_33b = site('raftkvs.tla', 1065, 33, 'm.mincarnation = incarnation[srvId]');
+const $1066_28 = site('raftkvs.tla', 1066, 28, 'm.misEmpty');
+const $1066_59 = site('raftkvs.tla', 1066, 59, 'LearnerOf(m) = Unknown');
+const $1073_25 = site('raftkvs.tla', 1073, 25, 'silent \\ greeted');
+const $1076_28 = site('raftkvs.tla', 1076, 28, 'greeted \\cup {j}');
+const $1080_19 = site('raftkvs.tla', 1080, 19, 'greeted # {}');
+const $1080_35 = site('raftkvs.tla', 1080, 35, 'joinTimeout');
+const $1091_38 = site('raftkvs.tla', 1091, 38, 'commitIndex[srvId] + 1');
+const $1091_62 = site('raftkvs.tla', 1091, 62, 'start.index');
+const $1092_21 = site('raftkvs.tla', 1092, 21, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $1092_79 = site('raftkvs.tla', 1092, 79, '{srvId}');
+const $1094_35 = site('raftkvs.tla', 1094, 35, 'applied[1]');
+const $1095_31 = site('raftkvs.tla', 1095, 31, 'alone.cluster');
+const $1318_21 = site('raftkvs.tla', 1318, 21, 'm.mtype');
+const $1318_21b = site('raftkvs.tla', 1318, 21, 'm.mtype \\in ClientRequests');
 const $1324_25 = site('raftkvs.tla', 1324, 25, 'm.mtype');
-const $1324_25b = site('raftkvs.tla', 1324, 25, 'm.mtype \\in LeaderResponses');
-const $1325_32 = site('raftkvs.tla', 1325, 32, 'm.mterm');
-const $1325_32b = site('raftkvs.tla', 1325, 32, 'm.mterm = currentTerm[srvId]');
-const $1326_32 = site('raftkvs.tla', 1326, 32, 'state[srvId] = Leader');
-const $1327_32 = site('raftkvs.tla', 1327, 32, 'm.msource');
-const $1327_32b = site('raftkvs.tla', 1327, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1327_46 = site('raftkvs.tla', 1327, 46, 'DOMAIN matchIndex[srvId]');
-const $1328_33 = site('raftkvs.tla', 1328, 33, 'm.mtype');
-const $1328_33b = site('raftkvs.tla', 1328, 33, 'm.mtype = AppendEntriesResponse');
-const $1329_37 = site('raftkvs.tla', 1329, 37, 'm.mmatchIndex');
-const $1329_37b = site('raftkvs.tla', 1329, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1330_40 = site('raftkvs.tla', 1330, 40, 'm.mtype');
-const $1330_40b = site('raftkvs.tla', 1330, 40, 'm.mtype = InstallSnapshotResponse');
-const $1332_40 = site('raftkvs.tla', 1332, 40, 'm.mround');
-const $1332_40b = site('raftkvs.tla', 1332, 40, 'm.mround = 0');
-const $1333_49 = site('raftkvs.tla', 1333, 49, 'heard[srvId] \\cup {m.msource}');
-const $1333_68 = site('raftkvs.tla', 1333, 68, 'm.msource');
+const $1324_25b = site('raftkvs.tla', 1324, 25, 'm.mtype # PreVoteRequest');
+const $1324_64 = site('raftkvs.tla', 1324, 64, 'm.mterm');
+const $1326_25 = site('raftkvs.tla', 1326, 25, 'm.mtype');
+const $1326_25b = site('raftkvs.tla', 1326, 25, 'm.mtype \\in LeaderResponses');
+const $1327_32 = site('raftkvs.tla', 1327, 32, 'm.mterm');
+const $1327_32b = site('raftkvs.tla', 1327, 32, 'm.mterm = currentTerm[srvId]');
+const $1328_32 = site('raftkvs.tla', 1328, 32, 'state[srvId] = Leader');
+const $1329_32 = site('raftkvs.tla', 1329, 32, 'm.msource');
+const $1329_32b = site('raftkvs.tla', 1329, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1329_46 = site('raftkvs.tla', 1329, 46, 'DOMAIN matchIndex[srvId]');
+const $1330_33 = site('raftkvs.tla', 1330, 33, 'm.mtype');
+const $1330_33b = site('raftkvs.tla', 1330, 33, 'm.mtype = AppendEntriesResponse');
+const $1331_37 = site('raftkvs.tla', 1331, 37, 'm.mmatchIndex');
+const $1331_37b = site('raftkvs.tla', 1331, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1332_40 = site('raftkvs.tla', 1332, 40, 'm.mtype');
+const $1332_40b = site('raftkvs.tla', 1332, 40, 'm.mtype = InstallSnapshotResponse');
 const $1334_40 = site('raftkvs.tla', 1334, 40, 'm.mround');
-const $1334_40b = site('raftkvs.tla', 1334, 40, 'm.mround = round');
-const $1334_60 = site('raftkvs.tla', 1334, 60, 'LearnerOf(m) = Unknown');
-const $1335_46 = site('raftkvs.tla', 1335, 46, 'confirmed \\cup {m.msource}');
-const $1335_62 = site('raftkvs.tla', 1335, 62, 'm.msource');
-const $1338_32 = site('raftkvs.tla', 1338, 32, 'm.mtype');
-const $1338_32b = site('raftkvs.tla', 1338, 32, 'm.mtype \\in LeaderRequests');
-const $1339_29 = site('raftkvs.tla', 1339, 29, 'm.mterm');
-const $1339_29b = site('raftkvs.tla', 1339, 29, 'm.mterm < currentTerm[srvId]');
-const $1341_100 = site('raftkvs.tla', 1341, 100, 'm.msource');
-const $1343_39 = site('raftkvs.tla', 1343, 39, 'm.msource');
-const $1344_33 = site('raftkvs.tla', 1344, 33, 'm.mtype');
-const $1344_33b = site('raftkvs.tla', 1344, 33, 'm.mtype = AppendEntriesRequest');
-const $1346_40 = site('raftkvs.tla', 1346, 40, 'm.mtype');
-const $1346_40b = site('raftkvs.tla', 1346, 40, 'm.mtype = ReadIndexRequest');
-const $1347_60 = site('raftkvs.tla', 1347, 60, 'm.mterm');
-const $1347_69 = site('raftkvs.tla', 1347, 69, 'm.mround');
-const $1347_86 = site('raftkvs.tla', 1347, 86, 'm.msource');
-const $1352_32 = site('raftkvs.tla', 1352, 32, 'm.mtype');
-const $1352_32b = site('raftkvs.tla', 1352, 32, 'm.mtype = RequestVoteRequest');
+const $1334_40b = site('raftkvs.tla', 1334, 40, 'm.mround = 0');
+const $1335_49 = site('raftkvs.tla', 1335, 49, 'heard[srvId] \\cup {m.msource}');
+const $1335_68 = site('raftkvs.tla', 1335, 68, 'm.msource');
+const $1336_40 = site('raftkvs.tla', 1336, 40, 'm.mround');
+const $1336_40b = site('raftkvs.tla', 1336, 40, 'm.mround = round');
+const $1336_60 = site('raftkvs.tla', 1336, 60, 'LearnerOf(m) = Unknown');
+const $1337_46 = site('raftkvs.tla', 1337, 46, 'confirmed \\cup {m.msource}');
+const $1337_62 = site('raftkvs.tla', 1337, 62, 'm.msource');
+const $1340_32 = site('raftkvs.tla', 1340, 32, 'm.mtype');
+const $1340_32b = site('raftkvs.tla', 1340, 32, 'm.mtype \\in LeaderRequests');
+const $1341_29 = site('raftkvs.tla', 1341, 29, 'm.mterm');
+const $1341_29b = site('raftkvs.tla', 1341, 29, 'm.mterm < currentTerm[srvId]');
+const $1343_100 = site('raftkvs.tla', 1343, 100, 'm.msource');
+const $1345_39 = site('raftkvs.tla', 1345, 39, 'm.msource');
+const $1346_33 = site('raftkvs.tla', 1346, 33, 'm.mtype');
+const $1346_33b = site('raftkvs.tla', 1346, 33, 'm.mtype = AppendEntriesRequest');
+const $1348_40 = site('raftkvs.tla', 1348, 40, 'm.mtype');
+const $1348_40b = site('raftkvs.tla', 1348, 40, 'm.mtype = ReadIndexRequest');
+const $1349_60 = site('raftkvs.tla', 1349, 60, 'm.mterm');
+const $1349_69 = site('raftkvs.tla', 1349, 69, 'm.mround');
+const $1349_86 = site('raftkvs.tla', 1349, 86, 'm.msource');
 const $1354_32 = site('raftkvs.tla', 1354, 32, 'm.mtype');
-const $1354_32b = site('raftkvs.tla', 1354, 32, 'm.mtype = RequestVoteResponse');
+const $1354_32b = site('raftkvs.tla', 1354, 32, 'm.mtype = RequestVoteRequest');
 const $1356_32 = site('raftkvs.tla', 1356, 32, 'm.mtype');
-const $1356_32b = site('raftkvs.tla', 1356, 32, 'm.mtype = PreVoteRequest');
+const $1356_32b = site('raftkvs.tla', 1356, 32, 'm.mtype = RequestVoteResponse');
 const $1358_32 = site('raftkvs.tla', 1358, 32, 'm.mtype');
-const $1358_32b = site('raftkvs.tla', 1358, 32, 'm.mtype = PreVoteResponse');
+const $1358_32b = site('raftkvs.tla', 1358, 32, 'm.mtype = PreVoteRequest');
 const $1360_32 = site('raftkvs.tla', 1360, 32, 'm.mtype');
-const $1360_32b = site('raftkvs.tla', 1360, 32, 'm.mtype = JoinRequest');
-const $1361_81 = site('raftkvs.tla', 1361, 81, 'LastIndex(log[srvId]) = 0');
-const $1362_54 = site('raftkvs.tla', 1362, 54, 'm.msource');
-const $1367_25 = site('raftkvs.tla', 1367, 25, 'Len(reply)');
-const $1367_25b = site('raftkvs.tla', 1367, 25, 'Len(reply) > 0');
-const $1368_30 = site('raftkvs.tla', 1368, 30, 'reply[1]');
-const $1374_21 = site('raftkvs.tla', 1374, 21, 'm.mtype');
-const $1374_21b = site('raftkvs.tla', 1374, 21, 'm.mtype \\notin ClientRequests');
-const $1375_25 = site('raftkvs.tla', 1375, 25, 'isLearner[srvId]');
-const $1375_45 = site('raftkvs.tla', 1375, 45, 'ClusterOf(m) # Unknown');
-const $1383_23 = site('raftkvs.tla', 1383, 23, 'waiting # {}');
-const $1384_57 = site('raftkvs.tla', 1384, 57, 'Hints(srvId, leader[srvId], config)');
-const $1385_25 = site('raftkvs.tla', 1385, 25, 'hint # srvId');
-const $1385_48 = site('raftkvs.tla', 1385, 48, 'fd[hint]');
-const $1386_37 = site('raftkvs.tla', 1386, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1387_36 = site('raftkvs.tla', 1387, 36, 'waiting \\ {request}');
-const $1388_29 = site('raftkvs.tla', 1388, 29, 'request.msource');
-const $1395_23 = site('raftkvs.tla', 1395, 23, 'reads # <<>>');
-const $1395_39 = site('raftkvs.tla', 1395, 39, 'asked = <<>>');
-const $1397_27 = site('raftkvs.tla', 1397, 27, 'arrived = 0');
-const $1397_42 = site('raftkvs.tla', 1397, 42, 'Len(reads)');
-const $1397_42b = site('raftkvs.tla', 1397, 42, 'Len(reads) >= MaxAppendEntries');
-const $1401_26 = site('raftkvs.tla', 1401, 26, 'round + 1');
-const $1402_30 = site('raftkvs.tla', 1402, 30, '{srvId}');
-const $1406_24 = site('raftkvs.tla', 1406, 24, 'next <= Len(matchIndex[srvId])');
-const $1406_32 = site('raftkvs.tla', 1406, 32, 'Len(matchIndex[srvId])');
-const $1408_25 = site('raftkvs.tla', 1408, 25, 'next # srvId');
-const $1408_41 = site('raftkvs.tla', 1408, 41, 'next \\in members[srvId].voters');
-const $1408_50 = site('raftkvs.tla', 1408, 50, 'members[srvId].voters');
-const $1412_29 = site('raftkvs.tla', 1412, 29, 'next + 1');
-const $1416_23 = site('raftkvs.tla', 1416, 23, 'asked # <<>>');
-const $1419_24 = site('raftkvs.tla', 1419, 24, 'asked # <<>>');
-const $1421_37 = site('raftkvs.tla', 1421, 37, 'Head(asked)');
-const $1422_29 = site('raftkvs.tla', 1422, 29, 'request.msource');
-const $1422_62 = site('raftkvs.tla', 1422, 62, 'request.mcmd');
-const $1423_69 = site('raftkvs.tla', 1423, 69, 'request.msource');
-const $1425_30 = site('raftkvs.tla', 1425, 30, 'Tail(asked)');
-const $1431_23 = site('raftkvs.tla', 1431, 23, 'idx > 1');
-const $1432_62 = site('raftkvs.tla', 1432, 62, 'idx - 1');
-const $1432_71 = site('raftkvs.tla', 1432, 71, 'from + MaxApply');
-const $1433_25 = site('raftkvs.tla', 1433, 25, 'from < to');
-const $1434_62 = site('raftkvs.tla', 1434, 62, 'from + 1');
-const $1435_42 = site('raftkvs.tla', 1435, 42, 'applied[1]');
-const $1436_48 = site('raftkvs.tla', 1436, 48, 'applied[2]');
-const $1440_25 = site('raftkvs.tla', 1440, 25, 'to = idx - 1');
-const $1440_30 = site('raftkvs.tla', 1440, 30, 'idx - 1');
-const $1471_17 = site('raftkvs.tla', 1471, 17, 'state[srvId] = Leader');
-const $1474_23 = site('raftkvs.tla', 1474, 23, 'SendPulses');
-const $1474_37 = site('raftkvs.tla', 1474, 37, 'quorumTimeout');
-const $1475_23 = site('raftkvs.tla', 1475, 23, 'netLen[srvId] = 0');
-const $1476_48 = site('raftkvs.tla', 1476, 48, 'heard[srvId] \\cup {srvId}');
-const $1486_35 = site('raftkvs.tla', 1486, 35, 'srvId \\in config.leaving');
-const $1486_45 = site('raftkvs.tla', 1486, 45, 'config.leaving');
-const $1486_63 = site('raftkvs.tla', 1486, 63, 'commitIndex[srvId] < config.index');
-const $1486_84 = site('raftkvs.tla', 1486, 84, 'config.index');
-const $1488_29 = site('raftkvs.tla', 1488, 29, 'learns');
-const $1489_35 = site('raftkvs.tla', 1489, 35, 'LastIndex(log[srvId]) > 0');
-const $1491_33 = site('raftkvs.tla', 1491, 33, 'Contacts \\cup config.voters');
-const $1491_33b = site('raftkvs.tla', 1491, 33, 'Contacts \\cup config.voters = {srvId}');
-const $1491_47 = site('raftkvs.tla', 1491, 47, 'config.voters');
-const $1491_63 = site('raftkvs.tla', 1491, 63, '{srvId}');
-const $1492_39 = site('raftkvs.tla', 1492, 39, 'foundingTimeout');
-const $1492_58 = site('raftkvs.tla', 1492, 58, 'origins[srvId] = <<>>');
-const $1495_31 = site('raftkvs.tla', 1495, 31, 'leaderTimeout');
-const $1497_31 = site('raftkvs.tla', 1497, 31, 'netLen[srvId] = 0');
-const $1498_38 = site('raftkvs.tla', 1498, 38, 'config.index');
-const $1498_38b = site('raftkvs.tla', 1498, 38, 'config.index > 0');
-const $1498_58 = site('raftkvs.tla', 1498, 58, 'learns');
-const $1498_68 = site('raftkvs.tla', 1498, 68, 'versions.new');
-const $1498_68b = site('raftkvs.tla', 1498, 68, 'versions.new = Founders');
-const $1500_31 = site('raftkvs.tla', 1500, 31, 'preVotes[srvId] # {}');
-const $1500_55 = site('raftkvs.tla', 1500, 55, 'leader[srvId] = Nil');
-const $1500_78 = site('raftkvs.tla', 1500, 78, 'term = currentTerm[srvId] + 1');
-const $1500_85 = site('raftkvs.tla', 1500, 85, 'currentTerm[srvId] + 1');
-const $1505_29 = site('raftkvs.tla', 1505, 29, 'currentTerm[srvId] + 1');
-const $1510_47 = site('raftkvs.tla', 1510, 47, 'srvId \\notin config.voters \\cup config.leaving');
-const $1510_60 = site('raftkvs.tla', 1510, 60, 'config.voters');
-const $1510_60b = site('raftkvs.tla', 1510, 60, 'config.voters \\cup config.leaving');
-const $1510_79 = site('raftkvs.tla', 1510, 79, 'config.leaving');
-const $1510_99 = site('raftkvs.tla', 1510, 99, 'config.voters');
-const $1511_52 = site('raftkvs.tla', 1511, 52, 'learns');
-const $1511_64 = site('raftkvs.tla', 1511, 64, '{srvId}');
-const $1512_25 = site('raftkvs.tla', 1512, 25, 'isPreVote');
-const $1514_44 = site('raftkvs.tla', 1514, 44, '{srvId}');
+const $1360_32b = site('raftkvs.tla', 1360, 32, 'm.mtype = PreVoteResponse');
+const $1362_32 = site('raftkvs.tla', 1362, 32, 'm.mtype');
+const $1362_32b = site('raftkvs.tla', 1362, 32, 'm.mtype = JoinRequest');
+const $1363_81 = site('raftkvs.tla', 1363, 81, 'LastIndex(log[srvId]) = 0');
+const $1364_54 = site('raftkvs.tla', 1364, 54, 'm.msource');
+const $1369_25 = site('raftkvs.tla', 1369, 25, 'Len(reply)');
+const $1369_25b = site('raftkvs.tla', 1369, 25, 'Len(reply) > 0');
+const $1370_30 = site('raftkvs.tla', 1370, 30, 'reply[1]');
+const $1380_23 = site('raftkvs.tla', 1380, 23, 'waiting # {}');
+const $1381_57 = site('raftkvs.tla', 1381, 57, 'Hints(srvId, leader[srvId], config)');
+const $1382_25 = site('raftkvs.tla', 1382, 25, 'hint # srvId');
+const $1382_48 = site('raftkvs.tla', 1382, 48, 'fd[hint]');
+const $1383_37 = site('raftkvs.tla', 1383, 37, 'CHOOSE r \\in waiting : TRUE');
+const $1384_36 = site('raftkvs.tla', 1384, 36, 'waiting \\ {request}');
+const $1385_29 = site('raftkvs.tla', 1385, 29, 'request.msource');
+const $1392_23 = site('raftkvs.tla', 1392, 23, 'reads # <<>>');
+const $1392_39 = site('raftkvs.tla', 1392, 39, 'asked = <<>>');
+const $1394_27 = site('raftkvs.tla', 1394, 27, 'arrived = 0');
+const $1394_42 = site('raftkvs.tla', 1394, 42, 'Len(reads)');
+const $1394_42b = site('raftkvs.tla', 1394, 42, 'Len(reads) >= MaxAppendEntries');
+const $1398_26 = site('raftkvs.tla', 1398, 26, 'round + 1');
+const $1399_30 = site('raftkvs.tla', 1399, 30, '{srvId}');
+const $1403_24 = site('raftkvs.tla', 1403, 24, 'next <= Len(matchIndex[srvId])');
+const $1403_32 = site('raftkvs.tla', 1403, 32, 'Len(matchIndex[srvId])');
+const $1405_25 = site('raftkvs.tla', 1405, 25, 'next # srvId');
+const $1405_41 = site('raftkvs.tla', 1405, 41, 'next \\in members[srvId].voters');
+const $1405_50 = site('raftkvs.tla', 1405, 50, 'members[srvId].voters');
+const $1409_29 = site('raftkvs.tla', 1409, 29, 'next + 1');
+const $1413_23 = site('raftkvs.tla', 1413, 23, 'asked # <<>>');
+const $1417_24 = site('raftkvs.tla', 1417, 24, 'asked # <<>>');
+const $1419_37 = site('raftkvs.tla', 1419, 37, 'Head(asked)');
+const $1420_29 = site('raftkvs.tla', 1420, 29, 'request.msource');
+const $1420_62 = site('raftkvs.tla', 1420, 62, 'request.mcmd');
+const $1421_69 = site('raftkvs.tla', 1421, 69, 'request.msource');
+const $1423_30 = site('raftkvs.tla', 1423, 30, 'Tail(asked)');
+const $1429_23 = site('raftkvs.tla', 1429, 23, 'idx > 1');
+const $1430_62 = site('raftkvs.tla', 1430, 62, 'idx - 1');
+const $1430_71 = site('raftkvs.tla', 1430, 71, 'from + MaxApply');
+const $1431_25 = site('raftkvs.tla', 1431, 25, 'from < to');
+const $1432_62 = site('raftkvs.tla', 1432, 62, 'from + 1');
+const $1433_42 = site('raftkvs.tla', 1433, 42, 'applied[1]');
+const $1434_48 = site('raftkvs.tla', 1434, 48, 'applied[2]');
+const $1438_25 = site('raftkvs.tla', 1438, 25, 'to = idx - 1');
+const $1438_30 = site('raftkvs.tla', 1438, 30, 'idx - 1');
+const $1469_17 = site('raftkvs.tla', 1469, 17, 'state[srvId] = Leader');
+const $1472_23 = site('raftkvs.tla', 1472, 23, 'SendPulses');
+const $1472_37 = site('raftkvs.tla', 1472, 37, 'quorumTimeout');
+const $1473_23 = site('raftkvs.tla', 1473, 23, 'netLen[srvId] = 0');
+const $1474_48 = site('raftkvs.tla', 1474, 48, 'heard[srvId] \\cup {srvId}');
+const $1484_35 = site('raftkvs.tla', 1484, 35, 'srvId \\in config.leaving');
+const $1484_45 = site('raftkvs.tla', 1484, 45, 'config.leaving');
+const $1484_63 = site('raftkvs.tla', 1484, 63, 'commitIndex[srvId] < config.index');
+const $1484_84 = site('raftkvs.tla', 1484, 84, 'config.index');
+const $1486_29 = site('raftkvs.tla', 1486, 29, 'learns');
+const $1487_35 = site('raftkvs.tla', 1487, 35, 'LastIndex(log[srvId]) > 0');
+const $1489_33 = site('raftkvs.tla', 1489, 33, 'Contacts \\cup config.voters');
+const $1489_33b = site('raftkvs.tla', 1489, 33, 'Contacts \\cup config.voters = {srvId}');
+const $1489_47 = site('raftkvs.tla', 1489, 47, 'config.voters');
+const $1489_63 = site('raftkvs.tla', 1489, 63, '{srvId}');
+const $1490_39 = site('raftkvs.tla', 1490, 39, 'foundingTimeout');
+const $1490_58 = site('raftkvs.tla', 1490, 58, 'origins[srvId] = <<>>');
+const $1493_31 = site('raftkvs.tla', 1493, 31, 'leaderTimeout');
+const $1495_31 = site('raftkvs.tla', 1495, 31, 'netLen[srvId] = 0');
+const $1496_38 = site('raftkvs.tla', 1496, 38, 'config.index');
+const $1496_38b = site('raftkvs.tla', 1496, 38, 'config.index > 0');
+const $1496_58 = site('raftkvs.tla', 1496, 58, 'learns');
+const $1496_68 = site('raftkvs.tla', 1496, 68, 'versions.new');
+const $1496_68b = site('raftkvs.tla', 1496, 68, 'versions.new = Founders');
+const $1498_31 = site('raftkvs.tla', 1498, 31, 'preVotes[srvId] # {}');
+const $1498_55 = site('raftkvs.tla', 1498, 55, 'leader[srvId] = Nil');
+const $1498_78 = site('raftkvs.tla', 1498, 78, 'term = currentTerm[srvId] + 1');
+const $1498_85 = site('raftkvs.tla', 1498, 85, 'currentTerm[srvId] + 1');
+const $1503_29 = site('raftkvs.tla', 1503, 29, 'currentTerm[srvId] + 1');
+const $1508_47 = site('raftkvs.tla', 1508, 47, 'srvId \\notin config.voters \\cup config.leaving');
+const $1508_60 = site('raftkvs.tla', 1508, 60, 'config.voters');
+const $1508_60b = site('raftkvs.tla', 1508, 60, 'config.voters \\cup config.leaving');
+const $1508_79 = site('raftkvs.tla', 1508, 79, 'config.leaving');
+const $1508_99 = site('raftkvs.tla', 1508, 99, 'config.voters');
+const $1509_52 = site('raftkvs.tla', 1509, 52, 'learns');
+const $1509_64 = site('raftkvs.tla', 1509, 64, '{srvId}');
+const $1510_25 = site('raftkvs.tla', 1510, 25, 'isPreVote');
+const $1512_44 = site('raftkvs.tla', 1512, 44, '{srvId}');
+const $1519_50 = site('raftkvs.tla', 1519, 50, '{srvId}');
+const $1520_48 = site('raftkvs.tla', 1520, 48, '{srvId}');
 const $1521_50 = site('raftkvs.tla', 1521, 50, '{srvId}');
-const $1522_48 = site('raftkvs.tla', 1522, 48, '{srvId}');
-const $1523_50 = site('raftkvs.tla', 1523, 50, '{srvId}');
-const $1530_20 = site('raftkvs.tla', 1530, 20, 'idx <= Max(Everybody(members[srvId]))');
-const $1532_21 = site('raftkvs.tla', 1532, 21, 'idx # srvId');
-const $1532_36 = site('raftkvs.tla', 1532, 36, 'idx \\in Everybody(members[srvId])');
-const $1533_25 = site('raftkvs.tla', 1533, 25, 'isPreVote');
-const $1535_32 = site('raftkvs.tla', 1535, 32, 'state[srvId] = Candidate');
-const $1535_60 = site('raftkvs.tla', 1535, 60, 'currentTerm[srvId] = term');
-const $1539_24 = site('raftkvs.tla', 1539, 24, 'idx + 1');
-const $1567_19 = site('raftkvs.tla', 1567, 19, 'state[srvId] = Leader');
-const $1568_17 = site('raftkvs.tla', 1568, 17, 'isOwing');
-const $1569_17 = site('raftkvs.tla', 1569, 17, 'inBulk');
-const $1570_18 = site('raftkvs.tla', 1570, 18, 'heartbeat');
-const $1570_32 = site('raftkvs.tla', 1570, 32, 'inBulk');
-const $1574_27 = site('raftkvs.tla', 1574, 27, 'arrived = 0');
-const $1574_42 = site('raftkvs.tla', 1574, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1574_42b = site('raftkvs.tla', 1574, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1580_20 = site('raftkvs.tla', 1580, 20, 'idx <= Len(matchIndex[srvId])');
-const $1580_27 = site('raftkvs.tla', 1580, 27, 'Len(matchIndex[srvId])');
-const $1582_21 = site('raftkvs.tla', 1582, 21, 'idx = srvId');
-const $1582_36 = site('raftkvs.tla', 1582, 36, 'state[srvId] # Leader');
-const $1584_28 = site('raftkvs.tla', 1584, 28, 'idx \\in spare[srvId]');
-const $1584_53 = site('raftkvs.tla', 1584, 53, 'heartbeat');
-const $1584_67 = site('raftkvs.tla', 1584, 67, 'inBulk');
-const $1586_26 = site('raftkvs.tla', 1586, 26, 'isOwing');
-const $1596_33 = site('raftkvs.tla', 1596, 33, 'matchIndex[srvId][idx]');
-const $1598_32 = site('raftkvs.tla', 1598, 32, 'next[idx]');
-const $1598_32b = site('raftkvs.tla', 1598, 32, 'next[idx] - 1');
-const $1601_55 = site('raftkvs.tla', 1601, 55, 'idx \\in config.leaving');
-const $1601_63 = site('raftkvs.tla', 1601, 63, 'config.leaving');
-const $1601_81 = site('raftkvs.tla', 1601, 81, 'match < config.index');
-const $1601_89 = site('raftkvs.tla', 1601, 89, 'config.index');
-const $1602_33 = site('raftkvs.tla', 1602, 33, 'heartbeat');
-const $1602_46 = site('raftkvs.tla', 1602, 46, 'SendPulses');
-const $1605_33 = site('raftkvs.tla', 1605, 33, 'prev >= xlog.index');
-const $1605_41 = site('raftkvs.tla', 1605, 41, 'xlog.index');
-const $1610_52 = site('raftkvs.tla', 1610, 52, 'match = prev');
-const $1611_41 = site('raftkvs.tla', 1611, 41, 'entries # <<>>');
-const $1612_61 = site('raftkvs.tla', 1612, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1612_83 = site('raftkvs.tla', 1612, 83, 'prev + Len(entries)');
-const $1612_83b = site('raftkvs.tla', 1612, 83, 'prev + Len(entries) + 1');
-const $1612_90 = site('raftkvs.tla', 1612, 90, 'Len(entries)');
-const $1614_41 = site('raftkvs.tla', 1614, 41, 'heartbeat');
-const $1614_54 = site('raftkvs.tla', 1614, 54, 'entries # <<>>');
-const $1620_40 = site('raftkvs.tla', 1620, 40, 'heartbeat');
-const $1624_47 = site('raftkvs.tla', 1624, 47, 'idx \\in DOMAIN under');
-const $1624_55 = site('raftkvs.tla', 1624, 55, 'DOMAIN under');
-const $1624_73 = site('raftkvs.tla', 1624, 73, 'under[idx]');
-const $1627_71 = site('raftkvs.tla', 1627, 71, 'sent.snapshot');
-const $1627_86 = site('raftkvs.tla', 1627, 86, 'sent.part');
-const $1634_24 = site('raftkvs.tla', 1634, 24, 'idx + 1');
-const $1639_17 = site('raftkvs.tla', 1639, 17, 'state[srvId] = Leader');
-const $1641_25 = site('raftkvs.tla', 1641, 25, 'matched[srvId]');
-const $1641_25b = site('raftkvs.tla', 1641, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1643_32 = site('raftkvs.tla', 1643, 32, 'isAnswering[srvId]');
-const $1645_71 = site('raftkvs.tla', 1645, 71, 'matched[srvId]');
-const $1645_71b = site('raftkvs.tla', 1645, 71, 'matched[srvId] + 1');
-const $1646_46 = site('raftkvs.tla', 1646, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1673_19 = site('raftkvs.tla', 1673, 19, 'state[srvId] = Leader');
-const $1676_35 = site('raftkvs.tla', 1676, 35, 'members[srvId].voters');
-const $1679_23 = site('raftkvs.tla', 1679, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $1679_23b = site('raftkvs.tla', 1679, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $1679_23c = site('raftkvs.tla', 1679, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $1679_35 = site('raftkvs.tla', 1679, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $1679_42 = site('raftkvs.tla', 1679, 42, 'DOMAIN matched');
-const $1679_59 = site('raftkvs.tla', 1679, 59, 'matched[k]');
-const $1679_59b = site('raftkvs.tla', 1679, 59, 'matched[k] > committed');
-const $1679_91 = site('raftkvs.tla', 1679, 91, 'Cardinality(DOMAIN matched)');
-const $1679_103 = site('raftkvs.tla', 1679, 103, 'DOMAIN matched');
-const $1681_27 = site('raftkvs.tla', 1681, 27, 'agreed > committed');
-const $1683_27 = site('raftkvs.tla', 1683, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1685_25 = site('raftkvs.tla', 1685, 25, 'Thrifty');
-const $1686_41 = site('raftkvs.tla', 1686, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $1686_48 = site('raftkvs.tla', 1686, 48, 'DOMAIN matched');
-const $1686_65 = site('raftkvs.tla', 1686, 65, 'matched[k]');
-const $1686_65b = site('raftkvs.tla', 1686, 65, 'matched[k] < agreed');
-const $1687_47 = site('raftkvs.tla', 1687, 47, 'agreed - committed');
-const $1687_47b = site('raftkvs.tla', 1687, 47, 'agreed - committed <= MaxAppendEntries');
-const $1695_20 = site('raftkvs.tla', 1695, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1701_50 = site('raftkvs.tla', 1701, 50, 'from + MaxApply');
-const $1702_29 = site('raftkvs.tla', 1702, 29, 'TermAt(xlog, far) < ownTerm');
-const $1702_71 = site('raftkvs.tla', 1702, 71, 'from + 1');
-const $1703_46 = site('raftkvs.tla', 1703, 46, 'from + 1');
-const $1706_34 = site('raftkvs.tla', 1706, 34, 'applied[1]');
-const $1707_40 = site('raftkvs.tla', 1707, 40, 'applied[2]');
-const $1709_25 = site('raftkvs.tla', 1709, 25, 'entry.term');
-const $1709_25b = site('raftkvs.tla', 1709, 25, 'entry.term = ownTerm');
-const $1710_63 = site('raftkvs.tla', 1710, 63, 'applied[1]');
-const $1710_75 = site('raftkvs.tla', 1710, 75, 'applied[2]');
-const $1711_33 = site('raftkvs.tla', 1711, 33, 'Len(answer)');
-const $1711_33b = site('raftkvs.tla', 1711, 33, 'Len(answer) > 0');
-const $1712_37 = site('raftkvs.tla', 1712, 37, 'entry.cmd');
-const $1712_37b = site('raftkvs.tla', 1712, 37, 'entry.cmd.type');
-const $1712_37c = site('raftkvs.tla', 1712, 37, 'entry.cmd.type = OpenSession');
-const $1712_69 = site('raftkvs.tla', 1712, 69, 'entry.cmd');
-const $1712_69b = site('raftkvs.tla', 1712, 69, 'entry.cmd.type');
-const $1712_69c = site('raftkvs.tla', 1712, 69, 'entry.cmd.type = ChangeServer');
+const $1528_20 = site('raftkvs.tla', 1528, 20, 'idx <= Max(Everybody(members[srvId]))');
+const $1530_21 = site('raftkvs.tla', 1530, 21, 'idx # srvId');
+const $1530_36 = site('raftkvs.tla', 1530, 36, 'idx \\in Everybody(members[srvId])');
+const $1531_25 = site('raftkvs.tla', 1531, 25, 'isPreVote');
+const $1533_32 = site('raftkvs.tla', 1533, 32, 'state[srvId] = Candidate');
+const $1533_60 = site('raftkvs.tla', 1533, 60, 'currentTerm[srvId] = term');
+const $1537_24 = site('raftkvs.tla', 1537, 24, 'idx + 1');
+const $1565_19 = site('raftkvs.tla', 1565, 19, 'state[srvId] = Leader');
+const $1566_17 = site('raftkvs.tla', 1566, 17, 'isOwing');
+const $1567_17 = site('raftkvs.tla', 1567, 17, 'inBulk');
+const $1568_18 = site('raftkvs.tla', 1568, 18, 'heartbeat');
+const $1568_32 = site('raftkvs.tla', 1568, 32, 'inBulk');
+const $1572_27 = site('raftkvs.tla', 1572, 27, 'arrived = 0');
+const $1572_42 = site('raftkvs.tla', 1572, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $1572_42b = site('raftkvs.tla', 1572, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $1578_20 = site('raftkvs.tla', 1578, 20, 'idx <= Len(matchIndex[srvId])');
+const $1578_27 = site('raftkvs.tla', 1578, 27, 'Len(matchIndex[srvId])');
+const $1580_21 = site('raftkvs.tla', 1580, 21, 'idx = srvId');
+const $1580_36 = site('raftkvs.tla', 1580, 36, 'state[srvId] # Leader');
+const $1582_28 = site('raftkvs.tla', 1582, 28, 'idx \\in spare[srvId]');
+const $1582_53 = site('raftkvs.tla', 1582, 53, 'heartbeat');
+const $1582_67 = site('raftkvs.tla', 1582, 67, 'inBulk');
+const $1584_26 = site('raftkvs.tla', 1584, 26, 'isOwing');
+const $1594_33 = site('raftkvs.tla', 1594, 33, 'matchIndex[srvId][idx]');
+const $1596_32 = site('raftkvs.tla', 1596, 32, 'next[idx]');
+const $1596_32b = site('raftkvs.tla', 1596, 32, 'next[idx] - 1');
+const $1599_55 = site('raftkvs.tla', 1599, 55, 'idx \\in config.leaving');
+const $1599_63 = site('raftkvs.tla', 1599, 63, 'config.leaving');
+const $1599_81 = site('raftkvs.tla', 1599, 81, 'match < config.index');
+const $1599_89 = site('raftkvs.tla', 1599, 89, 'config.index');
+const $1600_33 = site('raftkvs.tla', 1600, 33, 'heartbeat');
+const $1600_46 = site('raftkvs.tla', 1600, 46, 'SendPulses');
+const $1603_33 = site('raftkvs.tla', 1603, 33, 'prev >= xlog.index');
+const $1603_41 = site('raftkvs.tla', 1603, 41, 'xlog.index');
+const $1608_52 = site('raftkvs.tla', 1608, 52, 'match = prev');
+const $1609_41 = site('raftkvs.tla', 1609, 41, 'entries # <<>>');
+const $1610_61 = site('raftkvs.tla', 1610, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $1610_83 = site('raftkvs.tla', 1610, 83, 'prev + Len(entries)');
+const $1610_83b = site('raftkvs.tla', 1610, 83, 'prev + Len(entries) + 1');
+const $1610_90 = site('raftkvs.tla', 1610, 90, 'Len(entries)');
+const $1612_41 = site('raftkvs.tla', 1612, 41, 'heartbeat');
+const $1612_54 = site('raftkvs.tla', 1612, 54, 'entries # <<>>');
+const $1618_40 = site('raftkvs.tla', 1618, 40, 'heartbeat');
+const $1622_47 = site('raftkvs.tla', 1622, 47, 'idx \\in DOMAIN under');
+const $1622_55 = site('raftkvs.tla', 1622, 55, 'DOMAIN under');
+const $1622_73 = site('raftkvs.tla', 1622, 73, 'under[idx]');
+const $1625_71 = site('raftkvs.tla', 1625, 71, 'sent.snapshot');
+const $1625_86 = site('raftkvs.tla', 1625, 86, 'sent.part');
+const $1632_24 = site('raftkvs.tla', 1632, 24, 'idx + 1');
+const $1637_17 = site('raftkvs.tla', 1637, 17, 'state[srvId] = Leader');
+const $1639_25 = site('raftkvs.tla', 1639, 25, 'matched[srvId]');
+const $1639_25b = site('raftkvs.tla', 1639, 25, 'matched[srvId] < LastIndex(xlog)');
+const $1641_32 = site('raftkvs.tla', 1641, 32, 'isAnswering[srvId]');
+const $1643_71 = site('raftkvs.tla', 1643, 71, 'matched[srvId]');
+const $1643_71b = site('raftkvs.tla', 1643, 71, 'matched[srvId] + 1');
+const $1644_46 = site('raftkvs.tla', 1644, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $1671_19 = site('raftkvs.tla', 1671, 19, 'state[srvId] = Leader');
+const $1674_35 = site('raftkvs.tla', 1674, 35, 'members[srvId].voters');
+const $1677_23 = site('raftkvs.tla', 1677, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $1677_23b = site('raftkvs.tla', 1677, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $1677_23c = site('raftkvs.tla', 1677, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $1677_35 = site('raftkvs.tla', 1677, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $1677_42 = site('raftkvs.tla', 1677, 42, 'DOMAIN matched');
+const $1677_59 = site('raftkvs.tla', 1677, 59, 'matched[k]');
+const $1677_59b = site('raftkvs.tla', 1677, 59, 'matched[k] > committed');
+const $1677_91 = site('raftkvs.tla', 1677, 91, 'Cardinality(DOMAIN matched)');
+const $1677_103 = site('raftkvs.tla', 1677, 103, 'DOMAIN matched');
+const $1679_27 = site('raftkvs.tla', 1679, 27, 'agreed > committed');
+const $1681_27 = site('raftkvs.tla', 1681, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $1683_25 = site('raftkvs.tla', 1683, 25, 'Thrifty');
+const $1684_41 = site('raftkvs.tla', 1684, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $1684_48 = site('raftkvs.tla', 1684, 48, 'DOMAIN matched');
+const $1684_65 = site('raftkvs.tla', 1684, 65, 'matched[k]');
+const $1684_65b = site('raftkvs.tla', 1684, 65, 'matched[k] < agreed');
+const $1685_47 = site('raftkvs.tla', 1685, 47, 'agreed - committed');
+const $1685_47b = site('raftkvs.tla', 1685, 47, 'agreed - committed <= MaxAppendEntries');
+const $1693_20 = site('raftkvs.tla', 1693, 20, 'commitIndex[srvId] < newCommitIndex');
+const $1699_50 = site('raftkvs.tla', 1699, 50, 'from + MaxApply');
+const $1700_29 = site('raftkvs.tla', 1700, 29, 'TermAt(xlog, far) < ownTerm');
+const $1700_71 = site('raftkvs.tla', 1700, 71, 'from + 1');
+const $1701_46 = site('raftkvs.tla', 1701, 46, 'from + 1');
+const $1704_34 = site('raftkvs.tla', 1704, 34, 'applied[1]');
+const $1705_40 = site('raftkvs.tla', 1705, 40, 'applied[2]');
+const $1707_25 = site('raftkvs.tla', 1707, 25, 'entry.term');
+const $1707_25b = site('raftkvs.tla', 1707, 25, 'entry.term = ownTerm');
+const $1708_63 = site('raftkvs.tla', 1708, 63, 'applied[1]');
+const $1708_75 = site('raftkvs.tla', 1708, 75, 'applied[2]');
+const $1709_33 = site('raftkvs.tla', 1709, 33, 'Len(answer)');
+const $1709_33b = site('raftkvs.tla', 1709, 33, 'Len(answer) > 0');
+const $1710_37 = site('raftkvs.tla', 1710, 37, 'entry.cmd');
+const $1710_37b = site('raftkvs.tla', 1710, 37, 'entry.cmd.type');
+const $1710_37c = site('raftkvs.tla', 1710, 37, 'entry.cmd.type = OpenSession');
+const $1710_69 = site('raftkvs.tla', 1710, 69, 'entry.cmd');
+const $1710_69b = site('raftkvs.tla', 1710, 69, 'entry.cmd.type');
+const $1710_69c = site('raftkvs.tla', 1710, 69, 'entry.cmd.type = ChangeServer');
+const $1711_41 = site('raftkvs.tla', 1711, 41, 'entry.client');
+const $1711_70 = site('raftkvs.tla', 1711, 70, 'answer[1]');
 const $1713_41 = site('raftkvs.tla', 1713, 41, 'entry.client');
-const $1713_70 = site('raftkvs.tla', 1713, 70, 'answer[1]');
-const $1715_41 = site('raftkvs.tla', 1715, 41, 'entry.client');
-const $1715_58 = site('raftkvs.tla', 1715, 58, 'answer[1]');
-const $1725_20 = site('raftkvs.tla', 1725, 20, 'state[srvId] = Leader');
-const $1727_20 = site('raftkvs.tla', 1727, 20, 'members[srvId].index');
-const $1727_20b = site('raftkvs.tla', 1727, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1753_24 = site('raftkvs.tla', 1753, 24, 'signal');
-const $1754_24 = site('raftkvs.tla', 1754, 24, 'state[srvId] = Candidate');
-const $1756_41 = site('raftkvs.tla', 1756, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1756_48 = site('raftkvs.tla', 1756, 48, 'DOMAIN config.servers');
-const $1756_55 = site('raftkvs.tla', 1756, 55, 'config.servers');
-const $1756_74 = site('raftkvs.tla', 1756, 74, 'LastIndex(xlog) + 1');
-const $1757_42 = site('raftkvs.tla', 1757, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1757_49 = site('raftkvs.tla', 1757, 49, 'DOMAIN config.servers');
-const $1757_56 = site('raftkvs.tla', 1757, 56, 'config.servers');
-const $1757_78 = site('raftkvs.tla', 1757, 78, 'j = srvId');
-const $1764_41 = site('raftkvs.tla', 1764, 41, 'config.voters');
-const $1766_25 = site('raftkvs.tla', 1766, 25, 'config.index');
-const $1766_25b = site('raftkvs.tla', 1766, 25, 'config.index > 0');
-const $1790_28 = site('raftkvs.tla', 1790, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1791_21 = site('raftkvs.tla', 1791, 21, 'state[srvId] # Leader');
-const $1793_27 = site('raftkvs.tla', 1793, 27, 'changesCh[srvId].msource');
-const $1793_27b = site('raftkvs.tla', 1793, 27, 'changesCh[srvId].msource # Nil');
-const $1794_28 = site('raftkvs.tla', 1794, 28, 'config.index');
-const $1794_28b = site('raftkvs.tla', 1794, 28, 'config.index = 0');
-const $1798_31 = site('raftkvs.tla', 1798, 31, 'known.old');
-const $1798_31b = site('raftkvs.tla', 1798, 31, 'known.old = {}');
-const $1799_29 = site('raftkvs.tla', 1799, 29, 'known.new');
-const $1799_29b = site('raftkvs.tla', 1799, 29, 'known.new # Founders');
-const $1799_59 = site('raftkvs.tla', 1799, 59, 'LastIndex(log[srvId]) = 0');
-const $1801_35 = site('raftkvs.tla', 1801, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1804_65 = site('raftkvs.tla', 1804, 65, 'request.mcmd');
-const $1808_43 = site('raftkvs.tla', 1808, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
-const $1808_50 = site('raftkvs.tla', 1808, 50, 'reachable[srvId] \\cup heard[srvId]');
-const $1808_50b = site('raftkvs.tla', 1808, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1809_48 = site('raftkvs.tla', 1809, 48, 'j \\in DOMAIN learners');
-const $1809_54 = site('raftkvs.tla', 1809, 54, 'DOMAIN learners');
-const $1809_73 = site('raftkvs.tla', 1809, 73, 'learners[j]');
-const $1809_73b = site('raftkvs.tla', 1809, 73, 'learners[j].name');
-const $1809_73c = site('raftkvs.tla', 1809, 73, 'learners[j].name = config.incarnations[j].name');
-const $1809_92 = site('raftkvs.tla', 1809, 92, 'config.incarnations');
-const $1809_92b = site('raftkvs.tla', 1809, 92, 'config.incarnations[j]');
-const $1809_92c = site('raftkvs.tla', 1809, 92, 'config.incarnations[j].name');
-const $1810_59 = site('raftkvs.tla', 1810, 59, 'cmd.server');
-const $1810_71 = site('raftkvs.tla', 1810, 71, 'cmd.value');
-const $1811_41 = site('raftkvs.tla', 1811, 41, 'refusal = NoValue');
-const $1811_80 = site('raftkvs.tla', 1811, 80, 'request.msource');
-const $1811_97 = site('raftkvs.tla', 1811, 97, 'sm[srvId].sessions');
-const $1813_80 = site('raftkvs.tla', 1813, 80, 'cmd.server');
-const $1813_92 = site('raftkvs.tla', 1813, 92, 'cmd.value');
-const $1814_47 = site('raftkvs.tla', 1814, 47, 'request.msource');
-const $1814_64 = site('raftkvs.tla', 1814, 64, 'cmd @@ [refusal |-> refusal]');
-const $1819_37 = site('raftkvs.tla', 1819, 37, 'DOMAIN joining[srvId]');
-const $1819_67 = site('raftkvs.tla', 1819, 67, 'joining[srvId][j]');
-const $1819_67b = site('raftkvs.tla', 1819, 67, 'joining[srvId][j].name');
-const $1821_33 = site('raftkvs.tla', 1821, 33, 'config.incarnations');
-const $1821_33b = site('raftkvs.tla', 1821, 33, 'config.incarnations[j]');
-const $1821_33c = site('raftkvs.tla', 1821, 33, 'config.incarnations[j].name');
-const $1821_33d = site('raftkvs.tla', 1821, 33, 'config.incarnations[j].name = name');
-const $1823_39 = site('raftkvs.tla', 1823, 39, 'j \\notin config.voters');
-const $1823_48 = site('raftkvs.tla', 1823, 48, 'config.voters');
-const $1823_65 = site('raftkvs.tla', 1823, 65, 'joining[srvId][j]');
-const $1823_65b = site('raftkvs.tla', 1823, 65, 'joining[srvId][j].since');
-const $1823_65c = site('raftkvs.tla', 1823, 65, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $1826_72 = site('raftkvs.tla', 1826, 72, 'LastIndex(log[srvId]) + 1');
-const $1827_47 = site('raftkvs.tla', 1827, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1833_37 = site('raftkvs.tla', 1833, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1833_44 = site('raftkvs.tla', 1833, 44, 'DOMAIN config.servers');
-const $1833_44b = site('raftkvs.tla', 1833, 44, 'DOMAIN config.servers \\ config.voters');
-const $1833_51 = site('raftkvs.tla', 1833, 51, 'config.servers');
-const $1833_68 = site('raftkvs.tla', 1833, 68, 'config.voters');
-const $1835_35 = site('raftkvs.tla', 1835, 35, 'j \\notin DOMAIN joining[srvId]');
-const $1835_44 = site('raftkvs.tla', 1835, 44, 'DOMAIN joining[srvId]');
-const $1836_35 = site('raftkvs.tla', 1836, 35, 'matchIndex[srvId][j]');
-const $1836_35b = site('raftkvs.tla', 1836, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1836_67 = site('raftkvs.tla', 1836, 67, 'config.index');
-const $1836_81 = site('raftkvs.tla', 1836, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1837_45 = site('raftkvs.tla', 1837, 45, 'heard[srvId] \\cup {j}');
-const $1838_43 = site('raftkvs.tla', 1838, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1838_69 = site('raftkvs.tla', 1838, 69, '@ \\cup {j}');
-const $1863_27 = site('raftkvs.tla', 1863, 27, 'cluster[srvId] = Unknown');
-const $1863_55 = site('raftkvs.tla', 1863, 55, 'config.cluster');
-const $1863_55b = site('raftkvs.tla', 1863, 55, 'config.cluster # Unknown');
-const $1864_27 = site('raftkvs.tla', 1864, 27, 'commitIndex[srvId] >= config.index');
-const $1864_49 = site('raftkvs.tla', 1864, 49, 'config.index');
-const $1865_39 = site('raftkvs.tla', 1865, 39, 'config.cluster');
-const $1868_27 = site('raftkvs.tla', 1868, 27, 'isLearner[srvId]');
-const $1868_47 = site('raftkvs.tla', 1868, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1868_57 = site('raftkvs.tla', 1868, 57, 'DOMAIN config.incarnations');
-const $1868_64 = site('raftkvs.tla', 1868, 64, 'config.incarnations');
-const $1869_27 = site('raftkvs.tla', 1869, 27, 'config.incarnations');
-const $1869_27b = site('raftkvs.tla', 1869, 27, 'config.incarnations[srvId]');
-const $1869_27c = site('raftkvs.tla', 1869, 27, 'config.incarnations[srvId].name');
-const $1869_27d = site('raftkvs.tla', 1869, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1870_27 = site('raftkvs.tla', 1870, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1870_49 = site('raftkvs.tla', 1870, 49, 'config.incarnations');
-const $1870_49b = site('raftkvs.tla', 1870, 49, 'config.incarnations[srvId]');
-const $1870_49c = site('raftkvs.tla', 1870, 49, 'config.incarnations[srvId].index');
-const $1874_27 = site('raftkvs.tla', 1874, 27, 'isLearner[srvId]');
-const $1874_47 = site('raftkvs.tla', 1874, 47, 'isVouchedFor[srvId]');
-const $1876_32 = site('raftkvs.tla', 1876, 32, 'config.index');
-const $1876_32b = site('raftkvs.tla', 1876, 32, 'config.index = 0');
-const $1877_50 = site('raftkvs.tla', 1877, 50, '{j \\in DOMAIN known : known[j] # "new"}');
-const $1877_50b = site('raftkvs.tla', 1877, 50, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $1877_57 = site('raftkvs.tla', 1877, 57, 'DOMAIN known');
-const $1877_72 = site('raftkvs.tla', 1877, 72, 'known[j]');
-const $1877_72b = site('raftkvs.tla', 1877, 72, 'known[j] # "new"');
-const $1881_66 = site('raftkvs.tla', 1881, 66, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1881_75 = site('raftkvs.tla', 1881, 75, 'DOMAIN known');
-const $1881_90 = site('raftkvs.tla', 1881, 90, 'known[j]');
-const $1881_90b = site('raftkvs.tla', 1881, 90, 'known[j] # "data"');
-const $1882_39 = site('raftkvs.tla', 1882, 39, 'foundingTimeout');
-const $1885_39 = site('raftkvs.tla', 1885, 39, 'Everybody(config) \\ (DOMAIN known \\cup {srvId})');
-const $1885_60 = site('raftkvs.tla', 1885, 60, 'DOMAIN known');
-const $1885_60b = site('raftkvs.tla', 1885, 60, 'DOMAIN known \\cup {srvId}');
-const $1891_27 = site('raftkvs.tla', 1891, 27, 'isLearner[srvId]');
-const $1891_47 = site('raftkvs.tla', 1891, 47, 'srvId \\in Founders');
-const $1892_27 = site('raftkvs.tla', 1892, 27, 'LastIndex(log[srvId]) = 0');
-const $1893_35 = site('raftkvs.tla', 1893, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1894_31 = site('raftkvs.tla', 1894, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1894_40 = site('raftkvs.tla', 1894, 40, 'DOMAIN known');
-const $1894_55 = site('raftkvs.tla', 1894, 55, 'known[j]');
-const $1894_55b = site('raftkvs.tla', 1894, 55, 'known[j] # "data"');
-const $1895_29 = site('raftkvs.tla', 1895, 29, 'Contacts = {srvId}');
-const $1895_40 = site('raftkvs.tla', 1895, 40, '{srvId}');
-const $1897_35 = site('raftkvs.tla', 1897, 35, 'foundingTimeout');
-const $1899_36 = site('raftkvs.tla', 1899, 36, 'Contacts \\subseteq DOMAIN known');
-const $1899_55 = site('raftkvs.tla', 1899, 55, 'DOMAIN known');
-const $1904_48 = site('raftkvs.tla', 1904, 48, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1904_55 = site('raftkvs.tla', 1904, 55, 'DOMAIN known');
-const $1904_70 = site('raftkvs.tla', 1904, 70, 'known[j]');
-const $1904_70b = site('raftkvs.tla', 1904, 70, 'known[j] = "new"');
-const $1905_39 = site('raftkvs.tla', 1905, 39, 'foundingTimeout');
-const $1909_39 = site('raftkvs.tla', 1909, 39, 'Contacts \\ DOMAIN known');
-const $1909_50 = site('raftkvs.tla', 1909, 50, 'DOMAIN known');
-const $1930_23 = site('raftkvs.tla', 1930, 23, 'config.index');
-const $1930_23b = site('raftkvs.tla', 1930, 23, 'config.index > 0');
-const $1934_34 = site('raftkvs.tla', 1934, 34, 'state[srvId] = Leader');
-const $1934_61 = site('raftkvs.tla', 1934, 61, 'matchIndex[srvId][srvId]');
-const $1941_27 = site('raftkvs.tla', 1941, 27, 'start > xlog.index');
-const $1941_35 = site('raftkvs.tla', 1941, 35, 'xlog.index');
-const $1941_49 = site('raftkvs.tla', 1941, 49, 'written >= committed');
-const $1941_73 = site('raftkvs.tla', 1941, 73, 'config.index');
-const $1941_73b = site('raftkvs.tla', 1941, 73, 'config.index <= committed');
-const $1947_62 = site('raftkvs.tla', 1947, 62, 'start - xlog.index');
-const $1947_70 = site('raftkvs.tla', 1947, 70, 'xlog.index');
-const $1948_25 = site('raftkvs.tla', 1948, 25, 'state[srvId] = Leader');
-const $1948_50 = site('raftkvs.tla', 1948, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1948_50b = site('raftkvs.tla', 1948, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1948_62 = site('raftkvs.tla', 1948, 62, 'DOMAIN now.sessions');
-const $1948_69 = site('raftkvs.tla', 1948, 69, 'now.sessions');
-const $1951_94 = site('raftkvs.tla', 1951, 94, 'before.sm');
-const $1985_23 = site('raftkvs.tla', 1985, 23, 'reqIdx + 1');
-const $1988_17 = site('raftkvs.tla', 1988, 17, 'isAbandoned');
-const $1993_25 = site('raftkvs.tla', 1993, 25, 'leader = Nil');
-const $1994_37 = site('raftkvs.tla', 1994, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $1994_44 = site('raftkvs.tla', 1994, 44, 'DOMAIN known');
-const $1994_59 = site('raftkvs.tla', 1994, 59, 'known[j]');
-const $1994_59b = site('raftkvs.tla', 1994, 59, 'known[j].isMember');
-const $1996_45 = site('raftkvs.tla', 1996, 45, 'fd[i]');
-const $1996_65 = site('raftkvs.tla', 1996, 65, 'timeout');
-const $2000_25 = site('raftkvs.tla', 2000, 25, 'session = Nil');
-const $2000_42 = site('raftkvs.tla', 2000, 42, 'leader \\in DOMAIN known');
-const $2000_53 = site('raftkvs.tla', 2000, 53, 'DOMAIN known');
-const $2000_69 = site('raftkvs.tla', 2000, 69, 'known[leader]');
-const $2000_69b = site('raftkvs.tla', 2000, 69, 'known[leader].isOld');
-const $2000_103 = site('raftkvs.tla', 2000, 103, 'req.session');
-const $2001_25 = site('raftkvs.tla', 2001, 25, 'leader \\in DOMAIN known');
-const $2001_36 = site('raftkvs.tla', 2001, 36, 'DOMAIN known');
-const $2001_53 = site('raftkvs.tla', 2001, 53, 'known[leader]');
-const $2001_53b = site('raftkvs.tla', 2001, 53, 'known[leader].isOld');
-const $2001_76 = site('raftkvs.tla', 2001, 76, 'session # Nil');
-const $2002_38 = site('raftkvs.tla', 2002, 38, 'known[leader]');
-const $2002_38b = site('raftkvs.tla', 2002, 38, 'known[leader].cluster');
-const $2004_37 = site('raftkvs.tla', 2004, 37, 'session # Nil');
-const $2005_83 = site('raftkvs.tla', 2005, 83, 'req.nonce');
-const $2010_31 = site('raftkvs.tla', 2010, 31, 'timeout');
-const $2021_48 = site('raftkvs.tla', 2021, 48, 'message.mresponse');
-const $2023_25 = site('raftkvs.tla', 2023, 25, 'result.session');
-const $2023_25b = site('raftkvs.tla', 2023, 25, 'result.session # session');
-const $2023_53 = site('raftkvs.tla', 2023, 53, 'result.idx');
-const $2023_53b = site('raftkvs.tla', 2023, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $2023_70 = site('raftkvs.tla', 2023, 70, 'session = Nil');
-const $2023_89 = site('raftkvs.tla', 2023, 89, 'req.nonce');
-const $2026_33 = site('raftkvs.tla', 2026, 33, 'message.msuccess');
-const $2026_53 = site('raftkvs.tla', 2026, 53, 'result.value');
-const $2026_53b = site('raftkvs.tla', 2026, 53, 'result.value = StoreFull');
-const $2029_35 = site('raftkvs.tla', 2029, 35, 'message.mleaderHint');
-const $2030_30 = site('raftkvs.tla', 2030, 30, 'message.msuccess');
-const $2030_51 = site('raftkvs.tla', 2030, 51, 'leader # Nil');
-const $2030_67 = site('raftkvs.tla', 2030, 67, 'session = Nil');
-const $2032_36 = site('raftkvs.tla', 2032, 36, 'session = Nil');
-const $2033_43 = site('raftkvs.tla', 2033, 43, 'result.opened');
-const $2033_43b = site('raftkvs.tla', 2033, 43, 'result.opened = Nil');
-const $2033_68 = site('raftkvs.tla', 2033, 68, 'req.session');
-const $2033_85 = site('raftkvs.tla', 2033, 85, 'result.opened');
-const $2035_36 = site('raftkvs.tla', 2035, 36, 'message.msuccess');
-const $2044_23 = site('raftkvs.tla', 2044, 23, 'fd[leader]');
-const $2045_23 = site('raftkvs.tla', 2045, 23, 'netLen[self] = 0');
-const $2049_23 = site('raftkvs.tla', 2049, 23, 'timeout');
-const $2049_34 = site('raftkvs.tla', 2049, 34, 'isAbandoned');
-const $2548_40 = site('raftkvs.tla', 2548, 40, '6 * NumServers');
-const $2548_40b = site('raftkvs.tla', 2548, 40, '6 * NumServers + 1');
-const $2550_33 = site('raftkvs.tla', 2550, 33, '"old" \\o ToString(number)');
-const $2551_8 = site('raftkvs.tla', 2551, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2552_13 = site('raftkvs.tla', 2552, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2552_45 = site('raftkvs.tla', 2552, 45, 'i = 1');
-const $2553_50 = site('raftkvs.tla', 2553, 50, 'i = 2');
-const $2558_5 = site('raftkvs.tla', 2558, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2559_9 = site('raftkvs.tla', 2559, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2560_13 = site('raftkvs.tla', 2560, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2560_34 = site('raftkvs.tla', 2560, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2560_67 = site('raftkvs.tla', 2560, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2561_46 = site('raftkvs.tla', 2561, 46, '6 * NumServers');
-const $2561_46b = site('raftkvs.tla', 2561, 46, '6 * NumServers + 1');
-const $2563_26 = site('raftkvs.tla', 2563, 26, 'i = 1');
-const $2563_47 = site('raftkvs.tla', 2563, 47, 'i = 2');
-const $2572_74 = site('raftkvs.tla', 2572, 74, '[i \\in ServerSet |-> Unknown]');
-const $2573_36 = site('raftkvs.tla', 2573, 36, '[i \\in ServerSet |-> NoIncarnation]');
-const $2574_8 = site('raftkvs.tla', 2574, 8, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE LogAnd(EmptyLog, Own...');
-const $2575_15 = site('raftkvs.tla', 2575, 15, 'i = 1');
-const $2575_69 = site('raftkvs.tla', 2575, 69, 'Command(Members) @@ [members |-> grown]');
+const $1713_58 = site('raftkvs.tla', 1713, 58, 'answer[1]');
+const $1723_20 = site('raftkvs.tla', 1723, 20, 'state[srvId] = Leader');
+const $1725_20 = site('raftkvs.tla', 1725, 20, 'members[srvId].index');
+const $1725_20b = site('raftkvs.tla', 1725, 20, 'members[srvId].index <= commitIndex[srvId]');
+const $1751_24 = site('raftkvs.tla', 1751, 24, 'signal');
+const $1752_24 = site('raftkvs.tla', 1752, 24, 'state[srvId] = Candidate');
+const $1754_41 = site('raftkvs.tla', 1754, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $1754_48 = site('raftkvs.tla', 1754, 48, 'DOMAIN config.servers');
+const $1754_55 = site('raftkvs.tla', 1754, 55, 'config.servers');
+const $1754_74 = site('raftkvs.tla', 1754, 74, 'LastIndex(xlog) + 1');
+const $1755_42 = site('raftkvs.tla', 1755, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $1755_49 = site('raftkvs.tla', 1755, 49, 'DOMAIN config.servers');
+const $1755_56 = site('raftkvs.tla', 1755, 56, 'config.servers');
+const $1755_78 = site('raftkvs.tla', 1755, 78, 'j = srvId');
+const $1762_41 = site('raftkvs.tla', 1762, 41, 'config.voters');
+const $1764_25 = site('raftkvs.tla', 1764, 25, 'config.index');
+const $1764_25b = site('raftkvs.tla', 1764, 25, 'config.index > 0');
+const $1788_28 = site('raftkvs.tla', 1788, 28, '[members[srvId] EXCEPT !.leaving = {}]');
+const $1789_21 = site('raftkvs.tla', 1789, 21, 'state[srvId] # Leader');
+const $1791_27 = site('raftkvs.tla', 1791, 27, 'changesCh[srvId].msource');
+const $1791_27b = site('raftkvs.tla', 1791, 27, 'changesCh[srvId].msource # Nil');
+const $1792_28 = site('raftkvs.tla', 1792, 28, 'config.index');
+const $1792_28b = site('raftkvs.tla', 1792, 28, 'config.index = 0');
+const $1796_31 = site('raftkvs.tla', 1796, 31, 'known.old');
+const $1796_31b = site('raftkvs.tla', 1796, 31, 'known.old = {}');
+const $1797_29 = site('raftkvs.tla', 1797, 29, 'known.new');
+const $1797_29b = site('raftkvs.tla', 1797, 29, 'known.new # Founders');
+const $1797_59 = site('raftkvs.tla', 1797, 59, 'LastIndex(log[srvId]) = 0');
+const $1799_35 = site('raftkvs.tla', 1799, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $1802_65 = site('raftkvs.tla', 1802, 65, 'request.mcmd');
+const $1806_43 = site('raftkvs.tla', 1806, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
+const $1806_50 = site('raftkvs.tla', 1806, 50, 'reachable[srvId] \\cup heard[srvId]');
+const $1806_50b = site('raftkvs.tla', 1806, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $1807_48 = site('raftkvs.tla', 1807, 48, 'j \\in DOMAIN learners');
+const $1807_54 = site('raftkvs.tla', 1807, 54, 'DOMAIN learners');
+const $1807_73 = site('raftkvs.tla', 1807, 73, 'learners[j]');
+const $1807_73b = site('raftkvs.tla', 1807, 73, 'learners[j].name');
+const $1807_73c = site('raftkvs.tla', 1807, 73, 'learners[j].name = config.incarnations[j].name');
+const $1807_92 = site('raftkvs.tla', 1807, 92, 'config.incarnations');
+const $1807_92b = site('raftkvs.tla', 1807, 92, 'config.incarnations[j]');
+const $1807_92c = site('raftkvs.tla', 1807, 92, 'config.incarnations[j].name');
+const $1808_59 = site('raftkvs.tla', 1808, 59, 'cmd.server');
+const $1808_71 = site('raftkvs.tla', 1808, 71, 'cmd.value');
+const $1809_41 = site('raftkvs.tla', 1809, 41, 'refusal = NoValue');
+const $1809_80 = site('raftkvs.tla', 1809, 80, 'request.msource');
+const $1809_97 = site('raftkvs.tla', 1809, 97, 'sm[srvId].sessions');
+const $1811_80 = site('raftkvs.tla', 1811, 80, 'cmd.server');
+const $1811_92 = site('raftkvs.tla', 1811, 92, 'cmd.value');
+const $1812_47 = site('raftkvs.tla', 1812, 47, 'request.msource');
+const $1812_64 = site('raftkvs.tla', 1812, 64, 'cmd @@ [refusal |-> refusal]');
+const $1817_37 = site('raftkvs.tla', 1817, 37, 'DOMAIN joining[srvId]');
+const $1817_67 = site('raftkvs.tla', 1817, 67, 'joining[srvId][j]');
+const $1817_67b = site('raftkvs.tla', 1817, 67, 'joining[srvId][j].name');
+const $1819_33 = site('raftkvs.tla', 1819, 33, 'config.incarnations');
+const $1819_33b = site('raftkvs.tla', 1819, 33, 'config.incarnations[j]');
+const $1819_33c = site('raftkvs.tla', 1819, 33, 'config.incarnations[j].name');
+const $1819_33d = site('raftkvs.tla', 1819, 33, 'config.incarnations[j].name = name');
+const $1821_39 = site('raftkvs.tla', 1821, 39, 'j \\notin config.voters');
+const $1821_48 = site('raftkvs.tla', 1821, 48, 'config.voters');
+const $1821_65 = site('raftkvs.tla', 1821, 65, 'joining[srvId][j]');
+const $1821_65b = site('raftkvs.tla', 1821, 65, 'joining[srvId][j].since');
+const $1821_65c = site('raftkvs.tla', 1821, 65, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $1824_72 = site('raftkvs.tla', 1824, 72, 'LastIndex(log[srvId]) + 1');
+const $1825_47 = site('raftkvs.tla', 1825, 47, '[config EXCEPT !.incarnations[j] = accepted]');
+const $1831_37 = site('raftkvs.tla', 1831, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $1831_44 = site('raftkvs.tla', 1831, 44, 'DOMAIN config.servers');
+const $1831_44b = site('raftkvs.tla', 1831, 44, 'DOMAIN config.servers \\ config.voters');
+const $1831_51 = site('raftkvs.tla', 1831, 51, 'config.servers');
+const $1831_68 = site('raftkvs.tla', 1831, 68, 'config.voters');
+const $1833_35 = site('raftkvs.tla', 1833, 35, 'j \\notin DOMAIN joining[srvId]');
+const $1833_44 = site('raftkvs.tla', 1833, 44, 'DOMAIN joining[srvId]');
+const $1834_35 = site('raftkvs.tla', 1834, 35, 'matchIndex[srvId][j]');
+const $1834_35b = site('raftkvs.tla', 1834, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $1834_67 = site('raftkvs.tla', 1834, 67, 'config.index');
+const $1834_81 = site('raftkvs.tla', 1834, 81, 'commitIndex[srvId] - MaxAppendEntries');
+const $1835_45 = site('raftkvs.tla', 1835, 45, 'heard[srvId] \\cup {j}');
+const $1836_43 = site('raftkvs.tla', 1836, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $1836_69 = site('raftkvs.tla', 1836, 69, '@ \\cup {j}');
+const $1861_27 = site('raftkvs.tla', 1861, 27, 'cluster[srvId] = Unknown');
+const $1861_55 = site('raftkvs.tla', 1861, 55, 'config.cluster');
+const $1861_55b = site('raftkvs.tla', 1861, 55, 'config.cluster # Unknown');
+const $1862_27 = site('raftkvs.tla', 1862, 27, 'commitIndex[srvId] >= config.index');
+const $1862_49 = site('raftkvs.tla', 1862, 49, 'config.index');
+const $1863_39 = site('raftkvs.tla', 1863, 39, 'config.cluster');
+const $1866_27 = site('raftkvs.tla', 1866, 27, 'isLearner[srvId]');
+const $1866_47 = site('raftkvs.tla', 1866, 47, 'srvId \\in DOMAIN config.incarnations');
+const $1866_57 = site('raftkvs.tla', 1866, 57, 'DOMAIN config.incarnations');
+const $1866_64 = site('raftkvs.tla', 1866, 64, 'config.incarnations');
+const $1867_27 = site('raftkvs.tla', 1867, 27, 'config.incarnations');
+const $1867_27b = site('raftkvs.tla', 1867, 27, 'config.incarnations[srvId]');
+const $1867_27c = site('raftkvs.tla', 1867, 27, 'config.incarnations[srvId].name');
+const $1867_27d = site('raftkvs.tla', 1867, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1868_27 = site('raftkvs.tla', 1868, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1868_49 = site('raftkvs.tla', 1868, 49, 'config.incarnations');
+const $1868_49b = site('raftkvs.tla', 1868, 49, 'config.incarnations[srvId]');
+const $1868_49c = site('raftkvs.tla', 1868, 49, 'config.incarnations[srvId].index');
+const $1872_27 = site('raftkvs.tla', 1872, 27, 'isLearner[srvId]');
+const $1872_47 = site('raftkvs.tla', 1872, 47, 'isVouchedFor[srvId]');
+const $1874_32 = site('raftkvs.tla', 1874, 32, 'config.index');
+const $1874_32b = site('raftkvs.tla', 1874, 32, 'config.index = 0');
+const $1875_50 = site('raftkvs.tla', 1875, 50, '{j \\in DOMAIN known : known[j] # "new"}');
+const $1875_50b = site('raftkvs.tla', 1875, 50, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $1875_57 = site('raftkvs.tla', 1875, 57, 'DOMAIN known');
+const $1875_72 = site('raftkvs.tla', 1875, 72, 'known[j]');
+const $1875_72b = site('raftkvs.tla', 1875, 72, 'known[j] # "new"');
+const $1879_66 = site('raftkvs.tla', 1879, 66, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1879_75 = site('raftkvs.tla', 1879, 75, 'DOMAIN known');
+const $1879_90 = site('raftkvs.tla', 1879, 90, 'known[j]');
+const $1879_90b = site('raftkvs.tla', 1879, 90, 'known[j] # "data"');
+const $1880_39 = site('raftkvs.tla', 1880, 39, 'foundingTimeout');
+const $1883_39 = site('raftkvs.tla', 1883, 39, 'Everybody(config) \\ (DOMAIN known \\cup {srvId})');
+const $1883_60 = site('raftkvs.tla', 1883, 60, 'DOMAIN known');
+const $1883_60b = site('raftkvs.tla', 1883, 60, 'DOMAIN known \\cup {srvId}');
+const $1889_27 = site('raftkvs.tla', 1889, 27, 'isLearner[srvId]');
+const $1889_47 = site('raftkvs.tla', 1889, 47, 'srvId \\in Founders');
+const $1890_27 = site('raftkvs.tla', 1890, 27, 'LastIndex(log[srvId]) = 0');
+const $1891_35 = site('raftkvs.tla', 1891, 35, '(srvId :> "new") @@ origins[srvId]');
+const $1892_31 = site('raftkvs.tla', 1892, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1892_40 = site('raftkvs.tla', 1892, 40, 'DOMAIN known');
+const $1892_55 = site('raftkvs.tla', 1892, 55, 'known[j]');
+const $1892_55b = site('raftkvs.tla', 1892, 55, 'known[j] # "data"');
+const $1893_29 = site('raftkvs.tla', 1893, 29, 'Contacts = {srvId}');
+const $1893_40 = site('raftkvs.tla', 1893, 40, '{srvId}');
+const $1895_35 = site('raftkvs.tla', 1895, 35, 'foundingTimeout');
+const $1897_36 = site('raftkvs.tla', 1897, 36, 'Contacts \\subseteq DOMAIN known');
+const $1897_55 = site('raftkvs.tla', 1897, 55, 'DOMAIN known');
+const $1902_48 = site('raftkvs.tla', 1902, 48, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1902_55 = site('raftkvs.tla', 1902, 55, 'DOMAIN known');
+const $1902_70 = site('raftkvs.tla', 1902, 70, 'known[j]');
+const $1902_70b = site('raftkvs.tla', 1902, 70, 'known[j] = "new"');
+const $1903_39 = site('raftkvs.tla', 1903, 39, 'foundingTimeout');
+const $1907_39 = site('raftkvs.tla', 1907, 39, 'Contacts \\ DOMAIN known');
+const $1907_50 = site('raftkvs.tla', 1907, 50, 'DOMAIN known');
+const $1928_23 = site('raftkvs.tla', 1928, 23, 'config.index');
+const $1928_23b = site('raftkvs.tla', 1928, 23, 'config.index > 0');
+const $1932_34 = site('raftkvs.tla', 1932, 34, 'state[srvId] = Leader');
+const $1932_61 = site('raftkvs.tla', 1932, 61, 'matchIndex[srvId][srvId]');
+const $1939_27 = site('raftkvs.tla', 1939, 27, 'start > xlog.index');
+const $1939_35 = site('raftkvs.tla', 1939, 35, 'xlog.index');
+const $1939_49 = site('raftkvs.tla', 1939, 49, 'written >= committed');
+const $1939_73 = site('raftkvs.tla', 1939, 73, 'config.index');
+const $1939_73b = site('raftkvs.tla', 1939, 73, 'config.index <= committed');
+const $1945_62 = site('raftkvs.tla', 1945, 62, 'start - xlog.index');
+const $1945_70 = site('raftkvs.tla', 1945, 70, 'xlog.index');
+const $1946_25 = site('raftkvs.tla', 1946, 25, 'state[srvId] = Leader');
+const $1946_50 = site('raftkvs.tla', 1946, 50, 'Cardinality(DOMAIN now.sessions)');
+const $1946_50b = site('raftkvs.tla', 1946, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $1946_62 = site('raftkvs.tla', 1946, 62, 'DOMAIN now.sessions');
+const $1946_69 = site('raftkvs.tla', 1946, 69, 'now.sessions');
+const $1949_94 = site('raftkvs.tla', 1949, 94, 'before.sm');
+const $1983_23 = site('raftkvs.tla', 1983, 23, 'reqIdx + 1');
+const $1986_17 = site('raftkvs.tla', 1986, 17, 'isAbandoned');
+const $1991_25 = site('raftkvs.tla', 1991, 25, 'leader = Nil');
+const $1992_37 = site('raftkvs.tla', 1992, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $1992_44 = site('raftkvs.tla', 1992, 44, 'DOMAIN known');
+const $1992_59 = site('raftkvs.tla', 1992, 59, 'known[j]');
+const $1992_59b = site('raftkvs.tla', 1992, 59, 'known[j].isMember');
+const $1994_45 = site('raftkvs.tla', 1994, 45, 'fd[i]');
+const $1994_65 = site('raftkvs.tla', 1994, 65, 'timeout');
+const $1998_25 = site('raftkvs.tla', 1998, 25, 'session = Nil');
+const $1998_42 = site('raftkvs.tla', 1998, 42, 'leader \\in DOMAIN known');
+const $1998_53 = site('raftkvs.tla', 1998, 53, 'DOMAIN known');
+const $1998_69 = site('raftkvs.tla', 1998, 69, 'known[leader]');
+const $1998_69b = site('raftkvs.tla', 1998, 69, 'known[leader].isOld');
+const $1998_103 = site('raftkvs.tla', 1998, 103, 'req.session');
+const $1999_25 = site('raftkvs.tla', 1999, 25, 'leader \\in DOMAIN known');
+const $1999_36 = site('raftkvs.tla', 1999, 36, 'DOMAIN known');
+const $1999_53 = site('raftkvs.tla', 1999, 53, 'known[leader]');
+const $1999_53b = site('raftkvs.tla', 1999, 53, 'known[leader].isOld');
+const $1999_76 = site('raftkvs.tla', 1999, 76, 'session # Nil');
+const $2001_47 = site('raftkvs.tla', 2001, 47, 'session = Nil');
+const $2002_47 = site('raftkvs.tla', 2002, 47, 'session = Nil');
+const $2002_66 = site('raftkvs.tla', 2002, 66, 'req.nonce');
+const $2003_44 = site('raftkvs.tla', 2003, 44, 'known[leader]');
+const $2003_44b = site('raftkvs.tla', 2003, 44, 'known[leader].cluster');
+const $2007_31 = site('raftkvs.tla', 2007, 31, 'timeout');
+const $2018_48 = site('raftkvs.tla', 2018, 48, 'message.mresponse');
+const $2020_25 = site('raftkvs.tla', 2020, 25, 'result.session');
+const $2020_25b = site('raftkvs.tla', 2020, 25, 'result.session # session');
+const $2020_53 = site('raftkvs.tla', 2020, 53, 'result.idx');
+const $2020_53b = site('raftkvs.tla', 2020, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $2020_70 = site('raftkvs.tla', 2020, 70, 'session = Nil');
+const $2020_89 = site('raftkvs.tla', 2020, 89, 'req.nonce');
+const $2023_33 = site('raftkvs.tla', 2023, 33, 'message.msuccess');
+const $2023_53 = site('raftkvs.tla', 2023, 53, 'result.value');
+const $2023_53b = site('raftkvs.tla', 2023, 53, 'result.value = StoreFull');
+const $2026_35 = site('raftkvs.tla', 2026, 35, 'message.mleaderHint');
+const $2027_30 = site('raftkvs.tla', 2027, 30, 'message.msuccess');
+const $2027_51 = site('raftkvs.tla', 2027, 51, 'leader # Nil');
+const $2027_67 = site('raftkvs.tla', 2027, 67, 'session = Nil');
+const $2029_36 = site('raftkvs.tla', 2029, 36, 'session = Nil');
+const $2030_43 = site('raftkvs.tla', 2030, 43, 'result.opened');
+const $2030_43b = site('raftkvs.tla', 2030, 43, 'result.opened = Nil');
+const $2030_68 = site('raftkvs.tla', 2030, 68, 'req.session');
+const $2030_85 = site('raftkvs.tla', 2030, 85, 'result.opened');
+const $2032_36 = site('raftkvs.tla', 2032, 36, 'message.msuccess');
+const $2041_22 = site('raftkvs.tla', 2041, 22, 'timeout');
+const $2041_34 = site('raftkvs.tla', 2041, 34, 'isAbandoned');
+const $2042_27 = site('raftkvs.tla', 2042, 27, 'fd[leader]');
+const $2043_27 = site('raftkvs.tla', 2043, 27, 'netLen[self] = 0');
+const $2046_30 = site('raftkvs.tla', 2046, 30, 'session # Nil');
+const $2545_40 = site('raftkvs.tla', 2545, 40, '6 * NumServers');
+const $2545_40b = site('raftkvs.tla', 2545, 40, '6 * NumServers + 1');
+const $2547_33 = site('raftkvs.tla', 2547, 33, '"old" \\o ToString(number)');
+const $2548_8 = site('raftkvs.tla', 2548, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $2549_13 = site('raftkvs.tla', 2549, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $2549_45 = site('raftkvs.tla', 2549, 45, 'i = 1');
+const $2550_50 = site('raftkvs.tla', 2550, 50, 'i = 2');
+const $2555_5 = site('raftkvs.tla', 2555, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
+const $2556_9 = site('raftkvs.tla', 2556, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
+const $2557_13 = site('raftkvs.tla', 2557, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
+const $2557_34 = site('raftkvs.tla', 2557, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $2557_67 = site('raftkvs.tla', 2557, 67, '[InitialMembers EXCEPT !.index = 1]');
+const $2558_46 = site('raftkvs.tla', 2558, 46, '6 * NumServers');
+const $2558_46b = site('raftkvs.tla', 2558, 46, '6 * NumServers + 1');
+const $2560_26 = site('raftkvs.tla', 2560, 26, 'i = 1');
+const $2560_47 = site('raftkvs.tla', 2560, 47, 'i = 2');
+const $2569_74 = site('raftkvs.tla', 2569, 74, '[i \\in ServerSet |-> Unknown]');
+const $2570_36 = site('raftkvs.tla', 2570, 36, '[i \\in ServerSet |-> NoIncarnation]');
+const $2571_8 = site('raftkvs.tla', 2571, 8, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE LogAnd(EmptyLog, Own...');
+const $2572_15 = site('raftkvs.tla', 2572, 15, 'i = 1');
+const $2572_69 = site('raftkvs.tla', 2572, 69, 'Command(Members) @@ [members |-> grown]');
 //# sourceMappingURL=raftkvs.ts.map

@@ -303,7 +303,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   private abortTouched(): void {
-    for (const resource of this.touched) {
+    for (let i = 0; i < this.touched.length; i++) {
+      const resource = this.touched[i] as Resource;
       if (resource.owner === undefined) resource.abort();
     }
     clear(this.touched);

@@ -59,6 +59,17 @@ function asciiString(b: Buffer, start: number, length: number): string {
   return i < end ? s + fromUnits(b[i] as number) : s;
 }
 
+/** The last string of each length that was too long for `asciiString`. */
+const lastStrings = new Array<string>(SHORT_LENGTH).fill('');
+
+/** Messages often repeat a name or an id. Comparing it with the last one costs less than a native call. */
+function repeatedString(b: Buffer, start: number, length: number): string {
+  const last = lastStrings[length] as string;
+  let i = last.length;
+  while (i > 0 && last.charCodeAt(i - 1) === b[start + i - 1]) i--;
+  return i === 0 && last !== '' ? last : (lastStrings[length] = b.toString('latin1', start, start + length));
+}
+
 /** The longest varint of a safe integer, and of any finite number. */
 const SAFE_VARINT_BYTES = 8;
 const FINITE_VARINT_BYTES = 147;
@@ -161,7 +172,7 @@ class Decoder {
     this.#position = start + length;
     return length <= JOINED_LENGTH
       ? asciiString(this.#bytes, start, length)
-      : this.#bytes.toString('latin1', start, start + length);
+      : repeatedString(this.#bytes, start, length);
   }
 
   /** Reads `length` bytes of UTF-8. The caller has checked the bounds. */

@@ -4,7 +4,7 @@ import type { RecordShape } from './record.ts';
 import { MAX_RECORD_FIELDS, TlaRecord, shapeOfOne, shapeOfSorted, showFunction } from './record.ts';
 import type { Site } from './site.ts';
 import { checkNeighbours, searchSorted } from './sorted-array.ts';
-import type { Tree } from './sorted-tree.ts';
+import type { Tree, TreeNode } from './sorted-tree.ts';
 import {
   checkComparable,
   findNode,
@@ -37,6 +37,10 @@ export class TlaFunction extends TlaFunctionLike {
   #values: readonly Value[] | null;
   /** Large functions only. Built from the arrays on the first update. */
   #tree: Tree;
+  /** The result of the last search. Specs often test `x \in DOMAIN f`, and then take `f[x]`. */
+  #found: TreeNode | undefined = undefined;
+  /** The key that `replaced` found last. */
+  #replacedKey: Value | undefined = undefined;
 
   private constructor(
     size: number,
@@ -87,9 +91,16 @@ export class TlaFunction extends TlaFunctionLike {
   }
 
   override get(key: Value): Value | undefined {
-    if (this.#tree !== null) return findNode(this.#tree, key)?.value;
+    if (this.#tree !== null) {
+      if (this.#found?.key !== key) this.#found = findNode(this.#tree, key);
+      return this.#found?.value;
+    }
     const position = searchSorted(this.keys(), key);
     return position < 0 ? undefined : this.valueAt(position);
+  }
+
+  has(key: Value): boolean {
+    return key === this.#replacedKey || this.get(key) !== undefined;
   }
 
   /** Throws if an absent key is incomparable with the elements of the domain. */
@@ -123,7 +134,9 @@ export class TlaFunction extends TlaFunctionLike {
       return this.get(key) === undefined ? undefined : this.with(key, value);
     }
     const tree = replaceValue(this.tree, key, value);
-    return tree === null ? undefined : new TlaFunction(this.#size, this.#keys, null, tree);
+    if (tree === null) return undefined;
+    this.#replacedKey = key;
+    return new TlaFunction(this.#size, this.#keys, null, tree);
   }
 
   /** The function with a key added or replaced; a tuple if that makes its domain 1..n. */

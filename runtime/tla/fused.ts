@@ -85,7 +85,7 @@ export function inDomain(x: Value, f: Value, domainAt?: Site, memberAt?: Site): 
   } else if (f instanceof TlaRecord) {
     if (typeof x === 'string') return f.shape.indexOf(x) >= 0;
   } else if (f instanceof TlaFunction) {
-    if (f.get(x) !== undefined) return true;
+    if (f.has(x)) return true;
     f.checkKey(x, memberAt);
     return false;
   }

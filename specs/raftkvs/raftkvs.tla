@@ -772,14 +772,14 @@ ModelRequest(type, key, n) ==
 
     \* The macros that begin with On are AServer's handlers of the message m. They leave their answer in `reply`.
 
-    macro OnClientRequest() {
+    macro OnClientRequest(config) {
         if (state[srvId] # Leader) {
             \* Clients that find no room ask again.
             if (Cardinality(waiting) <= MaxSessions) { waiting := waiting \cup {m}; };
-        } else if (ClusterOf(m) # Unknown /\ m.mcluster # members[srvId].cluster) {
+        } else if ("mcluster" \in DOMAIN m /\ m.mcluster # config.cluster) {
             \* The client belongs to another cluster, which once had a server at this address.
             skip;
-        } else if (m.mtype = ClientCommandRequest /\ members[srvId].index = 0) {
+        } else if (m.mtype = ClientCommandRequest /\ config.index = 0) {
             \* Some server may not understand the command. A configured client can do without OpenSession;
             \* other commands are asked again.
             with (known = versions) {
@@ -790,8 +790,8 @@ ModelRequest(type, key, n) ==
         } else if (m.mcmd.type = ChangeServer) {
             changesCh[srvId] := m;
         } else {
-            with (xlog = log[srvId], committed = commitIndex[srvId]) {
-                if (IsRead(m.mcmd) /\ TermAt(xlog, committed) = currentTerm[srvId]) {
+            with (xlog = log[srvId], committed = commitIndex[srvId], term = currentTerm[srvId]) {
+                if (IsRead(m.mcmd) /\ TermAt(xlog, committed) = term) {
                     \* Section 8: a leader that has committed an entry of its term has applied all that
                     \* was ever answered, if it still is the leader.
                     reads := Append(reads, m);
@@ -800,12 +800,12 @@ ModelRequest(type, key, n) ==
                     if (ClusterOf(m) # Unknown \/ m.mcmd.session <= sm[srvId].opened) {
                         net[m.msource] := ClientResponse(m.mcmd, FALSE, StoreFull, FALSE, Nil, srvId, m.msource);
                     };
-                } else if (Len(m.mcmd.value) < LongValue \/ ~IsPending(m, xlog, committed, currentTerm[srvId])) {
+                } else if (Len(m.mcmd.value) < LongValue \/ ~IsPending(m, xlog, committed, term)) {
                     \* Nothing is written yet: the disk may work while the followers' do.
                     with (
-                        entry = [term |-> currentTerm[srvId], client |-> m.msource, cmd |-> m.mcmd],
+                        entry = [term |-> term, client |-> m.msource, cmd |-> m.mcmd],
                         matched = matchIndex[srvId],
-                        isOnlyVoter = Cardinality(members[srvId].voters) = 1
+                        isOnlyVoter = Cardinality(config.voters) = 1
                     ) {
                         log[srvId] := LogAnd(xlog, entry);
                         if (\E j \in 1..Len(matched) : matched[j] = LastIndex(xlog) /\ (j # srvId \/ isOnlyVoter)) {
@@ -929,6 +929,11 @@ ModelRequest(type, key, n) ==
             origins[srvId] := (m.msource :> origin) @@ origins[srvId];
             foundingTimeout := LeaderTimeoutReset;
         };
+    }
+
+    \* A server that names its cluster has data, whether or not this one knows its address.
+    macro NoteCluster() {
+        if (isLearner[srvId] /\ ClusterOf(m) # Unknown) { NoteOrigin("data"); };
     }
 
     macro OnRequestVoteRequest() {
@@ -1097,12 +1102,6 @@ ModelRequest(type, key, n) ==
         respCh := answer;
         req := Nil;
         isInDoubt := FALSE;
-    }
-
-    \* AClient stops waiting for a server. Without a session, it has sent only OpenSession so far.
-    macro StopWaiting() {
-        isInDoubt := session # Nil;
-        leader := Nil;
     }
 
     \* A mailbox and the connections to it: what is sent is received once, in any order. That
@@ -1317,8 +1316,11 @@ ModelRequest(type, key, n) ==
                 m := net[srvId];
 
                 if (m.mtype \in ClientRequests) {
-                    OnClientRequest();
-                } else if (~IsForeign(m, cluster[srvId])) {
+                    with (config = members[srvId]) { OnClientRequest(config); };
+                } else if (IsForeign(m, cluster[srvId])) {
+                    NoteCluster();
+                } else {
+                    NoteCluster();
                     if (m.mtype # PreVoteRequest) { FollowInto(m.mterm); };
 
                     if (m.mtype \in LeaderResponses) {
@@ -1370,11 +1372,6 @@ ModelRequest(type, key, n) ==
                     };
                 };
 
-                \* A server that names its cluster has data, whether or not this one knows its address.
-                if (m.mtype \notin ClientRequests) {
-                    if (isLearner[srvId] /\ ClusterOf(m) # Unknown) { NoteOrigin("data"); };
-                };
-
                 \* Not needed any more, and models have fewer states if it is forgotten.
                 m := Nil;
 
@@ -1413,7 +1410,8 @@ ModelRequest(type, key, n) ==
                 };
 
             } or {
-                await asked # <<>> /\ HasQuorum(members[srvId], confirmed);
+                await asked # <<>>;
+                await HasQuorum(members[srvId], confirmed);
 
             answerLoop:
                 while (asked # <<>>) {
@@ -1999,11 +1997,10 @@ ModelRequest(type, key, n) ==
                     };
                     if (session = Nil /\ leader \in DOMAIN known /\ known[leader].isOld) { session := req.session; };
                     if (leader \in DOMAIN known /\ (known[leader].isOld => session # Nil /\ IsOfFirstVersion(req))) {
-                        with (name = known[leader].cluster) {
-                            Send(net, fd, leader,
-                                 IF session # Nil THEN ClientRequest(req, session, reqIdx, name, self, leader)
-                                 ELSE ClientRequest(OpenSessionCommand(req), Nil, req.nonce, name, self, leader));
-                        };
+                        Send(net, fd, leader,
+                             ClientRequest(IF session = Nil THEN OpenSessionCommand(req) ELSE req, session,
+                                           IF session = Nil THEN req.nonce ELSE reqIdx,
+                                           known[leader].cluster, self, leader));
                         timeout := TRUE;
                     } else {
                         \* The server has not been found yet, or would not understand the request.
@@ -2041,13 +2038,13 @@ ModelRequest(type, key, n) ==
                     };
                 };
             } or {
-                await fd[leader];
-                await netLen[self] = 0;
-                StopWaiting();
-                goto sendRequest;
-            } or {
-                await timeout \/ isAbandoned;
-                StopWaiting();
+                if (~timeout /\ ~isAbandoned) {
+                    await fd[leader];
+                    await netLen[self] = 0;
+                };
+                \* Without a session, the client has sent only OpenSession so far.
+                isInDoubt := session # Nil;
+                leader := Nil;
                 goto sendRequest;
             };
         };

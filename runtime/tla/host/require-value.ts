@@ -92,6 +92,15 @@ class Inspection {
  */
 export function requireValue(given: unknown, place = 'requireValue'): Value {
   const value = admit(given, place);
-  if (typeof value === 'object') new Inspection(place).heightOf(value);
+  if (typeof value === 'object' && !isFlatRecord(value)) new Inspection(place).heightOf(value);
   return value;
+}
+
+/** Most requests are records of booleans, integers and strings. They need no paths or heights. */
+function isFlatRecord(value: TlaObject): boolean {
+  if (!(value instanceof TlaRecord) || typeof value.kind !== 'number') return false;
+  const { fields, shape } = value;
+  for (let i = 0; i < fields.length; i++)
+    if (typeof fields[i] === 'object' || !isValue(fields[i])) return false;
+  return fields.length === shape.names.length;
 }

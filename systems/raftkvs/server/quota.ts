@@ -49,6 +49,16 @@ export class Quota extends Gauge {
     return this.measuredBytes;
   }
 
+  /** True if the last write found the store full. */
+  get wasFull(): boolean {
+    return this.boundIndex >= 0 && this.boundBytes >= this.limitBytes;
+  }
+
+  /** Call after a snapshot. The data that were measured last stay in memory, which is tolerated up to `bytes`. */
+  releaseBeyond(bytes: number): void {
+    if (this.measuredBytes > bytes) this.measure();
+  }
+
   /** Call when the server's role changes, because a follower's entries may be replaced. */
   forgetLog(): void {
     this.boundIndex = -1;

@@ -45,6 +45,8 @@ export interface RunningServer extends Observable {
 
 /** Milliseconds between reports of connections dropped because of misbehaving peers. */
 const dropReportInterval = 10_000;
+/** Milliseconds between measurements of the data. One every second would cost a busy server two percent. */
+const usageReportInterval = 30_000;
 
 interface ServerParts {
   readonly environment: Environment;
@@ -117,6 +119,7 @@ export class Server implements RunningServer {
     this.failed.catch(() => undefined);
     this.reports = [
       setInterval(() => this.reportDrops(), dropReportInterval).unref(),
+      setInterval(() => this.reportUsage(), usageReportInterval).unref(),
       setInterval(() => this.review(), 1_000).unref(),
     ];
     monitor.register(id);
@@ -194,8 +197,8 @@ export class Server implements RunningServer {
       },
       log: (log, before) => {
         compaction.observeLog(log);
-        // The quota holds on to the data that it measured last, which a snapshot is meant to release.
-        if (fieldOf(log, 'index') !== fieldOf(before, 'index')) queueMicrotask(() => this.quota.measure());
+        if (fieldOf(log, 'index') !== fieldOf(before, 'index'))
+          queueMicrotask(() => this.quota.releaseBeyond(this.parts.budget.logBytes));
       },
       matchIndex: (matches, before) => compaction.observeMatches(matches, before),
       transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
@@ -243,21 +246,25 @@ export class Server implements RunningServer {
     if (circumstances.isVouchedFor && storage.isLearner.value === true)
       this.log.vouchedFor(foundingMilliseconds(config.leaderElection, circumstances));
     if (quota.limitBytes > budget.quotaBytes) this.log.largeQuota(quota.limitBytes, budget.quotaBytes);
-    this.log.usage(quota.measure(), quota.limitBytes);
+    this.reportUsage();
+  }
+
+  private reportUsage(): void {
+    this.log.usage(this.quota.measure(), this.quota.limitBytes);
   }
 
   /** Runs every second, and reports the conditions that need an operator. */
   private review(): void {
-    const { leader, servers, isLearner, usedBytes, quotaBytes } = this.status();
+    const isLearner = this.parts.storage.isLearner.value === true;
     const members = this.variables.members.value;
     // A learner that was accepted no longer needs the servers that it only remembered.
     this.learn(members);
     this.log.standing();
-    this.log.usage(usedBytes, quotaBytes);
+    if (this.quota.wasFull) this.reportUsage();
     const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));
     for (const { id, mailboxAddr } of others)
       if (this.config.servers.get(id)?.mailboxAddr !== mailboxAddr) this.log.unlisted(id, mailboxAddr);
-    if (leader !== null || !servers.includes(this.id)) this.waitReport.end();
+    if (this.variables.leader.value !== nil || !serversOf(members).has(this.id)) this.waitReport.end();
     else this.waitReport.wait(new Map(others.map(({ id, mailboxAddr }) => [id, mailboxAddr])), isLearner);
   }
 

@@ -165,7 +165,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read-locally',
     defect: 'a leader answers reads from its state machine, without asking whether it still is one',
-    edits: [['await asked # <<>> /\\ HasQuorum(members[srvId], confirmed);', 'await asked # <<>>;']],
+    edits: [['await HasQuorum(members[srvId], confirmed);', '']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
     from: 76,
@@ -173,9 +173,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read-too-early',
     defect: 'a leader reads before it has committed an entry of its term',
-    edits: [
-      ['if (IsRead(m.mcmd) /\\ TermAt(xlog, committed) = currentTerm[srvId]) {', 'if (IsRead(m.mcmd)) {'],
-    ],
+    edits: [['if (IsRead(m.mcmd) /\\ TermAt(xlog, committed) = term) {', 'if (IsRead(m.mcmd)) {']],
     caughtBy: ['Linearizability'],
     under: 'elections',
     from: 3,
@@ -272,7 +270,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['Progress'],
     under: 'dataLosses',
-    from: 12,
+    from: 14,
   },
   {
     name: 'changes-overlap',
@@ -280,7 +278,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['await config.index > 0 /\\ config.index <= commitIndex[srvId];', 'skip;']],
     caughtBy: ['OneChangeAtATime'],
     under: 'everything',
-    from: 3,
+    from: 5,
   },
   {
     name: 'members-ignored',
@@ -295,7 +293,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'HasMembers(new)']],
     caughtBy: ['MembersOK'],
     under: 'everything',
-    from: 13,
+    from: 32,
   },
   {
     name: 'snapshot-loses-parts',
@@ -310,6 +308,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['had.sessions @@ content.sessions', 'had.sessions']],
     caughtBy: ['ApplyLogOK', 'Linearizability'],
     under: 'snapshots',
+    from: 4,
   },
   {
     name: 'session-reopened',
@@ -338,6 +337,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['* 2 > Cardinality(Contacts)', '* 2 > Cardinality(Founders)']],
     caughtBy: lostWrites,
     under: 'growth',
+    from: 24,
   },
   {
     name: 'promoted-too-early',
@@ -350,6 +350,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['NewVotersCount'],
     under: 'serverChanges',
+    from: 2,
   },
   {
     name: 'never-in-doubt',
