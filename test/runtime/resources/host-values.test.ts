@@ -170,7 +170,9 @@ describe('the bindings of a context', () => {
 });
 
 it('a context outlives a wrong result of a constant operator', async () => {
-  const module = load(spec('archetype AHalf(ref n, ref out) { halve: out := Half(n); }', { before: 'CONSTANT Half(_)' }));
+  const module = load(
+    spec('archetype AHalf(ref n, ref out) { halve: out := Half(n); }', { before: 'CONSTANT Half(_)' }),
+  );
   const { environment, scheduler } = makeWorld();
   const warnings: string[] = [];
   Object.assign(environment, { warn: ({ message }: Error) => warnings.push(message) });
@@ -191,7 +193,9 @@ it('a context outlives a wrong result of a constant operator', async () => {
   }
   await running;
   expect(String(out.value)).toBe('[half |-> 2]');
-  expect(warnings).toEqual([expect.stringContaining('the constant operator Half: the value at .half is 1.5')]);
+  expect(warnings).toEqual([
+    expect.stringContaining('the constant operator Half: the value at .half is 1.5'),
+  ]);
 });
 
 describe('a custom resource with a wrong value', () => {

@@ -270,7 +270,7 @@ export const mutants: readonly Mutant[] = [
     ],
     caughtBy: ['Progress'],
     under: 'dataLosses',
-    from: 14,
+    from: 17,
   },
   {
     name: 'changes-overlap',
@@ -293,7 +293,7 @@ export const mutants: readonly Mutant[] = [
     edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'HasMembers(new)']],
     caughtBy: ['MembersOK'],
     under: 'everything',
-    from: 32,
+    from: 44,
   },
   {
     name: 'snapshot-loses-parts',
