@@ -1,7 +1,7 @@
 import { errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
 import type { Diagnostic, FindModule, PhaseResult, Source, Span } from '../compiler/internals.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
-import { clearRegisters, setSurroundings } from '../runtime/tla/index.ts';
+import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
 import { drawsWhereAllCount, established, readsOfRegisters } from './limits-of-verdict.ts';
@@ -9,12 +9,13 @@ import { explain } from './explain.ts';
 import { explore, figuresAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
 import { ExpressionProblem, buildModel } from './model/index.ts';
-import type { Model, ModelOverrides } from './model/index.ts';
+import type { BuiltModel, Model, ModelOverrides } from './model/index.ts';
 import type { Crew, ParallelOptions, SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
-import { hostSurroundings, identityOf } from './host.ts';
+import { identityOf } from './host.ts';
 import { withPossible, withPostconditions } from './postcondition.ts';
 import type { CheckReport, Finding } from './report.ts';
+import { inOwnRun, surroundingsOfRun } from './run.ts';
 import { coverageOfSteps, traceOfFinding } from './report.ts';
 import { NondeterministicModel } from './search/index.ts';
 import type { Checkpoint, SearchOptions, SearchOutcome, StateGraph, TimedProgress } from './search/index.ts';
@@ -35,6 +36,8 @@ export interface SpecTexts {
   readonly deadlock?: boolean;
   /** Gives a plain TLA+ spec 53-bit integers instead of TLC's 32-bit ones. Algorithms always have 53 bits. */
   readonly bigIntegers?: boolean | undefined;
+  /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
+  readonly optimize?: boolean | undefined;
   /**
    * The files, environment and clock that the spec sees. Default: those of the process. Threads cannot share them, so
    * setting this limits the search to one thread.
@@ -44,7 +47,7 @@ export interface SpecTexts {
 
 /** A compiled model, together with its configuration. */
 export interface PreparedModel {
-  readonly model: Model;
+  readonly model: BuiltModel;
   readonly config: Config;
   /** Identifies the source text: the spec, the modules it extends, the configuration and its overrides. */
   readonly identity: string;
@@ -52,6 +55,8 @@ export interface PreparedModel {
   readonly recipe: SpecRecipe;
   readonly surroundings?: Surroundings | undefined;
 }
+
+const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouched: false };
 
 /** Compiles a spec under its configuration. `value` is undefined if either has errors. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
@@ -62,13 +67,14 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   const config = deadlock === false ? { ...parsed.value, checkDeadlock: false } : parsed.value;
   const overrides = overridesOf(texts);
   const { source } = texts;
-  setSurroundings(surroundings ?? hostSurroundings());
   const recorder = new ModuleRecorder(texts.findModule);
   const { value: model, diagnostics } = buildModel({
     source,
     findModule: recorder.findModule,
     config,
     overrides,
+    context: new EvaluationContext({ surroundings: surroundingsOfRun(surroundings) }),
+    ...(texts.optimize === false ? { tuning: unoptimized } : {}),
   });
   const all = [...parsed.diagnostics, ...diagnostics];
   if (model === undefined) return { value: undefined, diagnostics: all };
@@ -85,13 +91,6 @@ function overridesOf({ invariants, properties, constants, bigIntegers }: SpecTex
     constants: constants ?? [],
     ...(bigIntegers === true ? { bigIntegers } : {}),
   };
-}
-
-/** Sets up evaluation for a check or a simulation. Returns how many of the wanted threads can take part. */
-export function beginRun({ surroundings }: PreparedModel, workers = 1): number {
-  clearRegisters();
-  setSurroundings(surroundings ?? hostSurroundings());
-  return surroundings === undefined ? workers : 1;
 }
 
 export interface CheckOptions {
@@ -111,6 +110,8 @@ export interface CheckOptions {
   /** Tries to shorten the counterexample. Useful after a depth-first search. */
   readonly minimize?: boolean;
   readonly keepGraph?: boolean;
+  /** Receives each line that the spec prints. Default: the hook of `setOutputHook`. */
+  readonly onPrint?: (line: string) => void;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: TimedProgress) => void;
   /** Saves the search when it is stopped, or resumes a saved search. */
@@ -123,11 +124,14 @@ export interface Checked {
   readonly graph: StateGraph | undefined;
 }
 
-/** Explores a model and returns the report. */
-export async function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
+/** Explores a model and returns the report. Runs of one prepared model take turns. */
+export function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
+  return inOwnRun(prepared, options, (threads) => checked(prepared, options, threads));
+}
+
+async function checked(prepared: PreparedModel, options: CheckOptions, threads: number): Promise<Checked> {
   const begin = performance.now();
   const { model, config, identity, recipe } = prepared;
-  const threads = beginRun(prepared, options.workers);
   const draws = drawsWhereAllCount(model);
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
@@ -162,7 +166,7 @@ export async function checkModel(prepared: PreparedModel, options: CheckOptions 
     workers,
     seconds: (performance.now() - begin) / 1000,
   };
-  return { report: { ...report, explanation: explain({ model, recipe }, report) }, graph };
+  return { report: { ...report, explanation: explain(prepared, report) }, graph };
 }
 
 /** Explores the model. Throws SpecProblem if a counterexample cannot be rebuilt because steps read TLC registers. */

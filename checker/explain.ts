@@ -1,10 +1,7 @@
-import { Source, spanText } from '../compiler/internals.ts';
+import { spanText } from '../compiler/internals.ts';
 import { toTlaString } from '../runtime/tla/index.ts';
-import type { PreparedModel } from './check.ts';
-import { parseConfig, withConstants } from './config/index.ts';
-import type { Explicable } from './model/reasons/compiled-reasons.ts';
 import type { DecisivePart, WaitingProcess } from './model/machine/explanation.ts';
-import type { Model, ModelStep, State } from './model/index.ts';
+import type { BuiltModel, Model, ModelStep, State } from './model/index.ts';
 import { retracing } from './model/index.ts';
 import { Reasons } from './model/reasons/reasons.ts';
 import type { CheckReport } from './report.ts';
@@ -46,40 +43,36 @@ export interface Explanation {
 }
 
 type Explained = Pick<CheckReport, 'result' | 'violated' | 'place' | 'path'>;
-type Explainable = Pick<PreparedModel, 'model' | 'recipe'>;
+type Explainable = { readonly model: BuiltModel };
 
 /**
  * Explains a violation. Returns undefined if there is nothing to add to the report's message. Never throws, because the
  * verdict matters more than its explanation.
  */
-export function explain(prepared: Explainable, report: Explained): Explanation | undefined {
+export function explain({ model }: Explainable, report: Explained): Explanation | undefined {
   try {
-    return explained(prepared, report);
+    return retracing(model, report.path?.states.length ?? 0, () => explained({ model }, report));
   } catch {
     return undefined;
   }
 }
 
 /** Like `explain`, but lets internal errors propagate. */
-export function explained(prepared: Explainable, report: Explained): Explanation | undefined {
-  const { model } = prepared;
+export function explained({ model }: Explainable, report: Explained): Explanation | undefined {
   const { result, violated, place, path } = report;
   if (result === 'assumption' && violated === undefined && place !== undefined)
-    return partOf(reasonsFor(prepared, { assumption: place })?.whyFalse('initial', []));
+    return partOf(Reasons.of(model.spec, { assumption: place })?.whyFalse('initial', []));
   const state = path?.states.at(-1);
   if (state === undefined) return undefined;
   if (result === 'deadlock' && model.processes.length === 0)
-    return {
-      waiting: retracing(model, path?.states.length ?? 0, () => disabledActions(model, state)),
-      falsePart: undefined,
-    };
+    return { waiting: disabledActions(model, state), falsePart: undefined };
   if (result === 'deadlock') {
-    const waiting = reasonsFor(prepared)?.waitingIn(model.valuesOf(state)) ?? [];
+    const waiting = Reasons.of(model.spec)?.waitingIn(model.valuesOf(state)) ?? [];
     return { waiting: waiting.map((process) => explainedProcess(model, process)), falsePart: undefined };
   }
   const isAboutState = result === 'invariant' || (result === 'property' && path?.end === undefined);
   if (!isAboutState || violated === undefined) return undefined;
-  const reasons = reasonsFor(prepared, { formula: violated });
+  const reasons = Reasons.of(model.spec, { formula: violated });
   const values = model.valuesOf(state);
   const before = path?.states.at(-2);
   const inStep = (): DecisivePart | undefined =>
@@ -101,22 +94,6 @@ function disabledActions(model: Model, state: State): readonly ExplainedProcess[
 
 function partOf(part: DecisivePart | undefined): Explanation | undefined {
   return part && { waiting: [], falsePart: explainedPart(part) };
-}
-
-function reasonsFor({ recipe }: Explainable, wanted?: Explicable): Reasons | undefined {
-  const { source, modules, config, overrides } = recipe.spec;
-  const sourceOf = ({ name, text }: { readonly name: string; readonly text: string }): Source =>
-    new Source(name, text);
-  const sources = new Map(modules.map(([name, text]) => [name, sourceOf(text)]));
-  const written = withConstants(sourceOf(config ?? { name: 'none', text: '' }), overrides.constants ?? []);
-  return Reasons.of(
-    {
-      source: sourceOf(source),
-      findModule: (name) => sources.get(name),
-      config: parseConfig(new Source('configuration', written)).value,
-    },
-    wanted,
-  );
 }
 
 function explainedProcess(model: Model, { step, waits }: WaitingProcess): ExplainedProcess {

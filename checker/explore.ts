@@ -1,8 +1,7 @@
-import { setStatisticsSource, withStatistics } from '../runtime/tla/index.ts';
 import { checkProperties } from './liveness/index.ts';
 import type { CheckedModel } from './liveness/index.ts';
 import type { Figures, Model, TemporalProperty } from './model/index.ts';
-import { asksFigures, figureOf, prints, setsRegisters, usesRegisters } from './model/index.ts';
+import { asksFigures, figureOf, prints, setsRegisters } from './model/index.ts';
 import type { Crew, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
 import type { Finding } from './report.ts';
@@ -73,13 +72,10 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   const { graph } = outcome;
   if (graph === undefined || temporal.length === 0)
     return { finding, outcome, graph, workers, notes: ownNotes };
+  supplyFigures(model, () => figuresAfter(outcome, options.order, workers, undefined));
   const checked = await tellingMemory(
     () => `the liveness check of ${graph.stateCount} states`,
-    () =>
-      withStatistics(
-        (name) => figureOf(model, figuresAfter(outcome, options.order, workers, undefined), name),
-        () => checkTemporal(model, temporal, graph, finding),
-      ),
+    () => checkTemporal(model, temporal, graph, finding),
   );
   return { outcome, graph, workers, finding: checked.finding, notes: [...ownNotes, ...checked.notes] };
 }
@@ -116,16 +112,15 @@ function supervisionOf({ signal, onProgress }: ExploreOptions): Supervision {
   };
 }
 
-/** Runs a search and exposes its statistics to TLCGet. They are withdrawn during pauses, when another search may run. */
-async function tellingFigures(
-  model: Model,
-  search: Search,
-  order: ExploreOptions['order'],
-  run: (pause: Supervision['pause']) => Promise<SearchOutcome>,
-): Promise<SearchOutcome> {
-  if (!usesRegisters(model)) return run(pause);
+/** Lets TLCGet read `figures` for the rest of the run. */
+function supplyFigures(model: Model, figures: () => Figures): void {
+  if (model.context !== undefined)
+    model.context.hooks.statistics = (name) => figureOf(model, figures(), name);
+}
+
+function figuresDuring(search: Search, order: ExploreOptions['order']): () => Figures {
   const begin = performance.now();
-  const figures = (): Figures => {
+  return () => {
     const { distinct, generated, depth, queued } = search.progress;
     return {
       mode: order === 'depth-first' ? 'dfs' : 'bfs',
@@ -139,19 +134,6 @@ async function tellingFigures(
       level: search.level,
     };
   };
-  const listen = (): void => {
-    setStatisticsSource((name) => figureOf(model, figures(), name));
-  };
-  listen();
-  try {
-    return await run(async () => {
-      setStatisticsSource(undefined);
-      await pause();
-      listen();
-    });
-  } finally {
-    setStatisticsSource(undefined);
-  }
 }
 
 async function searchByThreads(
@@ -162,8 +144,8 @@ async function searchByThreads(
   const { checkpoint, crew, maximumDepth, workerSpill, workers, recipe } = options;
   // Only assumptions can call TLCGet here, and they run before the search starts.
   const nothing = { distinct: 0, generated: 0, queue: 0, diameter: 0, traces: 0, level: 0, seconds: 0 };
-  setStatisticsSource((name) => figureOf(model, { ...nothing, mode: 'bfs', workers }, name));
-  const found = parallelSearch(
+  supplyFigures(model, () => ({ ...nothing, mode: 'bfs', workers }));
+  return parallelSearch(
     model,
     recipe,
     {
@@ -176,9 +158,6 @@ async function searchByThreads(
     },
     supervisionOf(options),
   );
-  return found.finally(() => {
-    setStatisticsSource(undefined);
-  });
 }
 
 async function searchAlone(
@@ -194,9 +173,8 @@ async function searchAlone(
     ...(spill === undefined ? {} : { spill }),
   });
   if (checkpoint?.resumed !== undefined) search.resume(checkpoint.resumed, checkpoint.identity);
-  const outcome = await tellingFigures(model, search, options.order, (pause) =>
-    supervise(search, { ...supervisionOf(options), pause }),
-  );
+  supplyFigures(model, figuresDuring(search, order));
+  const outcome = await supervise(search, supervisionOf(options));
   if (outcome.verdict.kind === 'incomplete' && outcome.verdict.reason === 'stopped')
     await checkpoint?.save?.(search.save(checkpoint.identity));
   return outcome;
@@ -221,7 +199,7 @@ function checkTemporal(
 
 /** The part of the model that liveness checking needs, with its properties replaced. */
 function checkedFor(model: Model, properties: readonly TemporalProperty[]): CheckedModel {
-  const { steps, fairness, assumedFormulas, hasSymmetry, hasView } = model;
+  const { steps, fairness, assumedFormulas, hasSymmetry, hasView, context } = model;
   return {
     steps,
     properties,
@@ -229,6 +207,7 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     assumedFormulas,
     hasSymmetry,
     hasView,
+    context,
     successorsOf: (state, step, sink) => {
       model.successorsOf(state, step, sink);
     },

@@ -1,6 +1,7 @@
-import { TlaAssertionError, TlaEvaluationError, setStatisticsSource } from '../runtime/tla/index.ts';
+import type { Value } from '../runtime/tla/index.ts';
+import { TlaAssertionError, TlaEvaluationError } from '../runtime/tla/index.ts';
 import type { Figures, Model, Postcondition, StatePredicate } from './model/index.ts';
-import { figureOf } from './model/index.ts';
+import { figureOf, withHooks } from './model/index.ts';
 import type { Finding } from './report.ts';
 import { placeText } from './report.ts';
 import { placeOf } from './trace/index.ts';
@@ -23,9 +24,9 @@ function withPostcondition(
   const { name, span } = postcondition;
   const place = placeOf(span);
   const base = { ...finding, violated: name, place };
-  setStatisticsSource((asked) => figureOf(model, figures, asked));
   try {
-    if (postcondition.holds()) return finding;
+    const statistics = (asked: string): Value | undefined => figureOf(model, figures, asked);
+    if (withHooks(model, { statistics }, () => postcondition.holds())) return finding;
     return {
       ...base,
       result: 'assumption',
@@ -40,8 +41,6 @@ function withPostcondition(
       result: isAssertion ? 'assert' : 'error',
       message: `${verb} in postcondition ${name}: ${error.message}`,
     };
-  } finally {
-    setStatisticsSource(undefined);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { CheckOptions, PreparedModel } from './check.ts';
-import { beginRun, traceExpressions } from './check.ts';
+import { traceExpressions } from './check.ts';
 import { explain } from './explain.ts';
 import type { CheckReport } from './report.ts';
 import { coverageOfSteps, findingOf, traceOfFinding } from './report.ts';
@@ -8,10 +8,14 @@ import { minimizeFinding, minimizeNotes } from './minimize-finding.ts';
 import type { Model } from './model/index.ts';
 import { prints } from './model/index.ts';
 import { parallelSimulation, pause } from './host.ts';
+import { inOwnRun } from './run.ts';
 import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
 
-export interface SimulateOptions extends Pick<CheckOptions, 'traceExpressions' | 'minimize' | 'signal'> {
+export interface SimulateOptions extends Pick<
+  CheckOptions,
+  'traceExpressions' | 'minimize' | 'signal' | 'onPrint'
+> {
   /** The number of walks. With Infinity, the simulation runs until it finds a violation or is stopped. */
   readonly walks: number;
   /** The maximum number of states in a walk. */
@@ -28,13 +32,22 @@ export interface SimulateOptions extends Pick<CheckOptions, 'traceExpressions' |
  * Runs random walks through a model. States are not stored, so the report counts visits rather than distinct states.
  * Finding no violation proves nothing, so the result is then `incomplete`.
  */
-export async function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
+export function simulateModel(prepared: PreparedModel, options: SimulateOptions): Promise<CheckReport> {
+  // Output from several threads would be interleaved.
+  return inOwnRun(prepared, options, (threads) =>
+    simulated(prepared, options, prints(prepared.model) ? 1 : threads),
+  );
+}
+
+async function simulated(
+  prepared: PreparedModel,
+  options: SimulateOptions,
+  workers: number,
+): Promise<CheckReport> {
   const { model, config } = prepared;
   const begin = performance.now();
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const { walks, depth, seed } = options;
-  // Output from several threads would be interleaved.
-  const workers = beginRun(prepared, prints(model) ? 1 : options.workers);
   const walk = { walks, depth, seed };
   const { verdict, violatingWalk, statistics } =
     workers > 1

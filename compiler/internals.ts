@@ -72,3 +72,4 @@ export type {
 export type { OperatorSymbol } from './lower/index.ts';
 export type { Name, OperatorDefinition } from './syntax/index.ts';
 export type { LoweredArchetype, LoweredInstance } from './lower/index.ts';
+export { builtInModules } from '../catalogue/index.ts';

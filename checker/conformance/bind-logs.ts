@@ -3,7 +3,7 @@ import { sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { digestOf } from '../../runtime/tracing/index.ts';
 import type { Assumptions } from './assumptions.ts';
 import type { BoundEvent, PrivateAccess, SharedAccess } from './bound-event.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { LoggedSpec } from './logged-spec.ts';
 import { Exemptions } from './exemptions.ts';
 import type { History } from './histories.ts';
 import { historiesOf } from './histories.ts';
@@ -44,7 +44,7 @@ const otherSpecHint = 'Check that the program was built from this version of the
 /** Resolves the processes, labels and variables of logs. Throws LogProblem for names that the spec lacks. */
 export function bindLogs(
   logs: readonly Log[],
-  spec: CompiledSpec,
+  spec: LoggedSpec,
   runner: StepRunner,
   assumptions: Assumptions,
 ): BoundLogs {
@@ -56,7 +56,7 @@ function isConsumed(variable: ProcessVariable | undefined): variable is SharedVa
 }
 
 class Binder {
-  private readonly spec: CompiledSpec;
+  private readonly spec: LoggedSpec;
   private readonly runner: StepRunner;
   private readonly exemptions: Exemptions;
   private readonly parts = new Parts();
@@ -66,7 +66,7 @@ class Binder {
   /** Inputs by digest: the recorder writes a long input in full only once. */
   private readonly inputs = new Map<string, Value>();
 
-  constructor(spec: CompiledSpec, runner: StepRunner, assumptions: Assumptions) {
+  constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
     this.spec = spec;
     this.runner = runner;
     this.processes = spec.population.places.map(({ declaration, self = false }) => ({

@@ -1,5 +1,6 @@
 import type { BoundEvent } from './bound-event.ts';
-import type { CompiledSpec, DetailedProgram } from './compiled-spec.ts';
+import type { LoadedProgram } from '../model/internals.ts';
+import type { LoggedSpec } from './logged-spec.ts';
 import { Order } from './order.ts';
 import type { Difference, Reason } from './report.ts';
 import { mergedDifferences } from './report.ts';
@@ -10,7 +11,7 @@ import { StepRunner } from './step-runner.ts';
 
 /** Explains the stuck events at the furthest points of a search. */
 export function differencesAt(
-  spec: CompiledSpec,
+  spec: LoggedSpec,
   events: readonly (readonly BoundEvent[])[],
   impasses: readonly Impasse[],
 ): readonly Difference[] {
@@ -39,7 +40,7 @@ function overcomes({ explained }: Diagnosis, { culprit }: Diagnosis): boolean {
 /** Takes all steps that need no choice, then lists the stuck events. An event that no other process can repair comes first. */
 function diagnose(
   runner: StepRunner,
-  detailed: DetailedProgram,
+  detailed: LoadedProgram,
   events: readonly (readonly BoundEvent[])[],
   { explained, state, count }: Impasse,
 ): Diagnosis {

@@ -7,8 +7,8 @@
  */
 export { parseAssumptions } from './assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from './assumptions.ts';
-export { compileSpec } from './compiled-spec.ts';
-export type { CompiledSpec, SpecToCompile } from './compiled-spec.ts';
+export { compileSpec } from './logged-spec.ts';
+export type { LoggedSpec, SpecToCompile } from './logged-spec.ts';
 export { historiesOf } from './histories.ts';
 export { LogProblem, accessName, loggedText, placeText, splitName } from './log.ts';
 export type { Log, LogPlace, LoggedAccess } from './log.ts';

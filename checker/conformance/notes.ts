@@ -1,6 +1,6 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { BoundLogs } from './bind-logs.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { LoggedSpec } from './logged-spec.ts';
 import type { Log } from './log.ts';
 import { Digest, placeText } from './log.ts';
 import { counted } from './report.ts';
@@ -41,7 +41,7 @@ export function scopeNotes({ unjudged, absent, timeline }: BoundLogs): readonly 
 }
 
 /** Lists the constants that the program and the configuration disagree on. */
-export function constantNotes(logs: readonly Log[], { constantsByName }: CompiledSpec): readonly string[] {
+export function constantNotes(logs: readonly Log[], { constantsByName }: LoggedSpec): readonly string[] {
   const notes = new Set<string>();
   for (const { constants } of logs.flatMap(({ starts }) => starts))
     for (const [name, recorded] of constants) {

@@ -1,6 +1,6 @@
 import type { ModelLayout } from '../../compiler/internals.ts';
 import { stepsWithin, slotOf } from '../../compiler/internals.ts';
-import type { ProcessPlace } from '../model/machine/machine.ts';
+import type { ProcessPlace } from '../model/internals.ts';
 
 /** The variable behind a reference parameter. */
 export interface SharedVariable {

@@ -5,7 +5,7 @@ import { TlaEvaluationError, toTlaString } from '../../runtime/tla/index.ts';
 import { differences, placeOf } from '../trace/index.ts';
 import type { Place } from '../trace/index.ts';
 import type { BoundEvent } from './bound-event.ts';
-import type { DetailedProgram } from './compiled-spec.ts';
+import type { LoadedProgram } from '../model/internals.ts';
 import type { LoggedValue } from './log.ts';
 import { Digest, accessName, loggedText } from './log.ts';
 import type { Mismatch } from './mismatch.ts';
@@ -21,7 +21,7 @@ export function reasonOf(
   event: BoundEvent,
   mismatch: Mismatch,
   runner: StepRunner,
-  { choices, refusals, waits }: DetailedProgram,
+  { choices, refusals, waits }: LoadedProgram,
 ): Reason {
   const { machine, sections } = runner;
   const { noted, refusal, wait } = machine;
@@ -51,7 +51,7 @@ export function reasonOf(
   };
 }
 
-export function choiceText({ kind, name, span }: DetailedProgram['choices'][number], value: Value): string {
+export function choiceText({ kind, name, span }: LoadedProgram['choices'][number], value: Value): string {
   if (kind === 'with') return `${name ?? ''} = ${shortened(toTlaString(value))}`;
   return `branch ${Number(value) + 1} of either (line ${placeOf(span).line})`;
 }

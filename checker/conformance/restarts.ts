@@ -5,7 +5,7 @@ import type { RestartRules } from './assumptions.ts';
 import { suggestion } from './assumptions.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { LoggedSpec } from './logged-spec.ts';
 import { LogProblem } from './log.ts';
 import type { Parts } from './parts.ts';
 
@@ -22,7 +22,7 @@ interface Plan {
  * observed.
  */
 export class Restarts {
-  private readonly spec: CompiledSpec;
+  private readonly spec: LoggedSpec;
   private readonly parts: Parts;
   private readonly recovery: ((state: readonly Value[]) => Value) | undefined;
   private readonly plans = new Map<BoundEvent, Plan>();
@@ -30,7 +30,7 @@ export class Restarts {
   private readonly before = new Map<BoundEvent, readonly Value[]>();
 
   /** Sets the parts that each restart touches. Throws LogProblem. */
-  constructor(spec: CompiledSpec, { timeline, parts }: BoundLogs, rules: RestartRules | undefined) {
+  constructor(spec: LoggedSpec, { timeline, parts }: BoundLogs, rules: RestartRules | undefined) {
     this.spec = spec;
     this.parts = parts;
     const restarts = timeline.filter(({ restarted }) => restarted !== undefined);

@@ -1,8 +1,6 @@
 import type { Site, Value } from '../../runtime/tla/index.ts';
 import { compare, elementAt, elementCount, sameValue } from '../../runtime/tla/index.ts';
-import type { Machine } from '../model/machine/machine.ts';
-import type { Odometer } from '../model/machine/odometer.ts';
-import type { Reference } from '../model/machine/reference.ts';
+import type { Machine, Odometer, Reference } from '../model/internals.ts';
 import type { KnownDifference } from './assumptions.ts';
 import type { BoundEvent, SharedAccess } from './bound-event.ts';
 import { firstWhere } from './first-where.ts';

@@ -1,12 +1,15 @@
 import type { ModelDeclaration, ModelLayout, ModelSection } from '../../compiler/internals.ts';
 import type { Site, Value } from '../../runtime/tla/index.ts';
 import { TlaTuple, emptyTuple } from '../../runtime/tla/index.ts';
-import { SectionRunner } from '../model/machine/section-runner.ts';
-import type { RunnerProcess, RunnerStep } from '../model/machine/section-runner.ts';
-import { Machine } from '../model/machine/machine.ts';
-import type { ProcessPlace } from '../model/machine/machine.ts';
-import type { Program } from '../model/machine/program.ts';
-import type { Reference } from '../model/machine/reference.ts';
+import type {
+  MachineSpec,
+  ProcessPlace,
+  Program,
+  Reference,
+  RunnerProcess,
+  RunnerStep,
+} from '../model/internals.ts';
+import { Machine, SectionRunner } from '../model/internals.ts';
 import type { ProcessVariable } from './process-variables.ts';
 import type { Script } from './script.ts';
 
@@ -47,10 +50,11 @@ export class ScriptedMachine extends Machine {
   /** The read or write that blocked the current run. */
   refusal: number | undefined;
 
-  constructor(layout: ModelLayout, constants: readonly Value[], script: Script) {
-    super(layout, constants, () => {
+  constructor(spec: MachineSpec, script: Script) {
+    super(spec, () => {
       throw new Error('conformance: sections do not ask for names of the translation');
     });
+    const { layout } = spec;
     this.script = script;
     for (const { name, params, variables } of new Set([
       ...layout.declarations.map(({ body }) => body),

@@ -1,9 +1,9 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError, asEvaluationError, sameValue } from '../../runtime/tla/index.ts';
-import { force, noInitialState } from '../model/machine/machine.ts';
-import type { Program } from '../model/machine/program.ts';
+import type { Program } from '../model/internals.ts';
+import { force, noInitialState } from '../model/internals.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { LoggedSpec } from './logged-spec.ts';
 import type { ProcessVariable } from './process-variables.ts';
 import { variablesOf } from './process-variables.ts';
 import { localMismatch } from './locals.ts';
@@ -25,15 +25,15 @@ export class StepRunner {
   restarts: Restarts | undefined = undefined;
   acceptsKnownDifferences = false;
   private readonly script = new Script();
-  private readonly spec: CompiledSpec;
+  private readonly spec: LoggedSpec;
   private readonly pcSlots: readonly number[];
   private initial: readonly Value[] = [];
 
-  constructor(spec: CompiledSpec, program: Program = spec.program) {
-    const { layout, constants, population, sections } = spec;
+  constructor(spec: LoggedSpec, program: Program = spec.program) {
+    const { layout, population, sections } = spec;
     this.spec = spec;
     this.variables = population.places.map((place) => variablesOf(place, layout));
-    this.machine = new ScriptedMachine(layout, constants, this.script);
+    this.machine = new ScriptedMachine(spec, this.script);
     this.machine.populate(population.places, population.procSet);
     this.sections = new ScriptedSections(
       this.machine,

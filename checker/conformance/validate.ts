@@ -3,7 +3,7 @@ import { assumedSteps } from './assumed-steps.ts';
 import { bindLogs } from './bind-logs.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { LoggedSpec } from './logged-spec.ts';
 import { differencesAt } from './diagnosis.ts';
 import { Impasses } from './impasses.ts';
 import type { Log } from './log.ts';
@@ -38,7 +38,7 @@ interface Decision {
 
 /** Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. Throws LogProblem. */
 export function validateLogs(
-  spec: CompiledSpec,
+  spec: LoggedSpec,
   logs: readonly Log[],
   options: ValidationOptions = {},
 ): ConformanceReport {

@@ -1,7 +1,7 @@
 import type { ModelLayout } from '../../compiler/internals.ts';
 import { stepsWithin } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import type { MappingBodies, Program } from '../model/machine/program.ts';
+import type { MappingBodies, Program } from '../model/internals.ts';
 import type { ScriptedMachine } from './scripted-machine.ts';
 
 // Many mapping macros read as `with (m \in S) { ...; yield m }`. The log names m, so the other elements need no run.

@@ -10,6 +10,7 @@ export type CheckedModel = Pick<
   | 'assumedFormulas'
   | 'hasSymmetry'
   | 'hasView'
+  | 'context'
   | 'successorsOf'
   | 'fingerprint'
 >;

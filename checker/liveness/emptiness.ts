@@ -26,7 +26,7 @@ export class Emptiness {
   constructor(graph: StateGraph, table: TermTable, model: CheckedModel, isIncomplete: boolean) {
     this.graph = graph;
     this.table = table;
-    this.propositions = new Propositions(graph);
+    this.propositions = new Propositions(graph, model);
     this.paths = new ShortestPaths(graph);
     this.fairness = new FairnessTable(graph, model, isIncomplete);
   }

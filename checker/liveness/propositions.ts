@@ -1,6 +1,7 @@
-import type { State } from '../model/index.ts';
+import type { Model, State } from '../model/index.ts';
+import { withHooks } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
-import { TlaEvaluationError, withStatistics } from '../../runtime/tla/index.ts';
+import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { Leaf, Term } from './terms.ts';
 
 /** A pseudo-edge for the stuttering step from a state to itself. */
@@ -54,12 +55,14 @@ class Verdicts {
 /** Evaluates propositional terms on a state graph. Each leaf runs at most once per state or step. Throws LeafFailure. */
 export class Propositions {
   private readonly graph: StateGraph;
+  private readonly model: Pick<Model, 'context'>;
   private readonly ofStates: Verdicts[] = [];
   private readonly ofEdges: Verdicts[] = [];
   private lastId = -1;
   private lastState: State = [];
 
-  constructor(graph: StateGraph) {
+  constructor(graph: StateGraph, model: Pick<Model, 'context'>) {
+    this.model = model;
     this.graph = graph;
   }
 
@@ -127,9 +130,8 @@ export class Propositions {
   private evaluate(leaf: Leaf, id: number, before: State, after: State): boolean {
     const { figures } = this.graph;
     if (figures === undefined) return leaf.holds(before, after);
-    return withStatistics(
-      (name) => figures.get(name)?.[id],
-      () => leaf.holds(before, after),
+    return withHooks(this.model, { statistics: (name) => figures.get(name)?.[id] }, () =>
+      leaf.holds(before, after),
     );
   }
 

@@ -1,9 +1,10 @@
 import type { FindModule, PhaseResult } from '../../compiler/internals.ts';
 import { Source, errorAt, hasErrors, inSourceOrder } from '../../compiler/internals.ts';
+import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Config } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
 import { assemble } from './assemble.ts';
-import { compileExpression } from './expression.ts';
+import type { CompiledSpec } from './compiled-spec.ts';
 import type { LoweredModel, Tuning } from './model-parts.ts';
 import type { Model } from './model.ts';
 import { FrontEnd } from './plan/front-end.ts';
@@ -15,6 +16,8 @@ import { Problems } from './problems.ts';
 /** A model that was built from a spec. */
 export interface BuiltModel extends Model {
   readonly lowered: LoweredModel;
+  readonly spec: CompiledSpec;
+  readonly context: EvaluationContext;
 }
 
 /** What the command line adds to a configuration, as texts. */
@@ -35,6 +38,8 @@ export interface BuildModelOptions {
   readonly config: Config;
   readonly overrides?: ModelOverrides;
   readonly tuning?: Tuning;
+  /** Default: a new context. */
+  readonly context?: EvaluationContext;
 }
 
 /** Makes a spec and a configuration into a model. All problems are reported together; warnings may come with a model. Pure. */
@@ -79,7 +84,7 @@ class ModelBuilder {
       );
       return undefined;
     }
-    const { source, overrides, tuning = {} } = this.options;
+    const { source, overrides, tuning = {}, context } = this.options;
     return assemble(
       {
         source,
@@ -87,12 +92,10 @@ class ModelBuilder {
         roles,
         checksDeadlock: config.checkDeadlock ?? true,
         bigIntegers: overrides?.bigIntegers === true,
-      },
-      {
-        problems: this.problems,
         tuning,
-        expression: (text, population, oracle) => compileExpression(text, front, population, oracle),
       },
+      this.problems,
+      { context, front },
     );
   }
 

@@ -2,11 +2,11 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { Evaluator } from './machine/evaluator.ts';
-import { Machine } from './machine/machine.ts';
+import type { Machine } from './machine/machine.ts';
 import { OwnSteps } from './machine/own-steps.ts';
 import type { Stepping } from './machine/section-runner.ts';
-import { SectionRunner, sizeOf } from './machine/section-runner.ts';
-import { StepOracle } from './machine/step-oracle.ts';
+import { sizeOf } from './machine/section-runner.ts';
+import type { StepOracle } from './machine/step-oracle.ts';
 import type { TransitionInstance } from './machine/transition-instances.ts';
 import { instancesOf } from './machine/transition-instances.ts';
 import { TransitionRunner } from './machine/transition-runner.ts';
@@ -47,10 +47,10 @@ export type Engine = ValueEngine & RowEngine;
 
 /** May throw TlaEvaluationError. */
 export function engineOf(parts: ModelParts): Engine {
-  const { program, layout } = parts;
+  const { spec, program, layout } = parts;
   const { transitions, actions } = parts.plan.specification;
-  const oracle = newOracle(parts);
-  const machine = newMachine(parts, oracle);
+  const oracle = spec.newOracle(parts);
+  const machine = spec.newMachine(parts, oracle);
   const evaluator = new Evaluator(machine, program);
   const instances = layout.pc === undefined ? instancesOf(transitions, evaluator) : undefined;
   const stepping = newStepping(parts, machine, instances);
@@ -74,7 +74,7 @@ function rowEngineOf(
   const packed = packs ? new PackedCompiler(parts, machine, rows, stepping.steps, instances) : undefined;
   const observedProgram = once(parts.loadAgain);
   const observedMachine = (): ObservedMachine => {
-    const observed = new ObservedMachine(layout, parts.constants, oracle, rows);
+    const observed = new ObservedMachine(parts.spec, oracle, rows);
     observed.populate(places, procSet);
     observed.memo = machine.memo;
     return observed;
@@ -107,42 +107,19 @@ function rowEngineOf(
 
 /** Compiles the steps again, to find the choices of a counterexample. */
 export function recorderOf(parts: ModelParts, { instances }: Engine): Recorder {
-  const { program, choices, guards } = parts.recording();
-  const machine = newMachine(parts, newOracle(parts));
+  const { value } = parts.spec.program({ transitions: parts.transitions, notesChoices: true });
+  if (value === undefined) throw new Error('model: the steps do not compile a second time');
+  const { program, choices, guards } = value;
+  const machine = parts.spec.newMachine({ ...parts, program });
   const runner = newStepping({ ...parts, program }, machine, instances);
   return { machine, runner, choices, guards, layout: parts.layout };
 }
 
-function newMachine({ layout, constants, population }: ModelParts, oracle: () => StepOracle): Machine {
-  const machine = new Machine(layout, constants, oracle);
-  machine.populate(population.places, population.procSet);
-  return machine;
-}
-
-function newSectionRunner(
-  { program, layout, sections, population }: ModelParts,
-  machine: Machine,
-): SectionRunner {
-  return new SectionRunner(machine, program, layout, sections, population.places);
-}
-
 /** The two front ends meet here: the sections of an algorithm, or the actions of a plain specification. */
 function newStepping(parts: ModelParts, machine: Machine, instances: ValueEngine['instances']): Stepping {
-  if (instances === undefined) return newSectionRunner(parts, machine);
+  if (instances === undefined) return parts.spec.newRunner(parts, machine);
   const { program, plan, layout } = parts;
   return new TransitionRunner(machine, program, instances, plan.specification.initial, layout.sharedSize);
-}
-
-/** An oracle runs sections on a machine of its own. Those may mention `Next` in turn, so that machine gets an oracle too. */
-function newOracle(parts: ModelParts): () => StepOracle {
-  return once(
-    () =>
-      new StepOracle(
-        newSectionRunner(parts, newMachine(parts, newOracle(parts))),
-        parts.layout,
-        parts.population.places,
-      ),
-  );
 }
 
 function once<T>(make: () => T): () => T {

@@ -1,6 +1,8 @@
 import type { ModelImpurities, ModelLayout, Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { TlaEvaluationError, asBoolean, setRandomSource } from '../../runtime/tla/index.ts';
+import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
+import { TlaEvaluationError, asBoolean } from '../../runtime/tla/index.ts';
+import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { engineOf, recorderOf } from './engine.ts';
 import type { Formula } from './formula.ts';
@@ -60,6 +62,8 @@ export class ExecutableModel implements Model {
   readonly checksDeadlock: boolean;
   readonly impurities: ModelImpurities;
   readonly lowered: LoweredModel;
+  readonly spec: CompiledSpec;
+  readonly context: EvaluationContext;
   readonly engine: Engine;
   private readonly parts: ModelParts;
   private readonly predicates: Predicates;
@@ -79,6 +83,8 @@ export class ExecutableModel implements Model {
     this.parts = parts;
     this.engine = engine;
     this.lowered = parts.lowered;
+    this.spec = parts.spec;
+    this.context = parts.spec.context;
     this.name = parts.lowered.bound.spec.moduleName;
     this.impurities = parts.impurities;
     this.checksDeadlock = parts.lowered.checksDeadlock;
@@ -159,18 +165,9 @@ export class ExecutableModel implements Model {
   }
 
   initialStates(visit: (state: State) => void, draw?: () => number): void {
-    if (!this.impurities.initialValues.some(({ impurity }) => impurity === 'draws')) {
-      this.visitInitialStates(visit);
-      return;
-    }
     // A fixed seed lets a counterexample find its initial state again.
     const random = new Random(0);
-    setRandomSource(draw ?? (() => random.fraction()));
-    try {
-      this.visitInitialStates(visit);
-    } finally {
-      setRandomSource(draw);
-    }
+    this.context.with({ random: draw ?? (() => random.fraction()) }, () => this.visitInitialStates(visit));
   }
 
   private visitInitialStates(visit: (state: State) => void): void {
@@ -277,7 +274,7 @@ export class ExecutableModel implements Model {
   }
 
   traceExpression(text: string): (before: State, after: State) => Value {
-    const evaluate = this.parts.expression(text);
+    const evaluate = this.spec.expression(text, this.parts);
     return (before, after) => evaluate(this.valuesOf(before), this.valuesOf(after));
   }
 }

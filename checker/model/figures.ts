@@ -1,6 +1,7 @@
 import type { ImpureUse } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { makeRecordFromObject, withStatistics, withoutOutput } from '../../runtime/tla/index.ts';
+import type { Hooks } from '../../runtime/tla/hooks.ts';
+import { makeRecordFromObject } from '../../runtime/tla/index.ts';
 import type { Model } from './model.ts';
 
 /** What TLCGet tells of an exploration. */
@@ -65,12 +66,22 @@ function settingsOf({ settings }: Figures): Readonly<Record<string, Value>> {
 /** Takes a step of a known path again, from the state at `level`. TLCGet("level") is as it was the first time, and nothing is printed twice. */
 export function retracing<T>(model: Model, level: number, evaluate: () => T): T {
   const source = (name: string): Value | undefined => (name === 'level' ? levelIn(model, level) : undefined);
-  return withoutOutput(() => withStatistics(source, evaluate));
+  return withHooks(model, { statistics: source, output: () => undefined }, evaluate);
+}
+
+/** Evaluates with some hooks of the model's context replaced. */
+export function withHooks<T>({ context }: Pick<Model, 'context'>, hooks: Hooks, evaluate: () => T): T {
+  return context === undefined ? evaluate() : context.with(hooks, evaluate);
 }
 
 /** State predicates and primed expressions are about the successor of the state at `level`. */
 function levelIn(model: Model, level: number): number {
   return model.isAboutState?.() === true ? level + 1 : level;
+}
+
+/** True after `TLCSet("exit", TRUE)`. */
+export function isExitRequested({ context }: Model): boolean {
+  return context?.registers.get('exit') === true;
 }
 
 export function setsRegisters(model: Model): boolean {
@@ -82,12 +93,6 @@ export function asksFigures(model: Pick<Model, 'impurities'>): boolean {
   return usesWhileExploring(model).some(
     ({ operator, impurity }) => impurity === 'remembers' && operator !== 'TLCSet',
   );
-}
-
-/** Whether anything asks TLCGet, assumptions and postconditions included. */
-export function usesRegisters(model: Model): boolean {
-  const once = model.impurities?.once ?? [];
-  return asksFigures(model) || once.some(({ impurity }) => impurity === 'remembers');
 }
 
 /** Whether some expression prints while a model is explored. */

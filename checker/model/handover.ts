@@ -17,12 +17,9 @@ export function toPortable(model: LoweredModel): PortableModel {
 export function fromPortable(clone: PortableModel): Model {
   restoreSources(clone);
   const problems = new Problems();
-  const expression = (): never => {
-    throw new Error('model: a trace expression in a worker');
-  };
   const model = assemble(
     withValues(clone, (bytes) => decodeValue(bytes)),
-    { problems, tuning: {}, expression },
+    problems,
   );
   if (model === undefined) throw new Error(`a worker could not build the model: ${problems.all[0]?.message}`);
   return model;

@@ -24,8 +24,16 @@ export type {
 export type { Formula } from './formula.ts';
 export { buildModel } from './build.ts';
 export type { BuildModelOptions, BuiltModel, ModelOverrides } from './build.ts';
-export { ExpressionProblem } from './expression.ts';
-export { asksFigures, figureOf, prints, retracing, setsRegisters, usesRegisters } from './figures.ts';
+export { ExpressionProblem } from './compiled-spec.ts';
+export {
+  asksFigures,
+  figureOf,
+  isExitRequested,
+  prints,
+  retracing,
+  setsRegisters,
+  withHooks,
+} from './figures.ts';
 export type { Figures } from './figures.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';

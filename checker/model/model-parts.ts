@@ -4,22 +4,20 @@ import type {
   ModelImpurities,
   ModelLayout,
   ModelSection,
-  NotedChoice,
   BoundSpec,
   Source,
-  Span,
   Transition,
 } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import type { CompiledSpec } from './compiled-spec.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';
-import type { SlotValues } from './model.ts';
 import type { NamedRole, Plan } from './plan/plan.ts';
 import type { Purity } from './plan/purity.ts';
 import type { ReadVariables } from './plan/reads.ts';
 import type { HeapLimits } from './words/heap.ts';
 
-/** Switches off optimisations, so that tests and benchmarks can compare them. No result depends on it. */
+/** Switches off optimisations, for a second opinion and for benchmarks. No result depends on it. */
 export interface Tuning {
   readonly packs?: boolean;
   readonly remembers?: boolean;
@@ -36,19 +34,19 @@ export interface LoweredModel<V = Value> {
   readonly roles: readonly NamedRole[];
   readonly checksDeadlock: boolean;
   readonly bigIntegers: boolean;
+  readonly tuning: Tuning;
 }
 
 /** A compiled spec and configuration, from which a model is assembled. */
 export interface ModelParts {
   readonly lowered: LoweredModel;
+  readonly spec: CompiledSpec;
   readonly layout: ModelLayout;
   readonly sections: readonly ModelSection[];
   readonly expressions: readonly ModelExpression[];
   readonly transitions: readonly Transition[];
   readonly analysis: ModelAnalysis;
   readonly program: Program;
-  /** The values of the program's constants. */
-  readonly constants: readonly Value[];
   readonly population: Population;
   readonly plan: Plan;
   readonly impurities: ModelImpurities;
@@ -58,12 +56,4 @@ export interface ModelParts {
   reads(kind: 'state' | 'action', place: number): ReadVariables;
   /** Loads a second copy of the program, which V8 optimises separately. */
   loadAgain(): Program;
-  /** Compiles the steps again, as code that reports its choices. */
-  recording(): {
-    readonly program: Program;
-    readonly choices: readonly NotedChoice[];
-    readonly guards: readonly Span[];
-  };
-  /** Compiles an expression, and throws if it is invalid. */
-  expression(text: string): (before: SlotValues, after: SlotValues) => Value;
 }

@@ -1,4 +1,5 @@
 import type { ModelImpurities, Span } from '../../compiler/internals.ts';
+import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Formula } from './formula.ts';
 
@@ -157,6 +158,8 @@ export interface Model {
 
   /** The uses of randomness, registers, printing and search statistics. */
   readonly impurities?: ModelImpurities | undefined;
+  /** The registers, files and output of those uses. */
+  readonly context?: EvaluationContext | undefined;
 
   /** True while a state predicate is evaluated, rather than a step or an action. */
   isAboutState?(): boolean;

@@ -87,6 +87,7 @@ export async function parallelSearch(
   const hands = options.crew?.take(options.workers);
   const team = new Team({
     recipe,
+    print: model.context?.hooks.output,
     control: controlMemory,
     visited: visitedMemory,
     maximumDepth,

@@ -24,6 +24,8 @@ const YOUNG_GENERATION_MEGABYTES = 64;
 /** The parameters that all workers of a search share. */
 export interface TeamPlan {
   readonly recipe: ModelRecipe;
+  /** Receives the lines that workers print. */
+  readonly print?: ((line: string) => void) | undefined;
   readonly control: ControlMemory;
   readonly visited: FingerprintMemory;
   readonly maximumDepth: number;
@@ -45,6 +47,7 @@ export class Hand {
   readonly done: Promise<DoneMessage>;
   readonly thread: Worker;
   failure: WorkerFailure | undefined;
+  #print = printLine;
   #asked:
     | { readonly resolve: (answer: WorkerAnswer) => void; readonly reject: (failure: WorkerFailure) => void }
     | undefined;
@@ -65,7 +68,7 @@ export class Hand {
       };
       this.thread.on('message', (message: WorkerMessage) => {
         if (message.kind === 'done') resolve(message);
-        else if (message.kind === 'printed') printLine(message.line);
+        else if (message.kind === 'printed') this.#print(message.line);
         else if (message.kind === 'warned') warn(() => message.message, message.at);
         else if (message.kind === 'failed')
           fail(`${message.name}: ${message.message}`, message.stack, message.isForeseen);
@@ -78,7 +81,8 @@ export class Hand {
     this.done.catch(() => undefined);
   }
 
-  begin(task: WorkerTask, recipe: Uint8Array): void {
+  begin(task: WorkerTask, recipe: Uint8Array, print = printLine): void {
+    this.#print = print;
     const ports = task.channels.filter((port) => port !== undefined);
     this.thread.postMessage({ kind: 'task', task, recipe } satisfies TaskMessage, ports);
   }
@@ -139,7 +143,7 @@ export class Team {
     const others = Array.from({ length: this.#channels.length - 1 }, (_, before) => before + 1);
     this.#hands = hands ?? others.map((worker) => new Hand(worker, heapMegabytesPerWorker));
     const sent = encodeRecipe(recipe);
-    for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker), sent);
+    for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker), sent, this.#plan.print);
   }
 
   /** @throws WorkerFailure if a thread has reported a failure */

@@ -1,7 +1,6 @@
 import type { StateCollector, Model, State } from '../model/index.ts';
 import { collectorOf } from '../model/index.ts';
-import { isExitRequested } from '../../runtime/tla/index.ts';
-import { asksFigures, setsRegisters } from '../model/figures.ts';
+import { asksFigures, isExitRequested, setsRegisters } from '../model/figures.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
 import type { CheckpointHead, FoundParts } from './checkpoint.ts';
 import {
@@ -230,7 +229,7 @@ export class Search {
     this.#explorer.expand(state, id);
     if (!this.#usesRegisters) return;
     this.#graph?.noteFigures(id, this.#queue.length, this.#level);
-    if (isExitRequested()) this.stop();
+    if (isExitRequested(this.model)) this.stop();
   }
 
   #expandOldest(): void {

@@ -1,13 +1,7 @@
-import {
-  TlaAssertionError,
-  TlaEvaluationError,
-  isExitRequested,
-  withStatistics,
-  setRandomSource,
-  setStatisticsSource,
-} from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { StateCollector, Figures, Model, State } from '../model/index.ts';
-import { collectorOf, Random, figureOf, seedOfWalk } from '../model/index.ts';
+import { collectorOf, Random, figureOf, isExitRequested, seedOfWalk, withHooks } from '../model/index.ts';
 import { StepFailure } from '../model/model.ts';
 import type { SafetyChecks, StateCheck, StepCoverage, Verdict } from '../search/index.ts';
 import { allHold, safetyChecksOf } from '../search/index.ts';
@@ -92,6 +86,8 @@ export class Simulation {
   #walkSteps: number[] = [];
 
   /** Evaluates the assumptions. */
+  readonly #statistic = (name: string): Value | undefined => figureOf(this.#model, this.#figures(), name);
+
   constructor(model: Model, options: SimulationOptions) {
     this.#model = model;
     this.#options = options;
@@ -102,10 +98,7 @@ export class Simulation {
     this.#order = Uint32Array.from(model.steps.keys());
     this.#isConstrained = model.constraints.length + model.actionConstraints.length > 0;
     this.#nextWalk = options.share?.remainder ?? 0;
-    const assumption = withStatistics(
-      (name) => figureOf(model, this.#figures(), name),
-      () => model.violatedAssumption(),
-    );
+    const assumption = withHooks(model, { statistics: this.#statistic }, () => model.violatedAssumption());
     if (assumption !== undefined) this.#end({ kind: 'assumption', ...assumption });
   }
 
@@ -127,7 +120,7 @@ export class Simulation {
   /** Runs up to `count` walks. Returns true when the simulation is finished. */
   advance(count: number): boolean {
     for (let i = 0; i < count && !this.#isFinished; i++) {
-      if (this.#nextWalk >= this.#options.walks || isExitRequested()) this.#end({ kind: 'ok' });
+      if (this.#nextWalk >= this.#options.walks || isExitRequested(this.#model)) this.#end({ kind: 'ok' });
       else this.#collecting(() => this.#walk());
     }
     return this.#isFinished;
@@ -163,15 +156,12 @@ export class Simulation {
     let violation: Violation | undefined;
     // The spec's random operators use the walk's generator, so the seed determines them too.
     const draw = (): number => this.#random.fraction();
-    setRandomSource(draw);
-    setStatisticsSource((name) => figureOf(this.#model, this.#figures(), name));
     try {
-      violation = this.#violationOnWalk(draw);
+      violation = withHooks(this.#model, { random: draw, statistics: this.#statistic }, () =>
+        this.#violationOnWalk(draw),
+      );
     } catch (error) {
       violation = this.#violationOf(error);
-    } finally {
-      setRandomSource(undefined);
-      setStatisticsSource(undefined);
     }
     this.#walks++;
     this.#longest = Math.max(this.#longest, this.#walkStates.length);

@@ -1,8 +1,8 @@
 import type { Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { TlaRecord, setStatisticsSource } from '../../runtime/tla/index.ts';
+import { TlaRecord } from '../../runtime/tla/index.ts';
 import type { Model, ModelStep, State } from '../model/index.ts';
-import { retracing } from '../model/index.ts';
+import { retracing, withHooks } from '../model/index.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
 
@@ -156,9 +156,11 @@ export function traceOf(
           : retracing(model, i, () => stepOf(model, stepTaken, { before, after: state })),
       values,
       changes: differences(states[i - 1]?.values ?? values, values),
-      expressions: shown.map((expression) => outcomeOf(expression, i + 1, state, next)),
+      expressions: shown.map((expression) => outcomeOf(model, expression, i + 1, state, next)),
       alias:
-        alias === undefined ? undefined : aliasOf(outcomeOf(alias, i + 1, state, next), states[i - 1]?.alias),
+        alias === undefined
+          ? undefined
+          : aliasOf(outcomeOf(model, alias, i + 1, state, next), states[i - 1]?.alias),
     });
   });
   return {
@@ -177,18 +179,17 @@ function loopedBack(path: Path): State | undefined {
 
 /** `level` is the one-based index of the state in its path, which `TLCGet("level")` returns here. */
 function outcomeOf(
+  model: Model,
   { name, evaluate }: TraceExpression,
   level: number,
   before: State,
   after: State,
 ): ExpressionOutcome {
-  setStatisticsSource((asked) => (asked === 'level' ? level : undefined));
+  const statistics = (asked: string): Value | undefined => (asked === 'level' ? level : undefined);
   try {
-    return { name, value: evaluate(before, after) };
+    return { name, value: withHooks(model, { statistics }, () => evaluate(before, after)) };
   } catch (error) {
     return { name, error: error instanceof Error ? error.message : String(error) };
-  } finally {
-    setStatisticsSource(undefined);
   }
 }
 

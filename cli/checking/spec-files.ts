@@ -17,6 +17,7 @@ export interface SpecArguments {
   readonly const: readonly string[];
   readonly deadlock: boolean;
   readonly bigIntegers?: boolean;
+  readonly optimize?: boolean;
   readonly modulePath: readonly string[];
   /** With `tlc`, modules are also looked up on TLC's class path. */
   readonly engine?: string;
@@ -39,6 +40,7 @@ export async function readSpec(args: SpecArguments, terminal: Terminal): Promise
     constants: args.const,
     deadlock: args.deadlock,
     bigIntegers: args.bigIntegers,
+    optimize: args.optimize,
   };
 }
 

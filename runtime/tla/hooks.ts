@@ -2,17 +2,6 @@ import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 import { toTlaString } from './value.ts';
 
-/**
- * Process-wide hooks through which the host handles warnings, output, random numbers and statistics. By default,
- * warnings and output are discarded and there are no statistics.
- */
-let warningHook: ((message: string, at?: Site) => void) | undefined;
-let isWarningWanted: ((at?: Site) => boolean) | undefined;
-let outputHook: ((line: string) => void) | undefined;
-let randomSource: (() => number) | undefined;
-let statisticsSource: ((name: string) => Value | undefined) | undefined;
-let surroundings: Surroundings | undefined;
-
 /** The host's files, environment and clock, for the modules Json, IOUtils, CSV and TLC. The message of an error that a method throws is shown to the user. */
 export interface Surroundings {
   /** Undefined if the file does not exist. */
@@ -23,7 +12,66 @@ export interface Surroundings {
   milliseconds(): number;
 }
 
-/** `isWanted` is called first, because formatting a message with large values is slow. */
+/** The host's side of an evaluation. A hook that is undefined falls back to that of the process. */
+export interface Hooks {
+  output?: ((line: string) => void) | undefined;
+  random?: (() => number) | undefined;
+  statistics?: ((name: string) => Value | undefined) | undefined;
+  surroundings?: Surroundings | undefined;
+}
+
+/**
+ * Everything that impure operators read and change. A model has a context of its own, so that checks in one process
+ * share nothing. All other evaluations use the context of the process, which the setters below change.
+ */
+export class EvaluationContext {
+  readonly registers = new Map<number | string, Value>();
+  hooks: Hooks;
+
+  constructor(hooks: Hooks = {}) {
+    this.hooks = hooks;
+  }
+
+  /** Returns an operator that runs in this context. */
+  bind<Args extends unknown[], T>(operator: (...args: Args) => T): (...args: Args) => T {
+    return (...args) => within(this, () => operator(...args));
+  }
+
+  /** Evaluates with some hooks replaced. Statistics that the new source lacks come from the previous one. */
+  with<T>(changes: Hooks, evaluate: () => T): T {
+    const outer = this.hooks;
+    const { statistics } = changes;
+    this.hooks = { ...outer, ...changes };
+    if (statistics !== undefined)
+      this.hooks.statistics = (name) => statistics(name) ?? outer.statistics?.(name);
+    try {
+      return evaluate();
+    } finally {
+      this.hooks = outer;
+    }
+  }
+}
+
+const ofProcess = new EvaluationContext();
+let current = ofProcess;
+let warningHook: ((message: string, at?: Site) => void) | undefined;
+let isWarningWanted: ((at?: Site) => boolean) | undefined;
+
+function within<T>(context: EvaluationContext, evaluate: () => T): T {
+  const outer = current;
+  current = context;
+  try {
+    return evaluate();
+  } finally {
+    current = outer;
+  }
+}
+
+function hook<Name extends keyof Hooks>(name: Name): Hooks[Name] {
+  return current.hooks[name] ?? ofProcess.hooks[name];
+}
+
+/** By default, warnings are discarded. `isWanted` is called first, because formatting a message with large values is slow. */
 export function setWarningHook(
   hook: ((message: string, at?: Site) => void) | undefined,
   isWanted?: (at?: Site) => boolean,
@@ -32,54 +80,46 @@ export function setWarningHook(
   isWarningWanted = isWanted;
 }
 
-/** Receives each line of Print, PrintT and the print statement. */
+/** Receives each line of Print, PrintT and the print statement. By default, the lines are discarded. */
 export function setOutputHook(hook: ((line: string) => void) | undefined): void {
-  outputHook = hook;
+  ofProcess.hooks.output = hook;
 }
 
 /** Numbers in [0, 1), for RandomElement; Math.random by default. */
 export function setRandomSource(source: (() => number) | undefined): void {
-  randomSource = source;
+  ofProcess.hooks.random = source;
 }
 
 /** Supplies TLCGet's values for names such as "distinct". The source returns undefined for unknown names. */
 export function setStatisticsSource(source: ((name: string) => Value | undefined) | undefined): void {
-  statisticsSource = source;
+  ofProcess.hooks.statistics = source;
 }
 
 /** Without surroundings there are no files, no environment and no clock. */
 export function setSurroundings(given: Surroundings | undefined): void {
-  surroundings = given;
+  ofProcess.hooks.surroundings = given;
 }
 
 export function currentSurroundings(): Surroundings | undefined {
-  return surroundings;
+  return hook('surroundings');
+}
+
+export function currentRegisters(): Map<number | string, Value> {
+  return current.registers;
 }
 
 /** Evaluates with `source` as TLCGet's first source. Unknown names fall through to the previous one. */
 export function withStatistics<T>(source: (name: string) => Value | undefined, evaluate: () => T): T {
-  const outer = statisticsSource;
-  statisticsSource = (name) => source(name) ?? outer?.(name);
-  try {
-    return evaluate();
-  } finally {
-    statisticsSource = outer;
-  }
+  return ofProcess.with({ statistics: source }, evaluate);
 }
 
 /** Evaluates something a second time, without printing again. */
 export function withoutOutput<T>(evaluate: () => T): T {
-  const outer = outputHook;
-  outputHook = undefined;
-  try {
-    return evaluate();
-  } finally {
-    outputHook = outer;
-  }
+  return ofProcess.with({ output: undefined }, evaluate);
 }
 
 export function statistic(name: string): Value | undefined {
-  return statisticsSource?.(name);
+  return hook('statistics')?.(name);
 }
 
 /** Builds the message only if a hook wants it. */
@@ -88,7 +128,7 @@ export function warn(message: () => string, at?: Site): void {
 }
 
 export function printLine(line: string): void {
-  outputHook?.(line);
+  hook('output')?.(line);
 }
 
 /** The PlusCal `print` statement. */
@@ -97,5 +137,5 @@ export function printValue(v: Value): void {
 }
 
 export function random(): number {
-  return randomSource === undefined ? Math.random() : randomSource();
+  return (hook('random') ?? Math.random)();
 }

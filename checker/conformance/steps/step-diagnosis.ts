@@ -1,6 +1,6 @@
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Model, ModelProcess, ModelStep, State } from '../../model/index.ts';
-import type { Reasons } from '../../model/reasons/reasons.ts';
+import type { Reasons } from '../../model/internals.ts';
 import { placeOf } from '../../trace/index.ts';
 import { choiceText, quoted, shortened } from '../reasons.ts';
 import type { Difference, Reason } from '../report.ts';

@@ -1,9 +1,9 @@
 import type { PhaseResult } from '../../../compiler/internals.ts';
 import { emptyConfig } from '../../config/index.ts';
 import { buildModel } from '../../model/index.ts';
-import type { Model } from '../../model/index.ts';
-import { Reasons } from '../../model/reasons/reasons.ts';
-import type { SpecToCompile } from '../compiled-spec.ts';
+import type { BuiltModel } from '../../model/index.ts';
+import { Reasons } from '../../model/internals.ts';
+import type { SpecToCompile } from '../logged-spec.ts';
 import type { Log } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import { fileNotes, limitNote, truncationNote } from '../notes.ts';
@@ -33,15 +33,10 @@ export function validateSteps(
     config: { ...emptyConfig, source, values, replacements, specification, init, next },
   };
   const { value: model, diagnostics } = buildModel(plain);
-  return { value: model && validate(plain, model, logs, options), diagnostics };
+  return { value: model && validate(model, logs, options), diagnostics };
 }
 
-function validate(
-  spec: SpecToCompile,
-  model: Model,
-  logs: readonly Log[],
-  options: ValidationOptions,
-): ConformanceReport {
+function validate(model: BuiltModel, logs: readonly Log[], options: ValidationOptions): ConformanceReport {
   const begin = performance.now();
   const maxUnlogged = unloggedLimit(options);
   const { knownDifferences: listed = [] } = options;
@@ -73,7 +68,7 @@ function validate(
     );
   if (end === undefined && search.wasBounded)
     notes.push('Longer runs of unlogged steps were not tried. Raise --max-unlogged to allow them.');
-  const waits = end === undefined ? Reasons.of(spec) : undefined;
+  const waits = end === undefined ? Reasons.of(model.spec) : undefined;
   return reportOf({
     spec: model.name,
     result:

@@ -14,7 +14,6 @@ import {
   hashOf,
   makeFunctionFromEntries,
   makeTupleFrom,
-  printValue,
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
@@ -26,6 +25,7 @@ import { Odometer } from './odometer.ts';
 import type { NamedValue } from './explanation.ts';
 import type { Initialisation } from './program.ts';
 import type { Reference } from './reference.ts';
+import type { Runtime } from './runtime.ts';
 import type { StepOracle } from './step-oracle.ts';
 
 /** A per-process variable: its owners in canonical order, and their slots. */
@@ -40,6 +40,13 @@ export interface ProcessPlace {
   readonly declaration: number;
   readonly base: number;
   readonly self: Value | undefined;
+}
+
+/** The parts of a compiled spec that all its machines share. */
+export interface MachineSpec {
+  readonly layout: ModelLayout;
+  readonly constants: readonly Value[];
+  readonly runtime: Runtime;
 }
 
 /** Signals a choice of an initial value from an empty set. This path has no initial state. */
@@ -80,6 +87,7 @@ export class Machine {
   /** The identities of all processes. */
   procSet: Value = false;
   private readonly layout: ModelLayout;
+  private readonly runtime: Runtime;
   private readonly calls: Calls;
   private readonly oracle: () => StepOracle;
   private labels: readonly string[] = [];
@@ -87,7 +95,8 @@ export class Machine {
   private owned: readonly (OwnedVariable | undefined)[] = [];
 
   /** `oracle` lazily creates the evaluator of the names that pcal.trans defines. */
-  constructor(layout: ModelLayout, constants: readonly Value[], oracle: () => StepOracle) {
+  constructor({ layout, constants, runtime }: MachineSpec, oracle: () => StepOracle) {
+    this.runtime = runtime;
     this.layout = layout;
     this.oracle = oracle;
     this.calls = new Calls(layout);
@@ -361,7 +370,7 @@ export class Machine {
   }
 
   print(value: Value): void {
-    printValue(value);
+    this.runtime.printValue(value);
   }
 }
 

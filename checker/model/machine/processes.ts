@@ -9,7 +9,7 @@ import {
   toTlaString,
 } from '../../../runtime/tla/index.ts';
 import { Machine } from './machine.ts';
-import type { ProcessPlace } from './machine.ts';
+import type { MachineSpec, ProcessPlace } from './machine.ts';
 import type { Program } from './program.ts';
 
 /** All processes in declaration order, and the set of their identities. */
@@ -19,12 +19,9 @@ export interface Population {
 }
 
 /** Evaluates the identities of all processes. */
-export function populationOf(
-  layout: ModelLayout,
-  program: Program,
-  constants: readonly Value[],
-): PhaseResult<Population | undefined> {
-  const machine = new Machine(layout, constants, () => {
+export function populationOf(spec: MachineSpec, program: Program): PhaseResult<Population | undefined> {
+  const { layout } = spec;
+  const machine = new Machine(spec, () => {
     throw new Error('model: there are no steps before there are processes');
   });
   const diagnostics: Diagnostic[] = [];

@@ -1,13 +1,9 @@
 import type { ModelProgram } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { BLOCKED, DONE } from '../../../runtime/kernel/index.ts';
-import * as tla from '../../../runtime/tla/index.ts';
 import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
 import type { Target } from './reference.ts';
-
-/** The part of the runtime that models use. It omits the resources and their libraries, which are slow to load. */
-const runtime = { ...tla, BLOCKED, DONE };
+import type { Runtime } from './runtime.ts';
 
 /** Generated code that returns a value. */
 export type Evaluation = (machine: Machine) => Value;
@@ -38,9 +34,7 @@ export interface Program {
 }
 
 /** Loads generated code. The text comes from the compiler, which writes spec texts into it as quoted strings only. */
-export function loadProgram(program: ModelProgram, overrides: Partial<typeof runtime> = {}): Program {
-  const load = new Function('runtime', `'use strict';\n${program.source}`) as (
-    names: typeof runtime,
-  ) => Program;
-  return load({ ...runtime, ...overrides });
+export function loadProgram(program: ModelProgram, runtime: Runtime): Program {
+  const load = new Function('runtime', `'use strict';\n${program.source}`) as (names: Runtime) => Program;
+  return load(runtime);
 }

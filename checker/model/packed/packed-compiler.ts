@@ -47,9 +47,10 @@ export class PackedCompiler implements PackedCode {
       layout,
       rows,
       analysis,
+      runtime: parts.spec.runtime,
       storages: layout.variables.map((variable) => storageOf(variable, machine.ownersOf(variable), rows)),
       constants: new Map(
-        analysis.constants.map((symbol, index) => [symbol, parts.constants[index] as Value]),
+        analysis.constants.map((symbol, index) => [symbol, parts.spec.constants[index] as Value]),
       ),
       constantDefinitions: constantDefinitionsOf(parts, machine),
       procSet: parts.population.procSet,

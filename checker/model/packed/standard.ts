@@ -131,7 +131,11 @@ export function standardApplication(core: Application, scope: Scope): Operand {
   const compile = (): Operand => {
     if (fastPath !== undefined) return fastPath(core.args as Parameters<FastPath>[0], scope);
     if (isHigherOrder) return callWithOperators(tla[name], core.args, scope);
-    return callRuntime(tla[name] as RuntimeOperator['call'], core.args as readonly Core[], scope);
+    return callRuntime(
+      scope.subject.runtime[name] as RuntimeOperator['call'],
+      core.args as readonly Core[],
+      scope,
+    );
   };
   return isHigherOrder || fastPath === undefined ? cached(core, scope, compile) : compile();
 }

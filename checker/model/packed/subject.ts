@@ -1,5 +1,6 @@
 import type { Core, ModelAnalysis, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import type { Runtime } from '../machine/runtime.ts';
 import type { RowLayout } from '../rows/index.ts';
 import type { Storage } from './storage.ts';
 
@@ -8,6 +9,7 @@ export interface Subject {
   readonly layout: ModelLayout;
   readonly rows: RowLayout;
   readonly analysis: ModelAnalysis;
+  readonly runtime: Runtime;
   /** Indexed like `layout.variables`. */
   readonly storages: readonly (Storage | undefined)[];
   /** The values of CONSTANTS, by symbol. */

@@ -1,30 +1,48 @@
-import type { ModelProgram } from '../../../compiler/internals.ts';
+import type { Core, ModelProgram, Span } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, asEvaluationError } from '../../../runtime/tla/index.ts';
-import type { CompiledReasons, Explicable } from './compiled-reasons.ts';
-import { compileReasons } from './compiled-reasons.ts';
+import type { CompiledSpec, LoadedProgram, Processes } from '../compiled-spec.ts';
 import type { Compile, FormulaPlace } from './explainer.ts';
 import { Explainer, emptyScope } from './explainer.ts';
 import type { DecisivePart, Wait, WaitingProcess } from '../machine/explanation.ts';
-import type { FrontEndOptions } from '../plan/front-end.ts';
+import { populationOf } from '../machine/processes.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
+
+/** A formula from the configuration or the command line, or an assumption identified by its position. */
+export type Explicable =
+  | { readonly formula: string }
+  | { readonly assumption: { readonly file: string; readonly line: number; readonly column: number } };
 
 /**
  * Explains the violation in a single state. It recompiles the spec with instrumentation, so it is used only after a
  * check has failed. States are passed as slot values, which are the same in every model of the same source.
  */
 export class Reasons {
-  private readonly compiled: CompiledReasons;
+  private readonly spec: CompiledSpec;
+  /** Its steps report the conditions that block them. */
+  private readonly processes: Processes & LoadedProgram;
+  private readonly formula: Core | undefined;
 
-  private constructor(compiled: CompiledReasons) {
-    this.compiled = compiled;
+  private constructor(spec: CompiledSpec, processes: Processes & LoadedProgram, formula: Core | undefined) {
+    this.spec = spec;
+    this.processes = processes;
+    this.formula = formula;
   }
 
-  static of(options: FrontEndOptions, wanted?: Explicable): Reasons | undefined {
-    const compiled = compileReasons(options, wanted);
-    return compiled && new Reasons(compiled);
+  /** `checked` is the spec of a model. Throws ExpressionProblem for an invalid formula. */
+  static of(checked: CompiledSpec, wanted?: Explicable): Reasons | undefined {
+    const { spec, core } =
+      wanted !== undefined && 'formula' in wanted
+        ? checked.withExpression(wanted.formula)
+        : {
+            spec: checked,
+            core: checked.bound.spec.assumptions.find(({ span }) => wanted && isAt(span, wanted.assumption)),
+          };
+    const loaded = spec.program({ notesChoices: true }).value;
+    const population = loaded && populationOf(spec, loaded.program).value;
+    return loaded && population && new Reasons(spec, { ...loaded, population }, core);
   }
 
   /**
@@ -32,9 +50,9 @@ export class Reasons {
    * temporal.
    */
   whyFalse(place: FormulaPlace, state: SlotValues, next: SlotValues = state): DecisivePart | undefined {
-    const { formula } = this.compiled;
+    const { formula } = this;
     if (formula === undefined) return undefined;
-    const machine = this.compiled.newMachine();
+    const machine = this.spec.newMachine(this.processes);
     machine.state = state;
     machine.next = next as Value[];
     return this.explainer(machine, place).explain(formula, false);
@@ -42,9 +60,9 @@ export class Reasons {
 
   /** Lists what each unfinished process waits for in a state without successors. */
   waitingIn(state: SlotValues): readonly WaitingProcess[] {
-    const { waits } = this.compiled;
-    const machine = this.compiled.newMachine();
-    const runner = this.compiled.newRunner(machine);
+    const { waits } = this.processes;
+    const machine = this.spec.newMachine(this.processes);
+    const runner = this.spec.newRunner(this.processes, machine);
     const found = new Map<number, Wait>();
     let last = -1;
     machine.onWait = (number, values) => {
@@ -92,13 +110,13 @@ export class Reasons {
 
   /** An explainer for the machine's current state. */
   private explainer(outer: Machine, place?: FormulaPlace): Explainer {
-    const { operators, unfolding } = this.compiled;
+    const { operators, unfolding } = this.spec;
     const { state, self, base } = outer;
     const next = [...outer.next];
     const compile: Compile = (expressions) => {
-      const program = this.compiled.expressions(expressions);
+      const program = this.spec.program({ expressions, withBodies: false }).value?.program;
       // Each program needs its own machine, in which it caches the values of its definitions.
-      const machine = this.compiled.newMachine();
+      const machine = this.spec.newMachine(this.processes);
       machine.self = self;
       machine.base = base;
       return (bound) => {
@@ -111,6 +129,14 @@ export class Reasons {
     };
     return new Explainer(compile, operators, unfolding, place);
   }
+}
+
+function isAt(
+  { source, start }: Span,
+  { file, line, column }: Extract<Explicable, { assumption: unknown }>['assumption'],
+): boolean {
+  const position = source.positionAt(start);
+  return source.name === file && position.line === line && position.column === column;
 }
 
 /** Forces a lazy binding, which is stored as a function. */

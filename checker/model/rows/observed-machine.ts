@@ -1,7 +1,7 @@
-import type { ModelLayout } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, exceptPath } from '../../../runtime/tla/index.ts';
 import type { PartialState } from '../machine/actions.ts';
+import type { MachineSpec } from '../machine/machine.ts';
 import { Machine, force } from '../machine/machine.ts';
 import type { StepOracle } from '../machine/step-oracle.ts';
 import { ObservedFunction, Settler } from './observed-function.ts';
@@ -52,8 +52,8 @@ export class ObservedMachine extends Machine {
   private readonly afterView: Value[];
   private readonly stepView: Value[];
 
-  constructor(layout: ModelLayout, constants: readonly Value[], oracle: () => StepOracle, rows: RowLayout) {
-    super(layout, constants, oracle);
+  constructor(spec: MachineSpec, oracle: () => StepOracle, rows: RowLayout) {
+    super(spec, oracle);
     this.rows = rows;
     this.before = this.after = rows.newRow();
     this.wasSeen = new Uint8Array(rows.size * 2);

@@ -5,7 +5,7 @@ import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
 import { UsageError } from '../../failures.ts';
-import { withExamples } from '../../options.ts';
+import { withExamples, withSwitchOff } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import type { TlcArguments } from './tlc/options.ts';
 import { distributedOf, withTlcOptions } from './tlc/options.ts';
@@ -14,6 +14,7 @@ interface CheckArguments extends ModelArguments, TlcArguments {
   readonly workers: string;
   readonly 'depth-first': boolean;
   readonly depth: number | undefined;
+  readonly optimize: boolean;
   readonly memory: string | undefined;
   readonly checkpoint: string | undefined;
   readonly resume: string | undefined;
@@ -29,7 +30,11 @@ export const checkCommand: Command<CheckArguments> = {
   summary: 'Check a spec by exploring every state',
   options: (yargs: Argv): Argv<CheckArguments> =>
     withExamples(
-      withTlcOptions(withModelOptions(yargs))
+      withSwitchOff(
+        withTlcOptions(withModelOptions(yargs)),
+        'optimize',
+        'Use no packed code and no caches, for a slower second opinion',
+      )
         .option('workers', {
           type: 'string',
           default: '1',
@@ -61,7 +66,10 @@ export const checkCommand: Command<CheckArguments> = {
           requiresArg: true,
           describe: 'Resume the search saved in this file',
         })
-        .group(['workers', 'depth', 'depth-first', 'memory', 'checkpoint', 'resume'], 'How to search:')
+        .group(
+          ['workers', 'depth', 'depth-first', 'memory', 'checkpoint', 'resume', 'no-optimize'],
+          'How to search:',
+        )
         .option('dump', {
           choices: ['dot', 'json'],
           requiresArg: true,

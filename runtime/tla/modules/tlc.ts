@@ -6,7 +6,7 @@ import { equals } from '../equality.ts';
 import { TlaFunctionLike } from '../function-like.ts';
 import { canonicalFunction } from '../function.ts';
 import { hashOf } from '../hash.ts';
-import { printLine, printValue, random, statistic } from '../hooks.ts';
+import { currentRegisters, printLine, printValue, random, statistic } from '../hooks.ts';
 import { modelValue } from '../model-value.ts';
 import type { TlaSet } from '../set.ts';
 import { elementAt, elementCount } from '../sets.ts';
@@ -91,16 +91,14 @@ export function tlcEval(v: Value): Value {
   return v instanceof TlaFunctionLike ? v.evaluated() : v;
 }
 
-const registers = new Map<number | string, Value>();
-
-/** Clears the registers of TLCSet, so that they do not leak from one check to the next. */
+/** Clears the registers of TLCSet. A model has registers of its own, which each run clears. */
 export function clearRegisters(): void {
-  registers.clear();
+  currentRegisters().clear();
 }
 
 /** True after `TLCSet("exit", TRUE)`. */
 export function isExitRequested(): boolean {
-  return registers.get('exit') === true;
+  return currentRegisters().get('exit') === true;
 }
 
 /** `TLCGet(i)`: the value stored by TLCSet, or the host's statistic of that name. */
@@ -111,12 +109,12 @@ export function tlcGet(register: Value, at?: Site): Value {
 
 function registerValue(register: Value, at: Site | undefined): Value | undefined {
   const name = registerName(register, at);
-  return registers.get(name) ?? (typeof name === 'string' ? statistic(name) : undefined);
+  return currentRegisters().get(name) ?? (typeof name === 'string' ? statistic(name) : undefined);
 }
 
 /** `TLCSet(i, v)`. */
 export function tlcSet(register: Value, v: Value, at?: Site): boolean {
-  registers.set(registerName(register, at), v);
+  currentRegisters().set(registerName(register, at), v);
   return true;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { compileSpec, validateLogs } from '../../../checker/conformance/index.ts';
-import type { CompiledSpec } from '../../../checker/conformance/index.ts';
+import type { LoggedSpec } from '../../../checker/conformance/index.ts';
 import { parseConfig } from '../../../checker/config/index.ts';
 import {
   LogProblem,
@@ -14,7 +14,7 @@ import { logsOf } from './log-lines.ts';
 import { a, b, box, mailSpec, parsed, send, take } from './mail.ts';
 
 const texts = mailSpec();
-const spec = compileSpec({ ...texts, config: parseConfig(texts.config).value }).value as CompiledSpec;
+const spec = compileSpec({ ...texts, config: parseConfig(texts.config).value }).value as LoggedSpec;
 
 const deepJson = '['.repeat(20_000) + ']'.repeat(20_000);
 const deepTla = '<<'.repeat(20_000) + '>>'.repeat(20_000);

@@ -4,7 +4,7 @@ import { bindLogs } from '../../../checker/conformance/bind-logs.ts';
 import type { BoundEvent } from '../../../checker/conformance/bound-event.ts';
 import { Impasses } from '../../../checker/conformance/impasses.ts';
 import { compileSpec } from '../../../checker/conformance/index.ts';
-import type { CompiledSpec } from '../../../checker/conformance/index.ts';
+import type { LoggedSpec } from '../../../checker/conformance/index.ts';
 import { Search } from '../../../checker/conformance/search.ts';
 import { StepRunner } from '../../../checker/conformance/step-runner.ts';
 import { seededRandom } from '../../seeded-random.ts';
@@ -85,7 +85,7 @@ function bruteForce(
 }
 
 it('the search of interleavings agrees with brute force on random logs', { timeout: 300_000 }, () => {
-  const spec = compileSpec({ ...specOf('any', text), config: emptyConfig }).value as CompiledSpec;
+  const spec = compileSpec({ ...specOf('any', text), config: emptyConfig }).value as LoggedSpec;
   const runner = new StepRunner(spec);
   const [initial = []] = runner.initialStates();
   const verdicts = new Set<boolean>();

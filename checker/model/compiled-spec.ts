@@ -1,0 +1,174 @@
+/** The one way from a spec to machines that run it. Searches, trace expressions, explanations and log validation all take it. */
+import type {
+  Core,
+  Diagnostic,
+  LoweredOperator,
+  ModelLayout,
+  ModelProgram,
+  ModelProgramRequest,
+  ModelSection,
+  OperatorDefinition,
+  PhaseResult,
+} from '../../compiler/internals.ts';
+import {
+  Levels,
+  Source,
+  emitModelProgram,
+  errorAt,
+  hasErrors,
+  levelOf,
+  modelLayout,
+  modelSections,
+} from '../../compiler/internals.ts';
+import { EvaluationContext } from '../../runtime/tla/hooks.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import type { MachineSpec } from './machine/machine.ts';
+import { Machine } from './machine/machine.ts';
+import type { Population } from './machine/processes.ts';
+import type { Program } from './machine/program.ts';
+import { loadProgram } from './machine/program.ts';
+import type { Runtime } from './machine/runtime.ts';
+import { runtimeIn } from './machine/runtime.ts';
+import { SectionRunner } from './machine/section-runner.ts';
+import { StepOracle } from './machine/step-oracle.ts';
+import type { SlotValues } from './model.ts';
+import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
+import { writtenExpression } from './plan/names.ts';
+import { bodyOf } from './plan/plan.ts';
+import { tlcIntegers } from './plan/tlc-integers.ts';
+import { Unfolding } from './plan/unfold.ts';
+
+/** An expression to be shown with states cannot be compiled. */
+export class ExpressionProblem extends Error {
+  readonly diagnostics: readonly Diagnostic[];
+
+  constructor(text: string, diagnostics: readonly Diagnostic[]) {
+    super(`${text}: ${diagnostics.map(({ message }) => message).join(' ')}`);
+    this.name = 'ExpressionProblem';
+    this.diagnostics = diagnostics;
+  }
+}
+
+export interface SpecSettings {
+  readonly source: Source;
+  /** See `SpecTexts.bigIntegers`. */
+  readonly bigIntegers?: boolean | undefined;
+  /** Default: a new context. */
+  readonly context?: EvaluationContext | undefined;
+  /** Compiles further expressions. Worker threads have none. */
+  readonly front?: FrontEnd | undefined;
+}
+
+/** The code to generate, and its instrumentation. The default is the algorithm alone. */
+export type ProgramContents = Partial<Omit<ModelProgramRequest, 'main' | 'constants' | 'operators'>>;
+
+/** Generated code, both as the emitter describes it and loaded. */
+export interface LoadedProgram extends ModelProgram {
+  readonly program: Program;
+}
+
+/** The processes of a spec, and a program with their sections. */
+export interface Processes {
+  readonly population: Population;
+  readonly program: Program;
+}
+
+/** A spec whose constants have values. */
+export class CompiledSpec implements MachineSpec {
+  readonly bound: BoundSpec;
+  readonly layout: ModelLayout;
+  readonly sections: readonly ModelSection[];
+  readonly levels: Levels;
+  readonly unfolding: Unfolding;
+  /** The definitions as they are emitted. */
+  readonly operators: readonly LoweredOperator[];
+  readonly constants: readonly Value[];
+  readonly context: EvaluationContext;
+  readonly runtime: Runtime;
+  private readonly settings: SpecSettings;
+
+  constructor(bound: BoundSpec, settings: SpecSettings) {
+    const { algorithm, variables, operators } = bound.spec;
+    this.bound = bound;
+    this.settings = settings;
+    this.layout = modelLayout(algorithm, variables);
+    this.sections = modelSections(this.layout);
+    this.levels = new Levels([...operators, ...bound.added]);
+    this.unfolding = new Unfolding(operators, this.levels);
+    this.operators = this.unfolding.operators(operators);
+    this.constants = bound.constants.flatMap((constant) =>
+      constant.arity === 0 ? [bound.values.get(constant) ?? false] : [],
+    );
+    this.context = settings.context ?? new EvaluationContext();
+    const hasTlcIntegers = algorithm === undefined && settings.bigIntegers !== true;
+    this.runtime = { ...runtimeIn(this.context), ...(hasTlcIntegers ? tlcIntegers : {}) };
+  }
+
+  /** Generates and loads code. Undefined, with diagnostics, if something in it cannot be evaluated. */
+  program(contents: ProgramContents = {}): PhaseResult<LoadedProgram | undefined> {
+    const { value, diagnostics } = emitModelProgram({
+      main: this.settings.source,
+      layout: this.layout,
+      constants: this.bound.constants,
+      operators: this.operators,
+      expressions: [],
+      withBodies: true,
+      ...contents,
+    });
+    return { value: value && { ...value, program: loadProgram(value, this.runtime) }, diagnostics };
+  }
+
+  newMachine(processes: Processes, oracle = this.newOracle(processes)): Machine {
+    const machine = new Machine(this, oracle);
+    machine.populate(processes.population.places, processes.population.procSet);
+    return machine;
+  }
+
+  newRunner({ program, population }: Processes, machine: Machine): SectionRunner {
+    return new SectionRunner(machine, program, this.layout, this.sections, population.places);
+  }
+
+  /** An oracle runs sections on a machine of its own. Those may mention `Next` in turn, so that machine gets an oracle too. */
+  newOracle(processes: Processes): () => StepOracle {
+    let oracle: StepOracle | undefined;
+    return () =>
+      (oracle ??= new StepOracle(
+        this.newRunner(processes, this.newMachine(processes)),
+        this.layout,
+        processes.population.places,
+      ));
+  }
+
+  /** The same spec with an expression added to its root module. Throws ExpressionProblem. */
+  withExpression(text: string): { readonly spec: CompiledSpec; readonly core: Core } {
+    const { front } = this.settings;
+    if (front === undefined) throw new Error('model: a worker cannot compile expressions');
+    const { expression, diagnostics } = writtenExpression(new Source('--trace-expr', text), 0);
+    const unit: OperatorDefinition = taken(text, { value: expression?.unit, diagnostics });
+    const bound = taken(text, front.bound([unit]));
+    const spec = new CompiledSpec(bound, { ...this.settings, context: this.context });
+    return { spec, core: bodyOf(bound.added[0] as LoweredOperator) };
+  }
+
+  /** Compiles a state function or an action. Throws ExpressionProblem. */
+  expression(text: string, processes: Processes): (before: SlotValues, after: SlotValues) => Value {
+    const { spec, core } = this.withExpression(text);
+    if (spec.levels.of(core) > levelOf.action)
+      throw new ExpressionProblem(text, [
+        errorAt('MP211', core.span, 'A temporal formula has no value in a state.', {
+          hint: 'Use a state function or an action.',
+        }),
+      ]);
+    const expressions = [{ core: spec.unfolding.actions(core), bound: [] }];
+    const [code] = taken(text, spec.program({ expressions, withBodies: false })).program.expressions;
+    if (code === undefined) throw new Error('model: an expression without code');
+    const machine = spec.newMachine(processes, this.newOracle(processes));
+    return (before, after) => machine.evaluate(code, before, after);
+  }
+}
+
+function taken<T>(text: string, { value, diagnostics }: PhaseResult<T | undefined>): T {
+  const errors = diagnostics.filter(({ severity }) => severity === 'error');
+  if (value === undefined || hasErrors(errors)) throw new ExpressionProblem(text, errors);
+  return value;
+}

@@ -1,0 +1,14 @@
+/** The model's machinery, for log validation, which runs single sections instead of whole steps. */
+export { CompiledSpec } from './compiled-spec.ts';
+export type { LoadedProgram } from './compiled-spec.ts';
+export { Machine, force, noInitialState } from './machine/machine.ts';
+export type { MachineSpec, ProcessPlace } from './machine/machine.ts';
+export type { Odometer } from './machine/odometer.ts';
+export { populationOf } from './machine/processes.ts';
+export type { Population } from './machine/processes.ts';
+export type { MappingBodies, Program } from './machine/program.ts';
+export type { Reference } from './machine/reference.ts';
+export { SectionRunner } from './machine/section-runner.ts';
+export type { RunnerProcess, RunnerStep } from './machine/section-runner.ts';
+export { FrontEnd } from './plan/front-end.ts';
+export { Reasons } from './reasons/reasons.ts';
