@@ -1,6 +1,6 @@
-import type { Value } from '../../runtime/tla/index.ts';
-import { TlaSet, TlaTuple, isFunctionLike, sameValue, toTlaString } from '../../runtime/tla/index.ts';
-import { stepName } from '../trace/index.ts';
+import type { TlaFunctionLike, Value } from '../../runtime/tla/index.ts';
+import { TlaTuple, isFunctionLike, sameValue, toTlaString } from '../../runtime/tla/index.ts';
+import { isListable, stepName } from '../trace/index.ts';
 import type { TraceState } from '../trace/index.ts';
 import type { Arrow } from './diagram.ts';
 
@@ -34,7 +34,7 @@ function countChanges(
 ): void {
   if (sameValue(before, after)) return;
   if (
-    isFunctionLike(before) &&
+    isFiniteFunction(before) &&
     isFunctionLike(after) &&
     before.size === after.size &&
     !isBagOfRecords(before)
@@ -51,6 +51,10 @@ function countChanges(
   for (const [element, copies] of contentsOf(after)) count(`${path} ${toTlaString(element)}`, copies);
 }
 
+function isFiniteFunction(value: Value): value is TlaFunctionLike {
+  return isFunctionLike(value) && Number.isFinite(value.size);
+}
+
 /** A function from ids to numbers is more likely a set of counters than a bag. */
 function isBagOfRecords(value: Value): boolean {
   return (
@@ -62,8 +66,8 @@ function isBagOfRecords(value: Value): boolean {
 }
 
 function contentsOf(value: Value): readonly (readonly [element: Value, copies: number])[] {
-  if (value instanceof TlaTuple || value instanceof TlaSet) return [...value].map((element) => [element, 1]);
-  if (!isFunctionLike(value)) return [];
+  if (value instanceof TlaTuple || isListable(value)) return [...value].map((element) => [element, 1]);
+  if (!isFiniteFunction(value)) return [];
   return Array.from({ length: value.size }, (_, index) => {
     const copies = value.valueAt(index);
     return [value.keyAt(index), typeof copies === 'number' ? copies : 0];

@@ -89,7 +89,11 @@ function checkProperty(
   try {
     const counterexample = counterexampleTo(emptiness, termOf(emptiness.table, property.formula), assumed);
     if (counterexample !== undefined) return { kind: 'violated', property, counterexample };
-    const notes = options.skipVacuity === true ? [] : vacuityOf(emptiness, property.formula, assumed);
+    // An unexplored state may trigger an implication.
+    const notes =
+      options.skipVacuity === true || options.isIncomplete === true
+        ? []
+        : vacuityOf(emptiness, property.formula, assumed);
     return { kind: 'holds', property, notes };
   } catch (error) {
     if (!(error instanceof LeafFailure)) throw error;
@@ -153,7 +157,8 @@ function warningsOf(
   if (isCut) warnings.push('constraint');
   if (model.hasSymmetry) warnings.push('symmetry');
   if (model.hasView) warnings.push('view');
-  if (options.isIncomplete === true) warnings.push('incomplete');
+  // The fair behaviours may lie among the unexplored states.
+  if (options.isIncomplete === true) return [...warnings, 'incomplete'];
   // Without assumed formulas or constraints, every finite behaviour has a fair extension.
   const mayBeEmpty = isCut || assumed !== emptiness.table.true || emptiness.graph.initialStates.length === 0;
   if (mayBeEmpty && verdicts.every((each) => each.kind === 'holds')) {

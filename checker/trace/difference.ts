@@ -3,8 +3,8 @@ import {
   TlaRecord,
   TlaSet,
   TlaTuple,
+  compare,
   sameValue,
-  difference as setDifference,
   toTlaString,
 } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -83,14 +83,30 @@ function argumentText(key: Value): string {
   return toTlaString(key);
 }
 
-/** The elements that a set lost and gained. Undefined unless both values are finite sets with a common element. */
-export function setChange(
-  change: Change,
-): { readonly removed: readonly Value[]; readonly added: readonly Value[] } | undefined {
-  const { before, after } = change;
-  if (!(before instanceof TlaSet) || !(after instanceof TlaSet)) return undefined;
-  if (!Number.isFinite(before.size) || !Number.isFinite(after.size)) return undefined;
-  const removed = setDifference(before, after).toArray();
+/** True for a set that is small enough to list. `Nat` and `SUBSET (1..40)` are not. */
+export function isListable(value: Value | undefined): value is TlaSet {
+  return value instanceof TlaSet && value.size <= 100_000;
+}
+
+/**
+ * The elements that a set lost and gained. Undefined unless both values are listable sets with a common element. It
+ * does not use TLA+'s `\`, which fails if the old elements cannot be compared with the new ones.
+ */
+export function setChange({
+  before,
+  after,
+}: Change): { readonly removed: readonly Value[]; readonly added: readonly Value[] } | undefined {
+  if (!isListable(before) || !isListable(after)) return undefined;
+  const removed = missingFrom(after.toArray(), before.toArray());
   if (removed.length === before.size) return undefined;
-  return { removed, added: setDifference(after, before).toArray() };
+  return { removed, added: missingFrom(before.toArray(), after.toArray()) };
+}
+
+/** The `elements` that are not among `others`. Both are sorted. */
+function missingFrom(others: readonly Value[], elements: readonly Value[]): readonly Value[] {
+  let next = 0;
+  return elements.filter((element) => {
+    while (next < others.length && compare(others[next] as Value, element) < 0) next++;
+    return next === others.length || !sameValue(others[next] as Value, element);
+  });
 }

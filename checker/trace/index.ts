@@ -19,7 +19,7 @@ export type {
 } from './trace.ts';
 export { placeOf, traceOf } from './trace.ts';
 export type { Change } from './difference.ts';
-export { differences } from './difference.ts';
+export { isListable, differences } from './difference.ts';
 export type { Painter } from './painter.ts';
 export { plainPainter } from './painter.ts';
 export { renderTrace, stepName } from './text.ts';

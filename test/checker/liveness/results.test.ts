@@ -172,6 +172,17 @@ describe('warnings', () => {
 });
 
 describe('an incomplete search', () => {
+  it('does not claim that no behaviour is fair', () => {
+    const unmet = { ...line, assumedFormulas: [always(eventually(inStates(0)))] };
+    expect(check(unmet, [arrives], { isIncomplete: true }).warnings).toEqual(['incomplete']);
+  });
+
+  it('does not claim that a premise is never true', () => {
+    const property = { kind: 'leadsTo', left: inStates(77), right: inStates(0) } as const;
+    expect(check(line, [property]).verdicts).toMatchObject([{ notes: [{ operator: '~>' }] }]);
+    expect(check(line, [property], { isIncomplete: true }).verdicts).toMatchObject([{ notes: [] }]);
+  });
+
   it('an unexpanded state is not treated as a dead end', () => {
     // State 1 was found, but not expanded: stuttering there is unfair.
     const model = toyModel(line, [arrives]);
