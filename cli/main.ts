@@ -4,6 +4,7 @@ import { exitCode, processTerminal } from './terminal.ts';
 
 // The bundle is a script, which has no top-level await. A command that never settles must not look like a success.
 process.exitCode = exitCode.internal;
-void runProgram(process.argv.slice(2), processTerminal()).then((code) => {
-  process.exitCode = code;
+const terminal = processTerminal();
+void runProgram(process.argv.slice(2), terminal).then((code) => {
+  process.exitCode = terminal.processCode(code);
 });

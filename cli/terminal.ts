@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
 
 /** The program's standard input, typed or piped. */
@@ -17,8 +18,11 @@ export interface Terminal {
   readonly outColor?: boolean;
   /** True if `error` can redraw a line to show progress. */
   readonly isLive?: boolean;
-  /** Registers a callback for the first Ctrl-C. Returns a function that removes it. */
-  readonly onInterrupt?: (callback: () => void) => () => void;
+  /**
+   * Registers a callback for the first Ctrl-C. Returns a function that removes it. With `mustCleanUp`, SIGTERM and
+   * SIGHUP count too, and repeated signals do not end the process.
+   */
+  readonly onInterrupt?: (callback: () => void, mustCleanUp?: boolean) => () => void;
   readonly workingDirectory: string;
   /** Undefined means empty input. */
   readonly keyboard?: Keyboard;
@@ -42,29 +46,43 @@ export const exitCode = {
 } as const;
 export type ExitCode = (typeof exitCode)[keyof typeof exitCode];
 
-/** Ignores EPIPE, so that the program finishes normally under `| head`. Other stream errors are thrown. */
+/** Lets the program finish normally under `| head`, or after its terminal has closed. Other stream errors are thrown. */
 export function bearClosing(stream: Writable): void {
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
+    if (error.code !== 'EPIPE' && !(error.code === 'EIO' && 'isTTY' in stream)) throw error;
   });
 }
 
 /** The process's own terminal. NO_COLOR and dumb terminals get no colours. */
-export function processTerminal(): Terminal {
+export function processTerminal(): Terminal & { processCode(code: ExitCode): number } {
   const { stdout, stderr, env } = process;
   bearClosing(stdout);
   bearClosing(stderr);
   const isColorful = env['NO_COLOR'] === undefined && env['TERM'] !== 'dumb';
+  let lastSignal: NodeJS.Signals = 'SIGINT';
   return {
     out: (text) => void stdout.write(text),
     error: (text) => void stderr.write(text),
     color: stderr.isTTY && isColorful,
     outColor: stdout.isTTY && isColorful,
     isLive: stderr.isTTY && env['TERM'] !== 'dumb',
-    onInterrupt: (callback) => {
-      process.once('SIGINT', callback);
-      return () => void process.off('SIGINT', callback);
+    onInterrupt: (callback, mustCleanUp = false) => {
+      // A handler cannot run during an endless evaluation, so SIGTERM keeps its default unless there is a reason.
+      const signals: readonly NodeJS.Signals[] = mustCleanUp ? ['SIGINT', 'SIGTERM', 'SIGHUP'] : ['SIGINT'];
+      let isFirst = true;
+      const forget = (): void => signals.forEach((signal) => process.off(signal, listener));
+      const listener = (signal: NodeJS.Signals): void => {
+        if (!isFirst) return;
+        isFirst = false;
+        lastSignal = signal;
+        if (!mustCleanUp) forget();
+        callback();
+      };
+      for (const signal of signals) process.on(signal, listener);
+      return forget;
     },
+    // Shells report a signal as 128 plus its number.
+    processCode: (code) => (code === exitCode.interrupted ? 128 + constants.signals[lastSignal] : code),
     workingDirectory: process.cwd(),
     keyboard: {
       get input() {

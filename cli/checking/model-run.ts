@@ -85,15 +85,17 @@ export async function printProblems(
  * standard error instead.
  */
 export async function whileInterruptible<T>(
-  { json, warnings }: Pick<ModelRequest, 'json' | 'warnings'>,
+  {
+    json,
+    warnings,
+    checkpoint,
+  }: Pick<ModelRequest, 'json' | 'warnings'> & { readonly checkpoint?: string | undefined },
   terminal: Terminal,
   search: (signal: AbortSignal, progress: ProgressLine) => Promise<T>,
 ): Promise<{ readonly checked: T; readonly wasInterrupted: boolean }> {
   const controller = new AbortController();
   const progress = new ProgressLine(terminal);
-  const forget = terminal.onInterrupt?.(() => {
-    controller.abort();
-  });
+  const forget = terminal.onInterrupt?.(() => controller.abort(), checkpoint !== undefined);
   const { setOutputHook } = await import('../../runtime/tla/index.ts');
   setOutputHook((line) => {
     progress.end();

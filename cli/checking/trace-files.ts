@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import type { CheckReport } from '../../checker/index.ts';
 import { InputProblem, UsageError } from '../failures.ts';
-import { readText, writeAtomically } from '../files.ts';
+import { probeOutput, readText, refuseOutput, writeAtomically, writing } from '../files.ts';
 import { shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -13,8 +13,12 @@ export interface TraceFiles {
   readonly html: string | undefined;
 }
 
-/** Rejects output files that must not be written, before the search starts. Throws InputProblem and UsageError. */
-export async function refuseTraceFiles({ traceTla, html }: TraceFiles, terminal: Terminal): Promise<void> {
+/** Rejects output files that cannot or must not be written, before the search starts. Throws InputProblem and UsageError. */
+export async function refuseTraceFiles(
+  { itf, traceTla, html }: TraceFiles,
+  terminal: Terminal,
+): Promise<void> {
+  if (itf !== undefined) refuseOutput(resolve(terminal.workingDirectory, itf), itf);
   if (html !== undefined) (await import('./page-file.ts')).refusePageFile(html, terminal);
   if (traceTla === undefined) return;
   const { writtenBy } = await import('../../checker/index.ts');
@@ -26,6 +30,7 @@ export async function refuseTraceFiles({ traceTla, html }: TraceFiles, terminal:
   for (const file of [path, configPath(path)]) {
     if (existsSync(file) && !readText(file).includes(writtenBy))
       throw new InputProblem(`will not overwrite ${shownPath(file, terminal)}, which is not a trace`);
+    writing(shownPath(file, terminal), () => probeOutput(file));
   }
 }
 

@@ -4,7 +4,7 @@ import type { Argv, ArgumentsCamelCase } from 'yargs';
 import type { Diagnostic, Source as SourceText } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { InputProblem, UsageError } from '../failures.ts';
-import { isFolder, readText, readTextIfThere, writeAtomically } from '../files.ts';
+import { isFolder, readText, isStream, readTextIfThere, writeAtomically, writing } from '../files.ts';
 import { findModules, pathOf, printDiagnostics, shownPath, wantedOf } from '../inputs.ts';
 import { withExamples, withModulePath, withSpec, withSwitchOff, withWarnings } from '../options.ts';
 import type { ModulePathArgument, SpecArgument, WarningsArgument } from '../options.ts';
@@ -96,7 +96,7 @@ function outputOf(given: string | undefined, specPath: string, terminal: Termina
 
 /** Skips an unchanged file, to avoid triggering rebuilds. Returns true if it wrote the file. */
 function replaceIfDifferent(path: string, text: string): boolean {
-  if (readTextIfThere(path) === text) return false;
+  if (!writing(path, () => isStream(path)) && readTextIfThere(path) === text) return false;
   writeAtomically(path, text);
   return true;
 }

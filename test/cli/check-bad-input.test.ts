@@ -290,26 +290,29 @@ describe('I/O failures during a check', () => {
     expect(error).not.toContain('internal error');
   });
 
-  it('an unwritable checkpoint is reported with exit code 1', async () => {
+  it('the figures are printed even if the checkpoint fails during the search', async () => {
     const error: string[] = [];
     const wide = files({
       ...long,
       definitions: 'C == TRUE',
       step: 'either x := x + 1; or x := 0; end either;',
     });
-    const folder = folderWith({ ...wide, 'Bad.cfg': 'CONSTANT Max = 3000\n', file: '' });
-    const code = await runProgram(['check', 'Bad.tla', '--checkpoint', 'file/saved'], {
-      out: () => undefined,
+    const folder = folderWith({ ...wide, 'Bad.cfg': 'CONSTANT Max = 3000\n' });
+    const out: string[] = [];
+    const code = await runProgram(['check', 'Bad.tla', '--checkpoint', 'saved'], {
+      out: (text) => out.push(text),
       error: (text) => error.push(text),
       color: false,
       workingDirectory: folder,
       onInterrupt: (callback) => {
+        mkdirSync(join(folder, 'saved'));
         callback();
         return () => undefined;
       },
     });
     expect(code).toBe(1);
     expect(error.join('')).toContain('cannot save the search to');
+    expect(out.join('')).toContain(' distinct, depth ');
   });
 
   it('a checkpoint on a full disk leaves no file behind', async () => {

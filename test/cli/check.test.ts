@@ -334,17 +334,6 @@ describe('mpcal-ts check', () => {
     expect(existsSync(join(folder, 'trace.itf.json'))).toBe(false);
   });
 
-  it.each([
-    ['its trace', ['--inv', 'Small', '--itf', 'Counter.cfg/trace.json'], 'Invariant Small is violated'],
-    ['the graph', ['--dump', 'dot', '--dump-to', 'Counter.cfg/graph.dot'], 'Nothing wrong was found'],
-  ])('reports its result even if %s cannot be written', async (_, options, found) => {
-    const folder = folderWith({ 'Counter.tla': counterSpec, 'Counter.cfg': counterConfig });
-    const { code, out, error } = await runIn(folder, 'check', 'Counter.tla', ...options);
-    expect(code).toBe(1);
-    expect(out).toContain(found);
-    expect(error).toMatch(/cannot write .*: part of the path is a file, not a folder\n$/);
-  });
-
   it('writes the graph for graphviz', async () => {
     const folder = folderWith(counter);
     const { code, error } = await runIn(folder, 'check', 'Counter.tla', '--const', 'Max=1', '--dump', 'dot');

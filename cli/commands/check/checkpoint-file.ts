@@ -1,37 +1,46 @@
-import { closeSync, fsyncSync, openSync, readSync, renameSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { CheckpointPieces } from '../../../checker/index.ts';
 import { causeOf, InputProblem } from '../../failures.ts';
-import { removeIfPossible } from '../../files.ts';
+import { OutputFile, isAbsentOrMarked, isFolder, probeOutput } from '../../files.ts';
 
 const magic = Buffer.from('mpcal-ts checkpoint 1\n');
 const lengthBytes = 8;
 
-/** Writes a checkpoint atomically. Throws InputProblem. */
-export async function writeCheckpoint(path: string, pieces: CheckpointPieces): Promise<void> {
-  const temporary = `${path}.${process.pid}.tmp`;
-  let file: number | undefined;
+/** Throws InputProblem if saving would fail, or would replace anything but an earlier checkpoint. */
+export function refuseCheckpointFile(path: string, shown: string): void {
   try {
-    file = openSync(temporary, 'w');
-    writeAll(file, magic);
-    for await (const piece of pieces) {
-      const length = Buffer.alloc(lengthBytes);
-      length.writeBigUInt64LE(BigInt(piece.byteLength));
-      writeAll(file, length);
-      writeAll(file, piece);
-    }
-    fsyncSync(file);
-    closeSync(file);
-    file = undefined;
-    renameSync(temporary, path);
+    probeOutput(path);
+    if (!isFolder(dirname(path))) throw new Error('its folder does not exist');
+    if (!isAbsentOrMarked(path, magic.toString())) throw new Error('it would overwrite another kind of file');
   } catch (error) {
-    if (file !== undefined) closeSync(file);
-    removeIfPossible(temporary);
-    throw new InputProblem(`cannot save the search to ${path}: ${causeOf(error)}`, { cause: error });
+    throw cannotSave(shown, error);
   }
 }
 
-function writeAll(file: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.byteLength;) at += writeSync(file, bytes, at, bytes.byteLength - at);
+function cannotSave(path: string, cause: unknown): InputProblem {
+  return new InputProblem(`cannot save the search to ${path}: ${causeOf(cause)}`, { cause });
+}
+
+/** Writes a checkpoint atomically. Throws InputProblem. */
+export async function writeCheckpoint(path: string, pieces: CheckpointPieces): Promise<void> {
+  let file: OutputFile | undefined;
+  try {
+    file = new OutputFile(path);
+    file.write(magic);
+    for await (const piece of pieces) {
+      const length = Buffer.alloc(lengthBytes);
+      length.writeBigUInt64LE(BigInt(piece.byteLength));
+      file.write(length);
+      file.write(piece);
+    }
+    file.sync();
+    file.commit();
+  } catch (error) {
+    throw cannotSave(path, error);
+  } finally {
+    file?.end();
+  }
 }
 
 /** Reads a checkpoint one piece at a time. Throws InputProblem if the file is not a checkpoint. */

@@ -59,7 +59,7 @@ export const checkCommand: Command<CheckArguments> = {
         .option('checkpoint', {
           type: 'string',
           requiresArg: true,
-          describe: 'Save the search to this file when it is interrupted (Ctrl-C)',
+          describe: 'Save the search to this file on Ctrl-C or SIGTERM, or when memory runs out',
         })
         .option('resume', {
           type: 'string',

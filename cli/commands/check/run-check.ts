@@ -13,11 +13,11 @@ import {
 import type { ModelRequest } from '../../checking/model-run.ts';
 import { newConfigPath, readSpec } from '../../checking/spec-files.ts';
 import { causeOf, InputProblem } from '../../failures.ts';
-import { readText, writeAtomically } from '../../files.ts';
-import { shownPath } from '../../inputs.ts';
+import { readText, refuseOutput, writeAtomically } from '../../files.ts';
+import { pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
-import { readCheckpoint, writeCheckpoint } from './checkpoint-file.ts';
+import { readCheckpoint, refuseCheckpointFile, writeCheckpoint } from './checkpoint-file.ts';
 import { stateMemory } from './memory.ts';
 import type { DistributedRequest } from './tlc/distributed.ts';
 
@@ -44,6 +44,9 @@ export async function runCheck(request: CheckRequest, terminal: Terminal): Promi
 
 async function checkAsAsked(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
   if (request.initCfg) return writeConfig(request, terminal);
+  const { checkpoint, dump } = request;
+  if (checkpoint !== undefined) refuseCheckpointFile(pathOf(checkpoint, terminal), checkpoint);
+  if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
   const texts = await textsOf(request, terminal);
   const { hasSpareProcessors, startCrew } = await import('../../../checker/index.ts');
   const crew = mayUseThreads(request) && hasSpareProcessors() ? startCrew(texts, request.workers) : undefined;
@@ -72,15 +75,20 @@ async function checkTexts(texts: SpecTexts, request: CrewedRequest, terminal: Te
     await printReport(report, request, terminal);
     return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
   }
-  const { checked, wasInterrupted } = await search(prepared, request, terminal);
+  // The figures are printed even if the search cannot be saved.
+  let saveFailure: InputProblem | undefined;
+  const checkpoint = checkpointOf(request, terminal, (failure) => (saveFailure = failure));
+  const { checked, wasInterrupted } = await search(prepared, request, checkpoint, terminal);
   await printReport(checked.report, request, terminal);
-  if (request.dump !== undefined) await dumpGraph(prepared, checked, request, request.dump, terminal);
+  if (request.dump !== undefined) await dumpGraph(prepared, checked, request, terminal);
+  if (saveFailure !== undefined) throw saveFailure;
   return wasInterrupted ? exitCode.interrupted : exitCodeOf(checked.report);
 }
 
 async function search(
   prepared: PreparedModel,
   request: CrewedRequest,
+  checkpoint: Pick<CheckOptions, 'checkpoint'>,
   terminal: Terminal,
 ): Promise<{ readonly checked: Checked; readonly wasInterrupted: boolean }> {
   const {
@@ -100,7 +108,7 @@ async function search(
       checkModel(prepared, {
         order: request.depthFirst ? 'depth-first' : 'breadth-first',
         ...(depth === undefined ? {} : { maximumDepth: depth }),
-        ...checkpointOf(request, terminal),
+        ...checkpoint,
         workers: request.workers,
         crew: request.crew,
         ...memory,
@@ -124,28 +132,32 @@ async function search(
 function checkpointOf(
   { checkpoint, resume }: CheckRequest,
   terminal: Terminal,
+  onFailure: (failure: InputProblem) => void,
 ): Pick<CheckOptions, 'checkpoint'> {
   if (checkpoint === undefined && resume === undefined) return {};
-  const pathOf = (name: string): string => resolve(terminal.workingDirectory, name);
   return {
     checkpoint: {
-      resumed: resume === undefined ? undefined : readCheckpoint(pathOf(resume)),
+      resumed: resume === undefined ? undefined : readCheckpoint(pathOf(resume, terminal)),
       save:
         checkpoint === undefined
           ? undefined
-          : async (pieces) => {
-              await writeCheckpoint(pathOf(checkpoint), pieces);
-              terminal.error(`saved the search; continue with --resume ${checkpoint}\n`);
-            },
+          : (pieces) =>
+              writeCheckpoint(pathOf(checkpoint, terminal), pieces).then(
+                () => terminal.error(`saved the search; continue with --resume ${checkpoint}\n`),
+                onFailure,
+              ),
     },
   };
+}
+
+function dumpName({ spec, dump = '', dumpTo }: CheckRequest): string {
+  return dumpTo ?? `${basename(spec).replace(/\.tla$/, '')}.${dump}`;
 }
 
 async function dumpGraph(
   { model }: PreparedModel,
   { graph }: Checked,
   request: CheckRequest,
-  format: string,
   terminal: Terminal,
 ): Promise<void> {
   const { graphToDot, graphToJson, mostDumped } = await import('./graph-dump.ts');
@@ -156,9 +168,8 @@ async function dumpGraph(
       `the graph has ${count} states, and the limit is ${grouped(mostDumped)}. Use a smaller model or --depth.`,
     );
   }
-  const name = request.dumpTo ?? `${basename(request.spec).replace(/\.tla$/, '')}.${format}`;
-  const path = resolve(terminal.workingDirectory, name);
-  writeAtomically(path, format === 'dot' ? graphToDot(model, graph) : graphToJson(model, graph));
+  const path = pathOf(dumpName(request), terminal);
+  writeAtomically(path, request.dump === 'dot' ? graphToDot(model, graph) : graphToJson(model, graph));
   terminal.error(`wrote ${shownPath(path, terminal)}\n`);
 }
 

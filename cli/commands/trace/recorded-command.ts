@@ -47,9 +47,7 @@ export async function runRecorded(
     timer = setTimeout(() => signalAll('SIGKILL'), graceMilliseconds);
   };
   let timer = setTimeout(() => stop('timeout'), Math.min(1000 * timeoutSeconds, longestTimerMilliseconds));
-  const interrupt = (): void => stop('interrupt');
-  const stopListening = terminal.onInterrupt?.(interrupt);
-  process.once('SIGTERM', interrupt);
+  const stopListening = terminal.onInterrupt?.(() => stop('interrupt'), true);
   try {
     await once(child, 'exit');
     return reason ?? child.exitCode ?? (child.signalCode as NodeJS.Signals);
@@ -61,7 +59,6 @@ export async function runRecorded(
   } finally {
     clearTimeout(timer);
     stopListening?.();
-    process.off('SIGTERM', interrupt);
     signalAll('SIGKILL');
   }
 }
