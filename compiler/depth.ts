@@ -37,6 +37,25 @@ function levelsOf(node: Node): number {
   return node.kind === 'with' ? (node as WithStatement).bindings.length : 1;
 }
 
+/** Generated code nests once for each item of these lists. */
+const longestLists: Readonly<Record<string, readonly [field: string, name: string, most: number]>> = {
+  case: ['arms', 'CASE', 2000],
+  except: ['updates', 'EXCEPT', 1000],
+  quantifier: ['bounds', 'quantifier', 400],
+};
+
+function lengthProblem(node: Node): Diagnostic | undefined {
+  const list = longestLists[node.kind];
+  if (list === undefined) return undefined;
+  const [field, name, most] = list;
+  const { length } = Reflect.get(node, field) as readonly unknown[];
+  if (length <= most) return undefined;
+  const [has, limit] = [length, most].map((count) => count.toLocaleString('en'));
+  return errorAt('MP109', node.span, `This ${name} has ${has} ${field}, and the limit is ${limit}.`, {
+    hint: 'Split it up with operators or LET.',
+  });
+}
+
 /** Reports the first node that is nested too deeply. The operands of a long chain `a + b + ...` count as nested. */
 export function depthProblem(
   module: Module,
@@ -60,6 +79,8 @@ export function depthProblem(
           hint: 'Split it up with operators or LET.',
         },
       );
+    const tooLong = isNode(value) ? lengthProblem(value) : undefined;
+    if (tooLong !== undefined) return tooLong;
     for (const child of Object.values(value))
       if (mayHoldNodes(child)) pending.push({ value: child, depth: inside });
   }

@@ -11,6 +11,7 @@ import { FrontEnd } from './plan/front-end.ts';
 import type { NamedExpression } from './plan/names.ts';
 import { namedExpression, writtenExpression } from './plan/names.ts';
 import type { NamedRole, Role } from './plan/plan.ts';
+import { UnfoldingTooLarge } from './plan/unfolding-budget.ts';
 import { Problems } from './problems.ts';
 
 /** A model that was built from a spec. */
@@ -44,7 +45,12 @@ export interface BuildModelOptions {
 
 /** Makes a spec and a configuration into a model. All problems are reported together; warnings may come with a model. Pure. */
 export function buildModel(options: BuildModelOptions): PhaseResult<BuiltModel | undefined> {
-  return new ModelBuilder(options).build();
+  try {
+    return new ModelBuilder(options).build();
+  } catch (error) {
+    if (!(error instanceof UnfoldingTooLarge)) throw error;
+    return { value: undefined, diagnostics: [error.diagnostic] };
+  }
 }
 
 class ModelBuilder {

@@ -148,6 +148,37 @@ export function expandMacro(
   return { body: substitute(macro.body, new Set()), foreignNames, broken, diagnostics };
 }
 
+/** Thirty macros that each call the previous one twice would expand to a billion statements. */
+const mostExpandedNodes = 100_000;
+const deepestExpansion = 100;
+
+/** Limits the expansion of macros in one algorithm. */
+export class ExpansionBudget {
+  #nodes = 0;
+  /** The calls that are being expanded, outermost first. */
+  readonly #open: MacroCallStatement[] = [];
+  isSpent = false;
+
+  /** Begins an expansion, which `leave` ends. Returns an error if it exceeds the budget. */
+  enter(call: MacroCallStatement, body: readonly Statement[]): Diagnostic | undefined {
+    this.#open.push(call);
+    copyTree(body, () => void this.#nodes++);
+    const isDeep = this.#open.length > deepestExpansion;
+    this.isSpent = isDeep || this.#nodes > mostExpandedNodes;
+    if (!this.isSpent) return undefined;
+    const message = isDeep
+      ? `This call nests more than ${deepestExpansion} macros.`
+      : `With this call, macros expand to more than ${mostExpandedNodes.toLocaleString('en')} names and operations.`;
+    return errorAt('MP109', (this.#open[0] ?? call).span, message, {
+      hint: 'Use a procedure or an operator. Each call of a macro copies its body.',
+    });
+  }
+
+  leave(): void {
+    this.#open.pop();
+  }
+}
+
 /**
  * Reports unknown macros, wrong argument counts and recursion in all macro bodies, even unused ones. With `inOrder`, it
  * also reports use before definition.

@@ -12,6 +12,10 @@ export type FindModule = (name: string) => Source | undefined;
 
 /** Modules load recursively, so the length of a dependency chain is limited. */
 const longestChain = 200;
+/** Each instance copies its module, so thirty modules that each instantiate the previous one twice need a billion. */
+const mostCopiedCharacters = 10_000_000;
+/** Even an empty module costs as much as this many characters. */
+const charactersPerCopy = 2000;
 
 /** Parses each user module once, and detects circular dependencies. */
 export class ModuleLoader {
@@ -22,6 +26,7 @@ export class ModuleLoader {
   private readonly incomplete = new Set<string>();
   /** Outermost first. */
   private readonly underWay: Module[] = [];
+  private readonly copies = { count: 0, characters: 0 };
 
   constructor(findings: Findings, findModule: FindModule) {
     this.findings = findings;
@@ -63,6 +68,24 @@ export class ModuleLoader {
     // Do not report names that its unparsed parts might have defined.
     if (this.incomplete.has(name.text)) scope.incomplete = true;
     return module;
+  }
+
+  /** Counts an instance of a module. Returns false, and marks the scope as incomplete, if there are too many. */
+  mayCopy({ span }: Module, name: Name, scope: Scope): boolean {
+    const { copies } = this;
+    if (copies.characters <= mostCopiedCharacters) {
+      copies.characters += span.end - span.start + charactersPerCopy;
+      copies.count += 1;
+      if (copies.characters <= mostCopiedCharacters) return true;
+      const count = copies.count.toLocaleString('en');
+      this.findings.report(
+        errorAt('MP109', name.span, `The spec has too many instances of modules: this is number ${count}.`, {
+          hint: 'Use one instance with parameters. Each INSTANCE copies its module.',
+        }),
+      );
+    }
+    scope.incomplete = true;
+    return false;
   }
 
   /** True if a nested module is already in progress. It then reports the cycle and marks the scope as incomplete. */

@@ -440,7 +440,7 @@ export class ModuleElaborator {
     if (nested !== undefined && this.loader.isInItself(nested.module, name, to.scope)) return undefined;
     const loaded = nested?.module ?? this.loader.load(name, to.scope);
     const module = loaded === undefined ? undefined : this.withoutAlgorithm(loaded, name);
-    if (module === undefined) return undefined;
+    if (module === undefined || !this.loader.mayCopy(module, name, to.scope)) return undefined;
     const instance: ModuleInstance = {
       moduleName: name,
       prefix,

@@ -12,7 +12,7 @@ import type {
   WithStatement,
 } from '../syntax/index.ts';
 import type { ExpressionResolver } from './expressions.ts';
-import { checkMacroCall, endlessMacros, expandMacro } from './macros.ts';
+import { ExpansionBudget, checkMacroCall, endlessMacros, expandMacro } from './macros.ts';
 import { declare, findForUse, isSymbol } from './naming.ts';
 import type { Findings } from './naming.ts';
 import { oldValueIn, readOf, withOldValue } from './old-values.ts';
@@ -24,6 +24,7 @@ export class StatementResolver {
   private readonly findings: Findings;
   private readonly macros: ReadonlyMap<string, MacroDefinition>;
   private readonly endless: ReadonlySet<string>;
+  private readonly budget = new ExpansionBudget();
   /** True in MPCal, where `with` may shadow names. In PlusCal, the rules of the translated module apply. */
   private readonly modular: boolean;
   /** The targets and ref arguments named by a macro argument, each with the call in whose scope the name resolves. */
@@ -195,7 +196,12 @@ export class StatementResolver {
     const macro = this.macros.get(call.macro.text);
     const problem = checkMacroCall(call, this.macros);
     if (problem !== undefined) this.findings.report(problem);
-    if (macro === undefined || problem !== undefined || this.endless.has(call.macro.text)) {
+    if (
+      macro === undefined ||
+      problem !== undefined ||
+      this.endless.has(call.macro.text) ||
+      this.budget.isSpent
+    ) {
       this.expressions.all(call.args, scope);
       return { kind: 'errorStatement', span: call.span, label: call.label };
     }
@@ -204,8 +210,11 @@ export class StatementResolver {
     for (const [node, foreign] of expansion.foreignNames) this.foreignNames.set(node, foreign);
     for (const node of expansion.broken) this.broken.add(node);
     this.findings.report(...expansion.diagnostics);
+    const tooLarge = this.budget.enter(call, expansion.body);
+    if (tooLarge !== undefined) this.findings.report(tooLarge);
     const before = this.findings.diagnostics.length;
     const body = this.all(expansion.body, new Scope(scope, { fresh: true }));
+    this.budget.leave();
     this.findings.relate(before, macro.span, { span: call.span, message: 'in the expansion of this call' });
     const block: BlockStatement = { kind: 'block', span: call.span, label: call.label, body };
     return block;

@@ -1,5 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { elements, tupleComponents } from '../../../runtime/tla/index.ts';
+import { elements, fail, tupleComponents } from '../../../runtime/tla/index.ts';
 import type { Evaluator } from './evaluator.ts';
 import type { FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
@@ -28,10 +28,14 @@ export interface StepNames {
 
 type Leaf = Extract<FormulaPlan, { readonly place: number }>;
 
+/** Nested quantifiers multiply, and each instance of a formula is compiled. */
+const mostInstances = 200_000;
+
 /** Expands the quantifiers of planned formulas and compiles their leaves. */
 export class FormulaBinder {
   private readonly evaluator: Evaluator;
   private readonly steps: StepNames;
+  private instanceCount = 0;
 
   constructor(evaluator: Evaluator, steps: StepNames) {
     this.evaluator = evaluator;
@@ -141,7 +145,15 @@ export class FormulaBinder {
     { set, symbols, isTuple }: Range,
     bound: readonly Value[],
   ): readonly (readonly Value[])[] {
-    const values = elements(this.evaluator.evaluate(set, [], [], bound));
+    const range = this.evaluator.evaluate(set, [], [], bound);
+    const values = elements(range);
+    this.instanceCount += values.length;
+    if (this.instanceCount > mostInstances) {
+      const most = mostInstances.toLocaleString('en');
+      fail('too-large', `Temporal quantifiers have more than ${most} instances. The last ranges over {0}`, [
+        range,
+      ]);
+    }
     return values.map((value) => [...bound, ...(isTuple ? tupleComponents(value, symbols.length) : [value])]);
   }
 }

@@ -4,6 +4,7 @@ import {
   TlaEvaluationError,
   applyFunction,
   domain,
+  elementCount,
   elements,
   isModelValue,
   sameValue,
@@ -40,14 +41,22 @@ export function symmetricImages(
   places: readonly ProcessPlace[],
   size: number,
 ): readonly SymmetricImage[] {
-  const generators = sets.flatMap(({ value, span }) =>
-    elements(value).map((element) => mappingOf(element, span)),
-  );
+  const generators = sets.flatMap(({ value, span }) => {
+    if (elementCount(value) > largestGroup) throw tooLarge(span);
+    return elements(value).map((element) => mappingOf(element, span));
+  });
   const span = sets[0]?.span;
   return groupOf(generators, span).map((mapping) => {
     const permutation = new Permutation(mapping);
     return { permutation, sources: sourcesOf(permutation, layout, places, size, span) };
   });
+}
+
+function tooLarge(span: Span): SymmetryProblem {
+  return new SymmetryProblem(
+    span,
+    `The symmetry has more than ${largestGroup} permutations, too many to try on every state. Permute at most 8 values.`,
+  );
 }
 
 type Mapping = ReadonlyMap<Value, Value>;
@@ -93,11 +102,7 @@ function groupOf(generators: readonly Mapping[], span: Span | undefined): readon
         const both = first.map((position) => second[position] as number);
         found.set(both.join(), both);
       }
-      if (found.size > largestGroup && span !== undefined)
-        throw new SymmetryProblem(
-          span,
-          `The symmetry has more than ${largestGroup} permutations, too many to try on every state.`,
-        );
+      if (found.size > largestGroup && span !== undefined) throw tooLarge(span);
     }
   }
   return [...found.values()]

@@ -24,6 +24,7 @@ import {
 } from '../../../compiler/internals.ts';
 import { EnabledVariables } from './enabled-variables.ts';
 import { freshCopy, specialised, substituted } from './substitution.ts';
+import { UnfoldingBudget } from './unfolding-budget.ts';
 
 /** Operators that may take part in determining a next value. */
 const formulas: ReadonlySet<string> = new Set([
@@ -48,6 +49,7 @@ export class Unfolding {
   /** Recursive definitions that are being unfolded. */
   private readonly underWay = new Set<DefinitionSymbol>();
   private readonly enabledVariables: EnabledVariables;
+  private readonly budget = new UnfoldingBudget();
 
   constructor(operators: readonly LoweredOperator[], levels: Levels) {
     for (const { symbol, definition } of operators) this.definitions.set(symbol, definition);
@@ -88,7 +90,8 @@ export class Unfolding {
     const { operator } = core;
     if (operator.kind !== 'operator' || operator.recursive) return undefined;
     const definition = this.definitions.get(operator);
-    return definition?.kind === 'operator' ? this.applied(definition, core.args, shares) : undefined;
+    if (definition?.kind !== 'operator') return undefined;
+    return this.budget.spend(this.applied(definition, core.args, shares), core.span);
   }
 
   /** An application of a recursive operator as a LET, transformed by `inside`. Undefined for other expressions, and within a mutual recursion. */
@@ -98,7 +101,7 @@ export class Unfolding {
     const definition = this.definitions.get(core.operator);
     if (definition?.kind !== 'operator' || this.underWay.has(core.operator)) return undefined;
     this.underWay.add(core.operator);
-    const result = inside(specialised(definition, core));
+    const result = inside(this.budget.spend(specialised(definition, core), core.span));
     this.underWay.delete(core.operator);
     return result;
   }
@@ -327,7 +330,7 @@ export class Unfolding {
       if (node.kind === 'operatorReference')
         return { kind: 'lambda', params, body: mapCore(body, replace), span };
       const args = node.args.map((argument) => mapArgument(argument, replace));
-      return mapCore(substituted(body, params, args), replace);
+      return mapCore(this.budget.spend(substituted(body, params, args), span), replace);
     };
     const body = mapCore(core.body, replace);
     const kept = core.definitions

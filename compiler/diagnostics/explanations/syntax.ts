@@ -59,7 +59,7 @@ export const syntaxExplanations = {
   },
   MP109: {
     meaning:
-      'Expressions or statements are nested more deeply than the compiler allows. Move the inner part to an operator, a LET definition or a macro.',
+      'Expressions or statements are nested more deeply than the compiler allows. Move the inner part to an operator, a LET definition or a macro. The same code marks macros, actions and instances that grow too large when each use is replaced by a copy.',
     examples: {
       kind: 'units',
       wrong: `Deep(x) ==\n  ${Array.from({ length: 6 }, () => negations).join('\n  ')}\n  ${deep}x${deepEnd}`,

@@ -52,6 +52,13 @@ export function ordersOf(items: readonly Value[]): Value[][] {
 /** `Permutations(S)`: the bijections of S with itself. */
 export function permutations(set: Value, at?: Site): TlaSet {
   const items = asSet(set, at).toArray(at);
+  if (items.length > 9)
+    fail(
+      'too-large',
+      `Permutations of ${items.length} values are too many to list. The limit is 9 values`,
+      [],
+      at,
+    );
   return EnumeratedSet.ofSorted(ordersOf(items).map((values) => canonicalFunction(items, values)));
 }
 

@@ -1,0 +1,112 @@
+import { describe, expect, it } from 'vitest';
+import { folderWith } from './check-spec.ts';
+import { runIn } from './harness.ts';
+import type { Outcome } from './harness.ts';
+
+const times = (count: number, text: (number: number) => string, between = '\n'): string =>
+  Array.from({ length: count }, (_, index) => text(index + 1)).join(between);
+
+const moduleOf = (name: string, body: string): string => `---- MODULE ${name} ----\n${body}\n====\n`;
+
+function check(body: string, config: string, files = {}, ...args: readonly string[]): Promise<Outcome> {
+  const spec = moduleOf('Big', `EXTENDS Naturals, Sequences, TLC\n${body}`);
+  return runIn(folderWith({ 'Big.tla': spec, 'Big.cfg': config, ...files }), 'check', 'Big.tla', ...args);
+}
+
+const plain = (definitions: string, next = "x' = x", init = 'x = 0'): string =>
+  `VARIABLE x\n${definitions}\nInit == ${init}\nNext == ${next}`;
+const behaviours = 'INIT Init NEXT Next\n';
+
+describe('oversized input is refused with its size and place', () => {
+  const macros = (first: string, next: (before: string) => string, count: number): string =>
+    `(* --algorithm Big { variables x = 0;\nmacro m0(a) { ${first} }\n` +
+    `${times(count, (i) => `macro m${i}(a) { ${next(`m${i - 1}`)} }`)}\n{ step: m${count}(x) } } *)`;
+
+  it.each([
+    ['calls', macros('assert a = 0', (m) => `${m}(a); ${m}(a)`, 30), /Big.tla:35:3: .* more than 100,000/],
+    ['arguments', macros('x := a', (m) => `${m}(a + a)`, 30), /Big.tla:35:3: .* more than 100,000/],
+    ['nesting', macros('x := a', (m) => `${m}(x)`, 101), /Big.tla:106:3: .* more than 100 macros/],
+  ])('macros that multiply their %s', async (_, body, expected) => {
+    const { code, error } = await check(body, '');
+    expect([code, error]).toEqual([1, expect.stringMatching(expected)]);
+    expect(error.match(/error MP/g)).toHaveLength(1);
+  });
+
+  const doubling = (first: string, next: (before: string) => string): string =>
+    `A0(a) == ${first}\n${times(40, (i) => `A${i}(a) == ${next(`A${i - 1}`)}`)}`;
+  const unfolds = /Big.tla:\d+:\d+: error MP109: Unfolding A\d+ .* 500,000/;
+
+  it.each([
+    [
+      'actions',
+      plain(
+        doubling("x' = a", (a) => `${a}(a) \\/ ${a}(a)`),
+        'A40(1)',
+      ),
+      '',
+      unfolds,
+    ],
+    [
+      'arguments of actions',
+      plain(
+        doubling("x' = a", (a) => `${a}(a + a)`),
+        'A40(1)',
+      ),
+      '',
+      unfolds,
+    ],
+    [
+      'the arms of a CASE',
+      plain(`F == CASE ${times(2001, (i) => `x = ${i} -> 0`, ' [] ')}`),
+      '',
+      /Big.tla:4:6: error MP109: This CASE has 2,001 arms, and the limit is 2,000/,
+    ],
+    [
+      'the values of a symmetry',
+      plain('CONSTANT S\nSym == Permutations(S)'),
+      `CONSTANT S = {${times(12, (i) => `m${i}`, ', ')}} SYMMETRY Sym`,
+      /Permutations of 12 values[^]*Big.tla:5:8/,
+    ],
+    [
+      'the instances of a temporal formula',
+      plain('P == \\A i \\in 1..300000 : <>(x = i)'),
+      'PROPERTY P',
+      /more than 200,000 instances.*1\.\.300000/,
+    ],
+  ])('%s', async (_, body, config, expected) => {
+    const { code, error } = await check(body, behaviours + config);
+    expect([code, error]).toEqual([1, expect.stringMatching(expected)]);
+  });
+
+  it('modules that each instantiate the previous one twice', async () => {
+    const comment = `\\* ${'x'.repeat(50_000)}`;
+    const files = Object.fromEntries(
+      Array.from({ length: 31 }, (_, i) => {
+        const instances = i === 0 ? comment : `A == INSTANCE M${i - 1}\nB == INSTANCE M${i - 1}`;
+        return [`M${i}.tla`, moduleOf(`M${i}`, instances)];
+      }),
+    );
+    const { code, error } = await check(plain('I == INSTANCE M30'), behaviours, files);
+    expect([code, error]).toEqual([1, expect.stringMatching(/M\d+.tla:\d:15: .* too many instances/)]);
+  });
+});
+
+describe('a counterexample is printed and written, whatever its values turn into', () => {
+  it.each([
+    ['{1, 2, 3, 4}', '{<<1, "done">>}'],
+    ['{{1}, {2}}', '{{"a"}}'],
+    ['[a |-> {1}]', '[a |-> {TRUE}]'],
+    ['(0 :> 1)', '("a" :> 1)'],
+    ['1..2000000000', '2..2000000000'],
+    ['SUBSET (1..40)', '{{1}}'],
+    ['{1}', 'Nat'],
+    ['Seq({1})', '<<1>>'],
+  ])('%s becomes %s', async (before, after) => {
+    const next = `step = 0 /\\ step' = 1 /\\ x' = ${after}`;
+    const body = plain('VARIABLE step\nEarly == step = 0', next, `step = 0 /\\ x = ${before}`);
+    const files = ['--html', 'page.html', '--itf', 'trace.json', '--trace-tla', 'Found.tla'];
+    const { code, out, error } = await check(body, `${behaviours}INVARIANT Early`, {}, ...files);
+    expect([code, error]).toEqual([12, '']);
+    expect(out).toContain('step: 0 -> 1');
+  });
+});
