@@ -15,7 +15,7 @@ export class UnfoldingTooLarge extends Error {
     );
     this.name = 'UnfoldingTooLarge';
     this.diagnostic = errorAt('MP109', span, this.message, {
-      hint: 'Replace repeated uses with \\E or a parameter. Each use copies the action.',
+      hint: 'Use \\E or a parameter instead of repeating it. Each use copies the action.',
     });
   }
 }
