@@ -295,12 +295,34 @@ export class ExpressionParser extends DefinitionRules {
       case t.LambdaWord:
         return this.fail('Expected an expression (a LAMBDA is only allowed as an argument of an operator)');
       default:
-        if (!this.atName()) return this.fail('Expected an expression');
+        if (!this.atName()) return yield* call(this.operatorFirst());
         if (token.firstOnLine && startsDefinition(this.text, token.index)) {
           return this.fail('Expected an expression');
         }
         return yield* call(this.named());
     }
+  }
+
+  /** `<(a, b)`, an infix operator in front of its operands. It is read as `((a) < (b))`. */
+  private *operatorFirst(): Rule<Expression> {
+    const token = this.peek();
+    const operator = infixOperators.get(canonicalSpelling(token.image))?.operator;
+    if (operator === undefined || operator === '\\X' || !this.at(t.LeftParenthesis, 1))
+      return this.fail('Expected an expression');
+    const grouped = (inner: Expression): Expression => ({ kind: 'parenthesized', inner, span: inner.span });
+    const operatorSpan = tokenSpan(this.source, this.advance());
+    this.open(t.LeftParenthesis);
+    const left = grouped(yield* call(this.expression()));
+    if (!this.accept(t.Comma))
+      throw new SyntaxFailure(
+        errorAt('MP103', operatorSpan, `\`${token.image}\` has no left operand.`, {
+          hint: 'Add the operand, or remove the operator.',
+        }),
+      );
+    const right = grouped(yield* call(this.expression()));
+    this.close(t.RightParenthesis);
+    const span = this.spanFrom(token.startOffset);
+    return grouped({ kind: 'infix', operator, operatorSpan, left, right, span });
   }
 
   private atSign(): Expression {
