@@ -4,7 +4,7 @@
  * takes them from the export `unchecked`.
  */
 export const checkedConstructors: ReadonlySet<string> = new Set([
-  'append', 'bagAdd', 'bagOfAll', 'cons', 'except', 'exceptPath', 'insertAt', 'interval', 'makeFunction',
-  'makeFunctionMany', 'makeRecord', 'makeRecursiveFunction', 'makeSet', 'makeTuple', 'pointwise', 'recordMaker',
-  'replaceAll', 'replaceAt', 'setMap', 'setMapMany', 'singletonFunction', 'snoc', 'unionWith',
+  'append', 'appendTo', 'bagAdd', 'bagOfAll', 'cons', 'except', 'exceptPath', 'insertAt', 'interval', 'makeFunction',
+  'makeFunctionMany', 'makeRecord', 'makeRecursiveFunction', 'makeSet', 'makeTuple', 'pointwise', 'pointwiseWith',
+  'recordMaker', 'replaceAll', 'replaceAt', 'setMap', 'setMapMany', 'singletonFunction', 'snoc', 'unionWith',
 ]); // prettier-ignore

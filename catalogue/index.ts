@@ -25,6 +25,10 @@ export interface StandardOperator {
   readonly isValue: boolean;
   /** Undefined for a pure operator. The result of an impure one is never cached. */
   readonly impurity: Impurity | undefined;
+  /** True if the last argument is passed unevaluated, as a function without parameters. */
+  readonly defersLast: boolean;
+  /** The parameters that earlier versions of mpcal-ts had instead of TLC's. A call that fits only these still works. */
+  readonly former: StandardOperator | undefined;
 }
 
 interface BuiltInModule {
@@ -37,12 +41,20 @@ function operator(
   name: string,
   params: StandardOperator['params'],
   runtimeName: string,
-  traits: Partial<Pick<StandardOperator, 'result' | 'fallible' | 'isValue' | 'impurity'>> = {},
+  traits: Partial<Omit<StandardOperator, 'name' | 'params' | 'function'>> = {},
 ): StandardOperator {
-  const { result = 'value', isValue = false, fallible = !isValue, impurity } = traits;
-  return { name, params, function: runtimeName, result, fallible, isValue, impurity };
+  const {
+    result = 'value',
+    isValue = false,
+    fallible = !isValue,
+    impurity,
+    defersLast = false,
+    former,
+  } = traits;
+  return { name, params, function: runtimeName, result, fallible, isValue, impurity, defersLast, former };
 }
 
+/** compiler/resolve/library.ts has the rest of Bitwise, Graphs, UndirectedGraphs, SVG and VectorClocks, in TLA+. */
 export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
   Naturals: {
     extends: [],
@@ -130,6 +142,11 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     extends: [],
     operators: [
       operator('AssertEq', [0, 0], 'assertEq', { result: 'boolean', impurity: 'prints' }),
+      operator('AssertError', [0, 0], 'assertError', {
+        result: 'boolean',
+        impurity: 'prints',
+        defersLast: true,
+      }),
       operator('TLCModelValue', [0], 'tlcModelValue'),
       operator('TLCNoOp', [0], 'tlcNoOp', { fallible: false }),
       operator('TLCDefer', [0], 'tlcDefer', { fallible: false }),
@@ -144,12 +161,14 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     operators: [
       operator('RandomSubset', [0, 0], 'randomSubset', { impurity: 'draws' }),
       operator('RandomSetOfSubsets', [0, 0, 0], 'randomSetOfSubsets', { impurity: 'draws' }),
+      operator('TestRandomSetOfSubsets', [0, 0, 0], 'testRandomSetOfSubsets', { impurity: 'draws' }),
     ],
   },
   SequencesExt: {
-    extends: ['Sequences', 'Functions'],
+    extends: ['Sequences', 'FiniteSetsExt', 'Bags'],
     operators: [
       operator('ToSet', [0], 'toSet'),
+      operator('ToBag', [0], 'toBag'),
       operator('Range', [0], 'range'),
       operator('Indices', [0], 'indices'),
       operator('SetToSeq', [0], 'setToSeq'),
@@ -160,6 +179,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
       operator('SeqOf', [0, 0], 'boundedSeq'),
       operator('BoundedSeq', [0, 0], 'boundedSeq'),
       operator('Contains', [0, 0], 'contains', { result: 'boolean' }),
+      operator('IsSorted', [0, 2], 'isSorted', { result: 'boolean' }),
       operator('Reverse', [0], 'reverse'),
       operator('Remove', [0, 0], 'remove'),
       operator('ReplaceAll', [0, 0, 0], 'replaceAll'),
@@ -173,7 +193,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
       operator('ReplaceAt', [0, 0, 0], 'replaceAt'),
       operator('RemoveAt', [0, 0], 'removeAt'),
       operator('Cons', [0, 0], 'cons'),
-      operator('Snoc', [0, 0], 'snoc'),
+      operator('Snoc', [0, 0], 'appendTo'),
       operator('Front', [0], 'front'),
       operator('Last', [0], 'last'),
       operator('IsPrefix', [0, 0], 'isPrefix', { result: 'boolean' }),
@@ -204,7 +224,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     ],
   },
   FiniteSetsExt: {
-    extends: ['FiniteSets', 'Functions', 'Folds'],
+    extends: ['FiniteSets', 'Functions'],
     operators: [
       operator('FoldSet', [2, 0, 0], 'foldSet'),
       operator('SumSet', [0], 'sumSet'),
@@ -223,14 +243,16 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     ],
   },
   Functions: {
-    extends: [],
+    extends: ['Integers', 'Folds'],
     operators: [
       operator('Restrict', [0, 0], 'restrict'),
       operator('RestrictDomain', [0, 1], 'restrictDomain'),
       operator('RestrictValues', [0, 1], 'restrictValues'),
       operator('IsRestriction', [0, 0], 'isRestriction', { result: 'boolean' }),
       operator('Range', [0], 'range'),
-      operator('Pointwise', [2, 0, 0], 'pointwise'),
+      operator('Pointwise', [0, 0, 2], 'pointwiseWith', {
+        former: operator('Pointwise', [2, 0, 0], 'pointwise'),
+      }),
       operator('Inverse', [0, 0, 0], 'inverse'),
       operator('AntiFunction', [0], 'antiFunction'),
       operator('IsInjective', [0], 'isInjective', { result: 'boolean' }),
@@ -245,6 +267,8 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
       operator('ExistsBijection', [0, 0], 'existsBijection', { result: 'boolean' }),
       operator('FoldFunction', [2, 0, 0], 'foldFunction'),
       operator('FoldFunctionOnSet', [2, 0, 0, 0], 'foldFunctionOnSet'),
+      operator('SumFunction', [0], 'sumFunction'),
+      operator('SumFunctionOnSet', [0, 0], 'sumFunctionOnSet'),
     ],
   },
   Folds: { extends: [], operators: [operator('MapThenFoldSet', [2, 0, 1, 1, 0], 'mapThenFoldSet')] },
@@ -254,7 +278,8 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
       operator('BagAdd', [0, 0], 'bagAdd'),
       operator('BagRemove', [0, 0], 'bagRemove'),
       operator('BagRemoveAll', [0, 0], 'bagRemoveAll'),
-      operator('FoldBag', [2, 0, 0], 'foldBag'),
+      operator('MapThenFoldBag', [2, 0, 1, 1, 0], 'mapThenFoldBag'),
+      operator('FoldBag', [2, 0, 0], 'foldBagLeft'),
       operator('SumBag', [0], 'sumBag'),
       operator('ProductBag', [0], 'productBag'),
     ],
@@ -267,7 +292,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
       operator('ToJsonObject', [0], 'toJsonObject'),
       operator('JsonDeserialize', [0], 'jsonDeserialize'),
       operator('ndJsonDeserialize', [0], 'ndJsonDeserialize'),
-      operator('JsonSerialize', [0, 0], 'jsonSerialize', { result: 'boolean', impurity: 'prints' }),
+      operator('JsonSerialize', [0, 0], 'jsonSerializeFunction', { result: 'boolean', impurity: 'prints' }),
       operator('ndJsonSerialize', [0, 0], 'ndJsonSerialize', { result: 'boolean', impurity: 'prints' }),
     ],
   },
@@ -275,6 +300,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     extends: [],
     operators: [
       operator('CSVWrite', [0, 0, 0], 'csvWrite', { result: 'boolean', impurity: 'prints' }),
+      operator('CSVWriteRecord', [0, 0, 0, 0], 'csvWriteRecord', { result: 'boolean', impurity: 'prints' }),
       operator('CSVRecords', [0], 'csvRecords', { impurity: 'remembers' }),
       operator('CSVRead', [0, 0, 0], 'csvRead'),
     ],
@@ -288,5 +314,58 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
       operator('atoi', [0], 'atoi'),
       operator('zeroPadN', [0, 0], 'zeroPadN'),
     ],
+  },
+  Combinatorics: {
+    extends: ['Naturals'],
+    operators: [
+      operator('factorial', [], 'factorials', {
+        isValue: true,
+        former: operator('factorial', [0], 'factorial'),
+      }),
+      operator('choose', [0, 0], 'binomial'),
+    ],
+  },
+  Statistics: {
+    extends: ['Naturals'],
+    operators: [operator('ChiSquare', [0, 0, 0], 'chiSquare', { result: 'boolean' })],
+  },
+  GraphViz: { extends: [], operators: [operator('DotDiGraph', [0, 1, 1], 'dotDiGraph')] },
+  Bitwise: {
+    extends: [],
+    operators: [
+      operator('&', [0, 0], 'bitAnd'),
+      operator('|', [0, 0], 'bitOr'),
+      operator('^^', [0, 0], 'bitXor'),
+      operator('Not', [0], 'bitNot'),
+      operator('shiftR', [0, 0], 'shiftRight'),
+    ],
+  },
+  Graphs: {
+    extends: ['SequencesExt', 'Relation'],
+    operators: [
+      operator('SimplePath', [0], 'simplePaths'),
+      operator('AreConnectedIn', [0, 0, 0], 'hasPath', { result: 'boolean' }),
+      operator('IsStronglyConnected', [0], 'isStronglyConnected', { result: 'boolean' }),
+    ],
+  },
+  UndirectedGraphs: {
+    extends: [],
+    operators: [
+      operator('SimplePath', [0], 'undirectedSimplePaths'),
+      operator('AreConnectedIn', [0, 0, 0], 'hasUndirectedPath', { result: 'boolean' }),
+      operator('ConnectedComponents', [0], 'connectedComponents'),
+    ],
+  },
+  SVG: {
+    extends: [],
+    operators: [
+      operator('SVGElemToString', [0], 'svgElementToString'),
+      operator('NodeOfRingNetwork', [0, 0, 0, 0, 0], 'nodeOfRingNetwork'),
+      operator('PointOnLine', [0, 0, 0], 'pointOnLine'),
+    ],
+  },
+  VectorClocks: {
+    extends: ['Sequences', 'Functions'],
+    operators: [operator('CausalOrder', [0, 1, 1, 1], 'causalOrder')],
   },
 };

@@ -42,6 +42,7 @@ export function surroundingsOfRun(given: Surroundings | undefined): Surroundings
   return {
     readText: (path) => given.readText(path),
     writeText: (path, text, mode) => given.writeText(path, text, mode),
+    createFoldersFor: (path) => given.createFoldersFor?.(path),
     environment: () => given.environment(),
     milliseconds: () => given.milliseconds(),
   };

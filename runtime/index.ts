@@ -24,6 +24,7 @@ export {
 } from './tla/host/constructors.ts';
 export {
   append,
+  appendTo,
   bagAdd,
   bagOfAll,
   cons,
@@ -31,6 +32,7 @@ export {
   exceptPath,
   insertAt,
   pointwise,
+  pointwiseWith,
   replaceAll,
   replaceAt,
   setMap,

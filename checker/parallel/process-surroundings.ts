@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { decodeText } from '../../compiler/source/index.ts';
 import type { Surroundings } from '../../runtime/tla/index.ts';
 
@@ -13,6 +14,9 @@ export function processSurroundings(): Surroundings {
     },
     writeText: (path, text, mode) => {
       writeFileSync(path, text, { flag: mode === 'append' ? 'a' : 'w' });
+    },
+    createFoldersFor: (path) => {
+      mkdirSync(dirname(path), { recursive: true });
     },
     environment: () => process.env,
     milliseconds: () => Date.now(),

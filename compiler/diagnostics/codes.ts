@@ -60,6 +60,7 @@ export const diagnosticTitles = {
   MP907: 'name changes meaning in the PlusCal form',
   MP908: 'not accepted by pcal.trans',
   MP909: 'ambiguous local name',
+  MP910: 'parameters that TLC rejects',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

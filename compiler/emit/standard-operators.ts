@@ -12,7 +12,8 @@ const byQualifiedName: ReadonlyMap<string, StandardOperator> = new Map(
 
 /** The operator's row in the catalogue, or undefined if the runtime does not implement it. */
 export function standardOperator(symbol: StandardOperatorSymbol): StandardOperator | undefined {
-  return byQualifiedName.get(`${symbol.module}!${symbol.name}`);
+  const row = byQualifiedName.get(`${symbol.module}!${symbol.name}`);
+  return symbol.isFormer === true ? row?.former : row;
 }
 
 /** The runtime functions that implement the standard operators in these expressions. */

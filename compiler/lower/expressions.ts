@@ -238,8 +238,12 @@ export class ExpressionLowering {
     switch (symbol.kind) {
       case 'operator':
       case 'function':
-      case 'standard':
         return { kind: 'apply', operator: symbol, args, span };
+      case 'standard': {
+        const body = args.at(-1) as Core;
+        const given = symbol.defersLast ? args.with(-1, { kind: 'lambda', params: [], body, span }) : args;
+        return { kind: 'apply', operator: symbol, args: given, span };
+      }
       case 'constant':
       case 'parameter':
       case 'translation':

@@ -1,5 +1,5 @@
 import { algorithmOf } from '../print/index.ts';
-import { modulesNeededBy, standardModules } from '../resolve/index.ts';
+import { modulesNeededBy, standardModules, yieldsToFile } from '../resolve/index.ts';
 import type { FindModule, NeededModule } from '../resolve/index.ts';
 import { Source } from '../source/index.ts';
 import { parseModule } from '../syntax/index.ts';
@@ -11,21 +11,24 @@ export type { NeededModule };
 export function neededModules(text: string, findModule: FindModule): readonly NeededModule[] {
   const module = parseModule(new Source('Spec.tla', text)).value;
   const algorithm = algorithmOf(module);
-  const extended = extendedModules(module, findModule);
+  // Older versions of the community modules pass on neither TLC nor Sequences.
+  const extended = extendedModules(module, findModule, (name) => name === 'Bags');
   if (algorithm === undefined) return [];
   return modulesNeededBy(algorithm).filter(({ name }) => !extended.has(name));
 }
 
-/** The modules that a module extends, directly or indirectly. */
-export function extendedModules(module: Module, findModule: FindModule): ReadonlySet<string> {
+/** The modules that a module extends, directly or indirectly. `passesOn` selects the built-in modules to follow. */
+export function extendedModules(
+  module: Module,
+  findModule: FindModule,
+  passesOn: (name: string) => boolean = () => true,
+): ReadonlySet<string> {
   const extended = new Set(module.extends.map(({ text }) => text));
   // Iterating over a Set includes the elements added meanwhile.
   for (const name of extended) {
-    const source = standardModules[name] === undefined ? findModule(name) : undefined;
-    const inner =
-      source === undefined
-        ? (standardModules[name]?.extends ?? [])
-        : parseModule(source).value.extends.map(({ text }) => text);
+    const source = yieldsToFile(name) ? findModule(name) : undefined;
+    const builtIn = passesOn(name) ? (standardModules[name]?.extends ?? []) : [];
+    const inner = source === undefined ? builtIn : parseModule(source).value.extends.map(({ text }) => text);
     for (const one of inner) extended.add(one);
   }
   return extended;

@@ -410,7 +410,7 @@ class AlgorithmResolver {
     const unnamed: (VariableSymbol | ArchetypeParameterSymbol)[] = [];
     for (const [declaration, symbol] of this.locals) {
       if (this.modular && !this.shown.has(declaration)) unnamed.push(symbol);
-      else if (scope.find(shownName(symbol)) === undefined)
+      else if (scope.claimed(shownName(symbol)) === undefined)
         scope.define(shownName(symbol), symbol, { shadowable: this.modular });
     }
     defineForModule(algorithm, scope, this.findings);

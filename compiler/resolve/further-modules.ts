@@ -1,7 +1,6 @@
 /**
- * Modules and operators that resolve but have no implementation: those of the proof system, of other tools, and of
- * rarer community modules. Evaluating one reports an error. A file of the same name beside the spec replaces such a
- * module. When you implement an operator, move it to catalogue/index.ts.
+ * Modules and operators that resolve but have no implementation: those of the proof system and of other tools.
+ * Evaluating one reports an error. When you implement an operator, move it to catalogue/index.ts.
  */
 import type { StandardModule } from './standard-modules.ts';
 
@@ -22,11 +21,10 @@ function operators(...texts: readonly string[]): Operators {
 /** The unimplemented operators of modules that are in the catalogue. */
 export const furtherOperators: Readonly<Record<string, Operators>> = {
   Reals: operators('Infinity'),
-  TLCExt: operators('AssertError/2 Trace PickSuccessor/1 TLCEvalDefinition/1 CounterExample ToTrace/1'),
-  Randomization: operators('RandomSubsetSet/2 TestRandomSetOfSubsets/3 TestRandomSubset/3'),
+  TLCExt: operators('Trace PickSuccessor/1 TLCEvalDefinition/1 CounterExample ToTrace/1'),
+  Randomization: operators('RandomSubsetSet/2 TestRandomSubset/3'),
   Functions: operators('RestrictionOf/2'),
   SequencesExt: operators('IsSubSeq/2 IsStrictSubSeq/2'),
-  CSV: operators('CSVWriteRecord/4'),
   IOUtils: operators(
     'IODeserialize/2 IOSerialize/3 IOExec/1 IOExecTemplate/2 IOEnvExec/2 IOEnvExecTemplate/3',
   ),
@@ -38,11 +36,14 @@ const proofMethods = [
   'AllProvers AllSMT AllIsa ExpandENABLED ExpandCdot AutoUSE Lambdify ENABLEDaxioms ENABLEDrewrites ENABLEDrules',
   'LevelComparison SetExtensionality NoSetContainsEverything IsaWithSetExtensionality SMTT/1 CVC3T/1 CVC4T/1',
   'YicesT/1 veriTT/1 Z3T/1 SpassT/1 IsaT/1 IsaM/1 IsaMT/2 ZenonT/1 AllProversT/1 AllSMTT/1 AllIsaT/1',
-  'EnabledWrapper/1 CdotWrapper/1',
+  'Zipper ZipperT/1 LS4T/1',
+  ...['Auto', 'Force', 'SimplifyAndSolve', 'Simplification', 'Blast'].map(
+    (method) => `Slow${method} Slower${method} Slowest${method}`,
+  ),
 ];
 
 export const furtherModules: Readonly<Record<string, StandardModule>> = {
-  TLAPS: { extends: [], operators: operators(...proofMethods) },
+  TLAPS: { extends: [], operators: { ...operators(...proofMethods), EnabledWrapper: [1], CdotWrapper: [1] } },
   NaturalsInduction: {
     extends: ['Integers', 'TLAPS'],
     operators: {
@@ -71,13 +72,27 @@ export const furtherModules: Readonly<Record<string, StandardModule>> = {
       PreImage: [1, 0, 0],
     },
   },
-  FunctionTheorems: { extends: ['Functions', 'Integers'], operators: {} },
+  FoldsTheorems: { extends: ['Folds', 'FiniteSets'], operators: {} },
+  FunctionTheorems: { extends: ['Functions', 'FiniteSets'], operators: {} },
   JectionTheorems: { extends: ['Functions', 'FiniteSets'], operators: {} },
   FiniteSetTheorems: { extends: ['FiniteSets', 'Functions', 'WellFoundedInduction'], operators: {} },
   FiniteSetsExtTheorems: { extends: ['FiniteSetsExt'], operators: {} },
   SequenceTheorems: { extends: ['Sequences', 'Functions', 'WellFoundedInduction'], operators: {} },
-  SequencesExtTheorems: { extends: ['SequencesExt'], operators: {} },
-  BagsTheorems: { extends: ['Bags'], operators: {} },
+  SequencesExtTheorems: {
+    extends: ['SequencesExt', 'WellFoundedInduction'],
+    operators: {
+      StrictPrefixesDetermineDef: [0, 2],
+      StrictSuffixesDetermineDef: [0, 2],
+      TailInductiveDefHypothesis: [0, 0, 0, 2],
+      TailInductiveDefConclusion: [0, 0, 0, 2],
+      FrontInductiveDefHypothesis: [0, 0, 0, 2],
+      FrontInductiveDefConclusion: [0, 0, 0, 2],
+    },
+  },
+  BagsTheorems: { extends: ['Bags'], operators: operators('Scaling/2 SeqToBag/1') },
+  GraphTheorems: { extends: ['Graphs'], operators: {} },
+  QuorumTheorems: { extends: ['Quorum', 'Integers', 'FiniteSets'], operators: {} },
+  DifferentialEquations: { extends: [], operators: operators('Integrate/4') },
   Toolbox: { extends: [], operators: operators('_TETrace _TEPosition') },
   Apalache: {
     extends: [],
@@ -105,15 +120,5 @@ export const furtherModules: Readonly<Record<string, StandardModule>> = {
       OptionFlatMap: [1, 0],
     },
   },
-  SVG: {
-    extends: [],
-    operators: operators(
-      'Line/5 Circle/4 Rect/5 Text/4 Image/6 Group/2 Svg/2 SVGElem/4 SVGElemToString/1 SVGDoc/6 SVGSerialize/3',
-      'NodeOfRingNetwork/5 NodesOfDirectedMultiGraph/3 PointOnLine/3',
-    ),
-  },
-  ShiViz: { extends: [], operators: operators('Host Clock') },
-  Statistics: { extends: [], operators: operators('ChiSquare/3') },
-  HTML: { extends: [], operators: operators('HTMLFrame/3 HTMLSVG/2') },
-  GraphViz: { extends: ['Graphs'], operators: { DotDiGraph: [0, 1, 1] } },
+  ShiViz: { extends: ['Toolbox'], operators: operators('Host Clock') },
 };

@@ -19,7 +19,7 @@ import type { Bindings, ResolvedSpec } from './symbols.ts';
 export type * from './symbols.ts';
 export type { FindModule } from './module-loader.ts';
 export { patternNames, boundNames } from './binders.ts';
-export { standardModules } from './standard-modules.ts';
+export { standardModules, yieldsToFile } from './standard-modules.ts';
 export type { StandardModule } from './standard-modules.ts';
 export { assignedByJump } from './assigned-by-jumps.ts';
 export { modulesNeededBy } from './missing-modules.ts';
@@ -34,8 +34,8 @@ export { levelOfTranslated, reservedNames, translatedName, translatedNames } fro
 
 /**
  * Binds every name in a spec and in the modules that it extends or instantiates, and expands its macros. `findModule`
- * returns the source of a user module, or undefined if there is none. It is never called for a module that the runtime
- * implements.
+ * returns the source of a user module, or undefined if there is none. It is never called for Naturals, Integers,
+ * Sequences, FiniteSets and TLC.
  */
 export function resolveSpec(
   root: Module,

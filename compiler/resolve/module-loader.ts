@@ -1,14 +1,22 @@
 import { closest, errorAt, hasErrors } from '../diagnostics/index.ts';
 import { Source, spanText } from '../source/index.ts';
 import { parseFurtherModule, parseModule, parseTranslated } from '../syntax/index.ts';
-import type { Module, Name, ParsedModule } from '../syntax/index.ts';
+import type { Module, Name, Unit } from '../syntax/index.ts';
 import type { Findings } from './naming.ts';
 import type { Scope } from './scope.ts';
 import { libraryModules } from './library.ts';
-import { standardModuleNames, yieldsToFile } from './standard-modules.ts';
+import { isOverridden, standardModule, standardModuleNames, yieldsToFile } from './standard-modules.ts';
 
 /** Returns the source of a user module, or undefined if there is none. */
 export type FindModule = (name: string) => Source | undefined;
+
+/** How a module that has the name of a built-in one relates to it. */
+export interface BuiltInPart {
+  /** True for the built-in module itself, false for a project's own file. */
+  readonly isBuiltIn: boolean;
+  /** The standard operators that the module has besides its units. */
+  readonly operators: readonly string[];
+}
 
 /** Modules load recursively, so the length of a dependency chain is limited. */
 const longestChain = 200;
@@ -17,11 +25,13 @@ const mostCopiedCharacters = 10_000_000;
 /** Even an empty module costs as much as this many characters. */
 const charactersPerCopy = 2000;
 
-/** Parses each user module once, and detects circular dependencies. */
+/** Parses each module once, and detects circular dependencies. */
 export class ModuleLoader {
   private readonly findings: Findings;
   private readonly findModule: FindModule;
   private readonly parsed = new Map<string, Module | undefined>();
+  private readonly builtIns = new Map<string, Module | undefined>();
+  private readonly parts = new Map<Module, BuiltInPart>();
   /** Modules with syntax errors. */
   private readonly incomplete = new Set<string>();
   /** Outermost first. */
@@ -40,9 +50,21 @@ export class ModuleLoader {
     this.underWay.pop();
   }
 
-  /** Loads a module. If it is missing, reports that and marks the scope as incomplete. */
+  partOf(module: Module): BuiltInPart | undefined {
+    return this.parts.get(module);
+  }
+
+  /**
+   * Loads a module from its own file, from the main module's file, or from the built-in ones. If it is missing, reports
+   * that and marks the scope as incomplete.
+   */
   load(name: Name, scope: Scope): Module | undefined {
-    if (this.isCircular(({ name: { text } }) => text === name.text, name, scope)) return undefined;
+    const isNamed = (module: Module): boolean => module.name.text === name.text;
+    const isOwn = yieldsToFile(name.text) && !this.underWay.some(isNamed) && this.own(name) !== undefined;
+    // A module that has the name of a built-in one may extend that one.
+    const builtIn = isOwn ? undefined : this.builtIn(name);
+    if (builtIn !== undefined) return builtIn;
+    if (this.isCircular(isNamed, name, scope)) return undefined;
     if (this.underWay.length >= longestChain) {
       this.findings.report(
         errorAt('MP109', name.span, `More than ${longestChain} modules depend on each other in a chain.`, {
@@ -52,16 +74,7 @@ export class ModuleLoader {
       scope.incomplete = true;
       return undefined;
     }
-    if (!this.parsed.has(name.text)) {
-      const result = this.parse(name.text);
-      if (result !== undefined) {
-        this.findings.report(...result.diagnostics);
-        this.checkName(name, result.value);
-      }
-      this.parsed.set(name.text, result?.value);
-      if (result !== undefined && hasErrors(result.diagnostics)) this.incomplete.add(name.text);
-    }
-    const module = this.parsed.get(name.text);
+    const module = this.own(name);
     if (module === undefined) this.notFound(name, scope);
     // The file's name may differ from its module's name.
     else if (this.isCircular((other) => isSame(other, module), name, scope)) return undefined;
@@ -128,24 +141,65 @@ export class ModuleLoader {
     );
   }
 
-  /** True if a file replaces the standard module of this name. */
-  isReplaced(name: string): boolean {
-    return (
-      yieldsToFile(name) &&
-      !this.underWay.some((module) => module.name.text === name) &&
-      this.findModule(name) !== undefined
-    );
+  private own(name: Name): Module | undefined {
+    if (this.parsed.has(name.text)) return this.parsed.get(name.text);
+    const file = this.findModule(name.text);
+    const [main] = this.underWay;
+    const result = file === undefined ? main && parseFurtherModule(main, name.text) : parseModule(file);
+    if (result !== undefined) {
+      this.findings.report(...result.diagnostics);
+      this.checkName(name, result.value);
+      if (hasErrors(result.diagnostics)) this.incomplete.add(name.text);
+    }
+    const module = result && this.withOverrides(result.value);
+    this.parsed.set(name.text, module);
+    return module;
   }
 
-  /** Looks for a module in its own file, then after the main module in that file, then in the library. */
-  private parse(name: string): ParsedModule | undefined {
-    const file = this.findModule(name);
-    if (file !== undefined) return parseModule(file);
-    const [main] = this.underWay;
-    const further = main === undefined ? undefined : parseFurtherModule(main, name);
-    if (further !== undefined) return further;
-    const library = Object.hasOwn(libraryModules, name) ? libraryModules[name] : undefined;
-    return library === undefined ? undefined : parseModule(new Source(`${name}.tla`, library));
+  /** Drops the definitions that a standard operator replaces. */
+  private withOverrides(module: Module): Module {
+    const operators = module.units.flatMap((unit) => {
+      if (unit.kind !== 'operatorDefinition' || unit.local) return [];
+      const params = unit.params.map(({ arity }) => arity);
+      return isOverridden(module.name.text, unit.name.text, params) ? [unit.name.text] : [];
+    });
+    if (operators.length === 0) return module;
+    const isKept = ({ name }: { readonly name: Name }): boolean => !operators.includes(name.text);
+    const units = module.units.flatMap((unit): readonly Unit[] => {
+      if (unit.kind === 'recursive') return [{ ...unit, operators: unit.operators.filter(isKept) }];
+      return unit.kind !== 'operatorDefinition' || isKept(unit) ? [unit] : [];
+    });
+    const rest = { ...module, units };
+    this.parts.set(rest, { isBuiltIn: false, operators });
+    return rest;
+  }
+
+  /** Joins the standard operators of a module and its definitions in library.ts. It may lack either. */
+  private builtIn(name: Name): Module | undefined {
+    const { text, span } = name;
+    const standard = standardModule(text);
+    const definitions = Object.hasOwn(libraryModules, text) ? libraryModules[text] : undefined;
+    if (this.builtIns.has(text) || (standard ?? definitions) === undefined) return this.builtIns.get(text);
+    const written =
+      definitions === undefined
+        ? undefined
+        : parseModule(new Source(`${text}.tla`, `---- MODULE ${text} ----${definitions}====\n`));
+    this.findings.report(...(written?.diagnostics ?? []));
+    const module: Module = {
+      kind: 'module',
+      name,
+      extends: [
+        ...(standard?.extends ?? []).map((extended): Name => ({ kind: 'name', text: extended, span })),
+        ...(written?.value.extends ?? []),
+      ],
+      units: written?.value.units ?? [],
+      span,
+      translation: undefined,
+      pluscalTranslation: undefined,
+    };
+    this.builtIns.set(text, module);
+    this.parts.set(module, { isBuiltIn: true, operators: Object.keys(standard?.operators ?? {}) });
+    return module;
   }
 
   notFound(name: Name, scope: Scope): void {

@@ -38,8 +38,9 @@ import { ModuleLoader } from './module-loader.ts';
 import type { FindModule } from './module-loader.ts';
 import { definitionOf, Theorems } from './named-statements.ts';
 import type { Statement } from './named-statements.ts';
-import { arityOf, declare, definedTwice, isSymbol } from './naming.ts';
+import { arityOf, declare, definedTwice, isSymbol, parameterAritiesOf } from './naming.ts';
 import type { Findings } from './naming.ts';
+import { isCoreModule } from './standard-modules.ts';
 import { StandardSymbols } from './standard-symbols.ts';
 import { Substituter } from './substitutions.ts';
 import type { Instance } from './substitutions.ts';
@@ -102,6 +103,8 @@ export class ModuleElaborator {
   private readonly operators: DefinitionSymbol[] = [];
   /** The operators that represent assumptions and theorems. */
   private readonly statements = new Set<DefinitionSymbol>();
+  /** The definitions from library.ts, with the names of their modules. */
+  private readonly libraries = new Map<DefinitionSymbol, string>();
   private readonly theorems: Theorems;
   readonly assumptions: Expression[] = [];
   readonly definitions: DefinitionResolver;
@@ -136,10 +139,20 @@ export class ModuleElaborator {
     const base = outermostScope();
     for (const name of implicit) {
       for (const [operator, slot] of this.standard.slotsOf(name) ?? [])
-        if (base.own(operator) === undefined) base.import(operator, { ...slot, shadowable: true });
+        if (base.own(operator) === undefined)
+          base.import(operator, { ...slot, shadowable: true, origin: undefined });
     }
     this.elaborate(module, base, undefined, undefined);
+    this.qualifyHidden();
     this.theorems.reportUsed();
+  }
+
+  /** Renames the library's `Path` to `Graphs!Path` if the spec has its own, so that a configuration finds the latter. */
+  private qualifyHidden(): void {
+    const own = this.operators.filter((symbol) => !this.libraries.has(symbol));
+    const taken = new Set([...this.constants, ...this.variables, ...own].map(({ name }) => name));
+    for (const [symbol, module] of this.libraries)
+      if (taken.has(symbol.name)) Object.assign(symbol, { name: `${module}!${symbol.name}` });
   }
 
   /** All top-level definitions, in order. Named assumptions and theorems are included only if they are used. */
@@ -152,7 +165,9 @@ export class ModuleElaborator {
   standardScope(names: readonly Name[]): Scope {
     const scope = outermostScope();
     for (const name of names) {
-      if (!this.importStandard(name, scope, new Map())) this.loader.notFound(name, scope);
+      const slots = this.standard.slotsOf(name.text);
+      if (slots === undefined) this.loader.notFound(name, scope);
+      else this.merge(slots, name, scope, new Map());
     }
     return scope;
   }
@@ -186,6 +201,11 @@ export class ModuleElaborator {
     this.loader.during(module, () => {
       this.current = elaboration;
       for (const name of module.extends) this.extend(name, elaboration);
+      const part = this.loader.partOf(module);
+      const isLibrary = part?.isBuiltIn === true && !isCoreModule(module.name.text);
+      if (isLibrary) markOrigin(elaboration.exports, 'passedOn');
+      for (const name of part?.operators ?? []) this.standardOperator(name, elaboration);
+      const before = this.operators.length;
       const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(module, instance, scope);
       module.units.forEach((unit, index) => {
         const following = (declaration: RecursiveDeclaration): readonly Unit[] =>
@@ -197,9 +217,20 @@ export class ModuleElaborator {
         if (isStatement) this.statement(unit, own, elaboration);
         else this.unit(own(unit), following, elaboration);
       });
+      if (!isLibrary) return;
+      markOrigin(elaboration.exports, 'library');
+      for (const symbol of this.operators.slice(before)) this.libraries.set(symbol, module.name.text);
     });
     this.current = around;
     return elaboration;
+  }
+
+  /** Adds a standard operator to its module. If an extended module has it too, that one's meaning stays. */
+  private standardOperator(name: string, to: Elaboration): void {
+    const slot = this.standard.slot(to.module.name.text, name);
+    const inherited = to.exports.get(name);
+    to.scope.import(name, inherited === undefined ? slot : { ...inherited, origin: slot.origin });
+    this.export(name, false, to);
   }
 
   /**
@@ -369,8 +400,6 @@ export class ModuleElaborator {
 
   private extend(name: Name, to: Elaboration): void {
     const nested = findNested(name.text, to.parent);
-    const own = nested !== undefined || this.loader.isReplaced(name.text);
-    if (!own && this.importStandard(name, to.scope, to.exports)) return;
     const cache = to.instance?.extended ?? this.extended;
     let extended = cache.get(name.text);
     if (extended === undefined) {
@@ -430,13 +459,7 @@ export class ModuleElaborator {
     prefix: string,
     to: Elaboration,
   ): Exports | undefined {
-    const exports: Exports = new Map();
     const nested = findNested(name.text, to);
-    const own = nested !== undefined || this.loader.isReplaced(name.text);
-    if (!own && this.importStandard(name, new Scope(undefined), exports)) {
-      for (const substitution of substitutions) this.nothingToSubstitute(substitution, name);
-      return exports;
-    }
     if (nested !== undefined && this.loader.isInItself(nested.module, name, to.scope)) return undefined;
     const loaded = nested?.module ?? this.loader.load(name, to.scope);
     const module = loaded === undefined ? undefined : this.withoutAlgorithm(loaded, name);
@@ -487,30 +510,35 @@ export class ModuleElaborator {
     );
   }
 
-  /** Imports a standard module, and those it extends, into a scope. Returns false if there is no such module. */
-  private importStandard(name: Name, scope: Scope, exports: Exports): boolean {
-    const slots = this.standard.slotsOf(name.text);
-    if (slots === undefined) return false;
-    this.merge(slots, name, scope, exports);
-    return true;
-  }
-
   /** SANY lets two modules define the same name if the arities agree (the first wins); otherwise that is an error. */
   private merge(slots: Exports, at: Name, scope: Scope, exports: Exports): void {
     for (const [name, slot] of slots) {
-      const existing = scope.own(name) ?? scope.find(name);
-      if (existing === undefined || existing.shadowable || existing.entry.kind === 'hidden') {
+      const existing = scope.find(name);
+      if (existing === undefined || replaces(slot, existing)) {
         scope.import(name, slot);
         exports.set(name, slot);
-        continue;
-      }
-      if (existing.entry === slot.entry || sameArity(existing, slot)) {
-        exports.set(name, existing);
-        continue;
-      }
-      this.findings.report(definedTwice({ kind: 'name', text: name, span: at.span }, existing.entry));
+      } else if (slot.origin !== undefined) exports.set(name, exports.get(name) ?? slot);
+      else if (existing.entry === slot.entry || sameArity(existing, slot)) exports.set(name, existing);
+      else this.findings.report(definedTwice({ kind: 'name', text: name, span: at.span }, existing.entry));
     }
   }
+}
+
+/** Marks the definitions that a built-in community module has gathered so far. A spec may reuse their names. */
+function markOrigin(exports: Exports, origin: NonNullable<Slot['origin']>): void {
+  for (const [name, slot] of exports)
+    if (slot.entry.kind !== 'variable' && (origin === 'passedOn' || slot.origin === undefined))
+      exports.set(name, { ...slot, shadowable: true, origin });
+}
+
+/** True if an imported name takes the place of one in scope. A community module's name gives way where SANY's would clash. */
+function replaces(slot: Slot, existing: Slot): boolean {
+  if (existing.origin === undefined) return existing.shadowable || existing.entry.kind === 'hidden';
+  if (existing.origin === 'passedOn') return slot.origin !== 'passedOn';
+  const parameters = ({ entry }: Slot): string | false => isSymbol(entry) && parameterAritiesOf(entry).join();
+  const isDefinition = ['operator', 'function'].includes(slot.entry.kind);
+  const isTwin = isDefinition && existing.entry !== slot.entry && parameters(existing) === parameters(slot);
+  return slot.origin === undefined && !isTwin;
 }
 
 /** The root scope of every module. It has `defaultInitValue`, which pcal.trans declares for uninitialised variables. */

@@ -3,7 +3,7 @@ import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { InstanceDefinition, Name } from '../syntax/index.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
-import { modulesThatDefine, standardModule } from './standard-modules.ts';
+import { catalogueRow, modulesThatDefine, standardModule } from './standard-modules.ts';
 import type {
   Bindings,
   DefinitionSymbol,
@@ -172,7 +172,12 @@ export function arityOf(symbol: Symbol): number {
 /** The arity each argument of a symbol must have (0: a value). */
 export function parameterAritiesOf(symbol: Symbol): readonly number[] {
   if (symbol.kind === 'operator') return symbol.params.map((param) => param.arity);
-  if (symbol.kind === 'standard') return standardModule(symbol.module)?.operators[symbol.name] ?? [];
+  if (symbol.kind === 'standard') {
+    const { module, name, isFormer } = symbol;
+    return (
+      (isFormer ? catalogueRow(module, name)?.former?.params : standardModule(module)?.operators[name]) ?? []
+    );
+  }
   return Array.from({ length: arityOf(symbol) }, () => 0);
 }
 

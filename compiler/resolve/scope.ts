@@ -29,6 +29,11 @@ export interface Slot {
   readonly entry: Entry;
   /** True if an inner binding may reuse the name. Otherwise that is an error, as in SANY. */
   readonly shadowable: boolean;
+  /**
+   * Set if a built-in community module defines the name, or only passes it on from a module that it extends. These
+   * modules exist in many versions, so a spec may use their names for something else.
+   */
+  readonly origin?: 'library' | 'passedOn' | undefined;
   /** The number of leading arguments that belong to the enclosing parameterised instance, or 0 outside one. */
   readonly instanceParams: number;
   /** The process, label or procedure for which plain PlusCal defines this name. SANY rejects an inner binding of it. */
@@ -83,6 +88,12 @@ export class Scope {
       if (slot !== undefined) return slot;
     }
     return undefined;
+  }
+
+  /** Like `find`, but ignores a name that a community module only passes on. The names of an algorithm hide those. */
+  claimed(name: string): Slot | undefined {
+    const slot = this.find(name);
+    return slot?.origin === 'passedOn' ? undefined : slot;
   }
 
   /** A read-only view of this scope that ignores later definitions. */

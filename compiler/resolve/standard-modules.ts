@@ -1,4 +1,5 @@
 import { builtInModules } from '../../catalogue/index.ts';
+import type { StandardOperator } from '../../catalogue/index.ts';
 import { furtherModules, furtherOperators } from './further-modules.ts';
 import { libraryModules } from './library.ts';
 
@@ -8,39 +9,85 @@ export interface StandardModule {
   readonly operators: Readonly<Record<string, readonly number[]>>;
 }
 
-/** The modules that the runtime implements. A file never replaces one of them. */
-export const standardModules: Readonly<Record<string, StandardModule>> = Object.fromEntries(
-  Object.entries(builtInModules).map(([moduleName, module]) => [
+const implementedModules: readonly (readonly [string, StandardModule])[] = Object.entries(builtInModules).map(
+  ([moduleName, module]) => [
     moduleName,
     {
       extends: module.extends,
       operators: Object.fromEntries(module.operators.map(({ name, params }) => [name, params])),
     },
-  ]),
+  ],
 );
 
-/** The implemented modules, together with the operators and modules that only resolve. */
+/** The modules that the runtime implements without any definitions in TLA+. */
+export const standardModules: Readonly<Record<string, StandardModule>> = Object.fromEntries(
+  implementedModules.filter(([name]) => !Object.hasOwn(libraryModules, name)),
+);
+
+/** The operators of the runtime, together with the operators and modules that only resolve. */
 const knownModules: ReadonlyMap<string, StandardModule> = new Map([
   ...Object.entries(furtherModules),
-  ...Object.entries(standardModules).map(([name, module]) => {
+  ...implementedModules.map(([name, module]) => {
     const operators = { ...furtherOperators[name], ...module.operators };
     return [name, { ...module, operators }] as const;
   }),
 ]);
 
-/** Looks up a module that needs no file. */
+/** Looks up the standard operators of a module that needs no file. */
 export function standardModule(name: string): StandardModule | undefined {
   return knownModules.get(name);
 }
 
-/** True if a file beside the spec may replace the standard module of this name. */
+export function catalogueRow(module: string, operator: string): StandardOperator | undefined {
+  return builtInModules[module]?.operators.find(({ name }) => name === operator);
+}
+
+/** False for the modules that TLC implements wholly in Java. A file of that name could not change their operators. */
 export function yieldsToFile(name: string): boolean {
-  return !Object.hasOwn(standardModules, name);
+  return !['Naturals', 'Integers', 'Sequences', 'FiniteSets', 'TLC'].includes(name);
+}
+
+/**
+ * The operators that TLC implements in Java. It finds them by the names of the module and the operator, so they also
+ * replace the definitions in a project's own file (`processModuleOverrides` in TLC's SpecProcessor.java).
+ */
+const overriddenByTlc: Readonly<Record<string, string>> = {
+  Bags: '(+) (-) \\sqsubseteq IsABag BagToSet SetToBag BagIn EmptyBag BagUnion BagOfAll BagCardinality CopiesIn',
+  BagsExt: 'FoldBag',
+  Bitwise: 'Not shiftR',
+  CSV: 'CSVWrite CSVWriteRecord CSVRead CSVRecords',
+  Combinatorics: 'choose',
+  FiniteSetsExt: 'Quantify kSubset FoldSet',
+  Functions: 'IsInjective AntiFunction FoldFunction FoldFunctionOnSet',
+  GraphViz: 'DotDiGraph',
+  Graphs: 'SimplePath AreConnectedIn IsStronglyConnected',
+  IOUtils: `IOEnv Serialize Deserialize atoi IOSerialize IODeserialize IOExec IOExecTemplate IOEnvExec
+    IOEnvExecTemplate`,
+  Json: 'ToJson ToJsonArray ToJsonObject JsonSerialize JsonDeserialize ndJsonSerialize ndJsonDeserialize',
+  Randomization: 'RandomSubset RandomSetOfSubsets',
+  SVG: 'SVGElemToString NodeOfRingNetwork PointOnLine',
+  SequencesExt: `SetToSeq SetToSeqs Contains LongestCommonPrefix FoldSeq FoldLeft FoldRight FoldLeftDomain
+    FoldRightDomain ReplaceFirstSubSeq ReplaceAllSubSeqs IsPrefix SelectInSeq SelectInSubSeq SelectLastInSeq
+    SelectLastInSubSeq RemoveFirst RemoveFirstMatch Suffixes AllSubSeqs`,
+  Statistics: 'ChiSquare',
+  TLCExt: `AssertError PickSuccessor Trace ToTrace CounterExample TLCDefer TLCNoOp TLCModelValue TLCCache TLCFP
+    TLCEvalDefinition TLCGetOrDefault`,
+  UndirectedGraphs: 'SimplePath AreConnectedIn ConnectedComponents',
+  VectorClocks: 'CausalOrder',
+};
+
+/** True if the standard operator replaces a definition with these parameters in a project's own module. */
+export function isOverridden(module: string, operator: string, params: readonly number[]): boolean {
+  return (
+    Object.hasOwn(overriddenByTlc, module) &&
+    overriddenByTlc[module]?.split(/\s+/).includes(operator) === true &&
+    standardModule(module)?.operators[operator]?.join() === params.join()
+  );
 }
 
 /** Names of all modules that can be extended without a file. */
 export function standardModuleNames(): readonly string[] {
-  return [...Object.keys(standardModules), ...Object.keys(furtherModules), ...Object.keys(libraryModules)];
+  return [...new Set([...knownModules.keys(), ...Object.keys(libraryModules)])];
 }
 
 /**
@@ -57,7 +104,7 @@ export function isCoreModule(name: string): boolean {
 
 /** The standard modules that directly define an operator, in catalogue order. */
 export function modulesThatDefine(operator: string): readonly string[] {
-  return Object.entries(standardModules)
+  return implementedModules
     .filter(([, module]) => Object.hasOwn(module.operators, operator))
     .map(([name]) => name);
 }

@@ -1,38 +1,44 @@
 import type { Slot } from './scope.ts';
-import { isCoreModule, standardModule } from './standard-modules.ts';
+import { catalogueRow, isCoreModule, standardModule } from './standard-modules.ts';
 import type { StandardOperatorSymbol } from './symbols.ts';
 
 /** The symbols of standard operators: one for each, however often its module is extended. */
 export class StandardSymbols {
-  private readonly symbols = new Map<string, StandardOperatorSymbol>();
+  private readonly slots = new Map<string, Slot>();
 
-  /** The names that a standard module defines or inherits. Undefined if there is no such module. */
+  /**
+   * The standard operators that a module defines or inherits, without those written in TLA+ and without regard to files.
+   * Undefined if there is no such module.
+   */
   slotsOf(moduleName: string): Map<string, Slot> | undefined {
-    if (standardModule(moduleName) === undefined) return undefined;
-    const slots = new Map<string, Slot>();
-    this.collect(moduleName, slots);
-    return slots;
-  }
-
-  private collect(moduleName: string, slots: Map<string, Slot>): void {
     const module = standardModule(moduleName);
-    if (module === undefined) return;
-    for (const extended of module.extends) this.collect(extended, slots);
-    for (const [operator, params] of Object.entries(module.operators)) {
-      slots.set(operator, {
-        entry: this.symbol(moduleName, operator, params.length),
-        shadowable: !isCoreModule(moduleName),
-        instanceParams: 0,
-      });
-    }
+    if (module === undefined) return undefined;
+    return new Map([
+      ...module.extends.flatMap((extended) => [...(this.slotsOf(extended) ?? [])]),
+      ...Object.keys(module.operators).map((name) => [name, this.slot(moduleName, name)] as const),
+    ]);
   }
 
-  private symbol(module: string, name: string, arity: number): StandardOperatorSymbol {
+  /** An operator that the module itself defines. */
+  slot(module: string, name: string): Slot {
     const key = `${module}!${name}`;
-    const known = this.symbols.get(key);
-    if (known !== undefined) return known;
-    const symbol: StandardOperatorSymbol = { kind: 'standard', name, span: undefined, module, arity };
-    this.symbols.set(key, symbol);
-    return symbol;
+    const origin = isCoreModule(module) ? undefined : 'library';
+    const slot = this.slots.get(key) ?? {
+      entry: symbolOf(module, name),
+      shadowable: origin !== undefined,
+      origin,
+      instanceParams: 0,
+    };
+    this.slots.set(key, slot);
+    return slot;
   }
+}
+
+function symbolOf(module: string, name: string): StandardOperatorSymbol {
+  const arity = standardModule(module)?.operators[name]?.length ?? 0;
+  const symbol: StandardOperatorSymbol = { kind: 'standard', name, span: undefined, module, arity };
+  const row = catalogueRow(module, name);
+  if (row?.former !== undefined)
+    return { ...symbol, former: { ...symbol, arity: row.former.params.length, isFormer: true } };
+  return row?.defersLast === true ? { ...symbol, defersLast: true } : symbol;
 }

@@ -44,6 +44,11 @@ export type DefinitionSymbol = OperatorDefinitionSymbol | FunctionDefinitionSymb
 export interface StandardOperatorSymbol extends SymbolBase<'standard'> {
   readonly module: string;
   readonly arity: number;
+  /** True if the last argument is passed unevaluated. */
+  readonly defersLast?: boolean;
+  /** The same operator with the parameters that earlier versions of mpcal-ts had. It has `isFormer`. */
+  readonly former?: StandardOperatorSymbol;
+  readonly isFormer?: boolean;
 }
 /** A formal parameter of an operator or LAMBDA. */
 export interface OperatorParameterSymbol extends SymbolBase<'parameter'> {

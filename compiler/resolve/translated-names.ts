@@ -9,7 +9,7 @@ import { reservedNames, translatedNames } from './translation-table.ts';
 
 /** True if a name is undefined or hidden in a scope. */
 export function isFree(name: string, scope: Scope): boolean {
-  const known = scope.find(name);
+  const known = scope.claimed(name);
   return known === undefined || known.entry.kind === 'hidden';
 }
 

@@ -7,6 +7,8 @@ export interface Surroundings {
   /** Undefined if the file does not exist. */
   readText(path: string): string | undefined;
   writeText(path: string, text: string, mode: 'replace' | 'append'): void;
+  /** Creates the missing folders above a file. A host without folders omits it. */
+  createFoldersFor?(path: string): void;
   environment(): Readonly<Record<string, string | undefined>>;
   /** Milliseconds since the Unix epoch. */
   milliseconds(): number;

@@ -154,9 +154,19 @@ export {
   setToBag,
   subBag,
 } from './modules/bags.ts';
-export { bagAdd, bagRemove, bagRemoveAll, foldBag, productBag, sumBag } from './modules/bags-ext.ts';
+export {
+  bagAdd,
+  bagRemove,
+  bagRemoveAll,
+  foldBag,
+  foldBagLeft,
+  mapThenFoldBag,
+  productBag,
+  sumBag,
+} from './modules/bags-ext.ts';
 export {
   assertEq,
+  assertError,
   assertThat,
   permutations,
   print,
@@ -177,7 +187,7 @@ export {
   tlcSet,
   toStringOf,
 } from './modules/tlc.ts';
-export { randomSetOfSubsets, randomSubset } from './modules/randomization.ts';
+export { randomSetOfSubsets, randomSubset, testRandomSetOfSubsets } from './modules/randomization.ts';
 export {
   choices,
   chooseUnique,
@@ -209,14 +219,18 @@ export {
   isRestriction,
   isSurjection,
   pointwise,
+  pointwiseWith,
   range,
   restrict,
   restrictDomain,
   restrictValues,
+  sumFunction,
+  sumFunctionOnSet,
   surjection,
 } from './modules/functions.ts';
 export { mapThenFoldSet } from './modules/folds.ts';
 export {
+  appendTo,
   boundedSeq,
   commonPrefixes,
   cons,
@@ -232,6 +246,7 @@ export {
   insertAt,
   interleave,
   isPrefix,
+  isSorted,
   isStrictPrefix,
   isStrictSuffix,
   isSuffix,
@@ -251,6 +266,7 @@ export {
   snoc,
   suffixes,
   sumSeq,
+  toBag,
   toSet,
   tupleOfSet,
   zip,
@@ -272,6 +288,7 @@ export {
 export {
   jsonDeserialize,
   jsonSerialize,
+  jsonSerializeFunction,
   ndJsonDeserialize,
   ndJsonSerialize,
   toJson,
@@ -287,4 +304,18 @@ export {
   serialize,
   zeroPadN,
 } from './modules/io-utils.ts';
-export { csvRead, csvRecords, csvWrite } from './modules/csv.ts';
+export { csvRead, csvRecords, csvWrite, csvWriteRecord } from './modules/csv.ts';
+export { bitAnd, bitNot, bitOr, bitXor, shiftRight } from './modules/bitwise.ts';
+export { binomial, factorial, factorials } from './modules/combinatorics.ts';
+export {
+  connectedComponents,
+  dotDiGraph,
+  hasPath,
+  hasUndirectedPath,
+  isStronglyConnected,
+  simplePaths,
+  undirectedSimplePaths,
+} from './modules/graphs.ts';
+export { chiSquare } from './modules/statistics.ts';
+export { nodeOfRingNetwork, pointOnLine, svgElementToString } from './modules/svg.ts';
+export { causalOrder } from './modules/vector-clocks.ts';

@@ -89,7 +89,7 @@ describe('the modules of trace specifications', () => {
   const assuming = (formula: string): Promise<CheckReport> => {
     const spec = tla`---- MODULE Assumed ----
 EXTENDS Integers, Sequences, TLC, Json, IOUtils, CSV, VectorClocks, DyadicRationals
-Text(flag) == [format |-> "TXT", charset |-> "UTF-8", openOptions |-> <<flag>>]
+Text(flag) == [format |-> "TXT", charset |-> "UTF-8", openOptions |-> <<"CREATE", flag>>]
 Clocks == <<[a |-> 1, b |-> 2], [a |-> 1], [b |-> 1]>>
 Same(x) == x
 ASSUME ${formula}

@@ -37,14 +37,9 @@ it.each<[string, string, string | RegExp]>([
   ['evaluates unused arguments of built-in operators', 'ReplaceAll(<<>>, 1, Head(<<>>))', 'error'],
   ['does not inspect a union with the empty set', raw`{} \cup 1`, /^1\n/u],
   ['returns TRUE for TLCDefer', 'TLCDefer(1)', /^TRUE/u],
-  ...[
-    'Trace',
-    'CounterExample',
-    'ToTrace(1)',
-    'PickSuccessor(1)',
-    'IOSerialize(1, "f", TRUE)',
-    'AssertError("", 1)',
-  ].map((use): [string, string, string] => [`rejects ${use}`, use, 'MP801']),
+  ...['Trace', 'CounterExample', 'ToTrace(1)', 'PickSuccessor(1)', 'IOSerialize(1, "f", TRUE)'].map(
+    (use): [string, string, string] => [`rejects ${use}`, use, 'MP801'],
+  ),
 ])('eval %s', async (_claim, expression, expected) => {
   const { out, error } = await runIn(folderWith({}), 'eval', expression);
   expect(out + error).toMatch(expected);

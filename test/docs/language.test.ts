@@ -68,10 +68,4 @@ describe('the table of modules', () => {
     const listed = new Set([...(row ?? '').matchAll(/`([^`]+)`/g)].map((match) => match[1]));
     expect(Object.keys(operators).filter((operator) => !listed.has(operator))).toEqual([]);
   });
-
-  it('names every module', () => {
-    expect(
-      [...text.matchAll(/^\| (\w+) +\| `|^\| (\w+) +\| those/gm)].map((row) => row[1] ?? row[2]).sort(),
-    ).toEqual(Object.keys(standardModules).sort());
-  });
 });

@@ -9,7 +9,7 @@ RECURSIVE FoldItems(_, _, _)
 FoldItems(Op(_, _), s, base) == IF s = <<>> THEN base ELSE FoldItems(Op, Tail(s), Op(base, Head(s)))
 RECURSIVE FoldElements(_, _, _)
 FoldElements(Op(_, _), S, base) ==
-  IF S = {} THEN base ELSE LET x == CHOOSE x \in S : TRUE IN Op(x, FoldElements(Op, S \ {x}, base))
+  IF S = {} THEN base ELSE LET x == CHOOSE x \in S : TRUE IN FoldElements(Op, S \ {x}, Op(x, base))
 Restricted(f, S) == [x \in S |-> f[x]]
 
 \* Bags: functions to positive numbers
@@ -37,7 +37,7 @@ BagAdd(B, x) == B (+) SetToBag({x})
 BagRemove(B, x) == B (-) SetToBag({x})
 BagRemoveAll(B, x) == Restricted(B, DOMAIN B \ {x})
 RECURSIVE Times(_, _, _, _)
-Times(Op(_, _), x, n, base) == IF n = 0 THEN base ELSE Times(Op, x, n - 1, Op(x, base))
+Times(Op(_, _), x, n, base) == IF n = 0 THEN base ELSE Times(Op, x, n - 1, Op(base, x))
 FoldBag(Op(_, _), base, B) == FoldElements(LAMBDA x, acc : Times(Op, x, B[x], acc), DOMAIN B, base)
 SumBag(B) == FoldBag(LAMBDA x, y : x + y, 0, B)
 ProductBag(B) == FoldBag(LAMBDA x, y : x * y, 1, B)
@@ -62,7 +62,7 @@ InsertAt(s, i, x) == SubSeq(s, 1, i - 1) \o <<x>> \o SubSeq(s, i, Len(s))
 ReplaceAt(s, i, x) == [s EXCEPT ![i] = x]
 RemoveAt(s, i) == Without(s, i)
 Cons(x, s) == <<x>> \o s
-Snoc(s, x) == Append(s, x)
+Snoc(x, s) == Append(s, x)
 Front(s) == SubSeq(s, 1, Len(s) - 1)
 Last(s) == s[Len(s)]
 IsPrefix(s, t) == Len(s) <= Len(t) /\ \A i \in Positions(s) : s[i] = t[i]
@@ -75,8 +75,7 @@ CommonPrefixes(S) ==
   LET all == UNION {Prefixes(s) : s \in S} IN {p \in all : \A s \in S : IsPrefix(p, s)}
 LongestCommonPrefix(S) == LET C == CommonPrefixes(S) IN CHOOSE p \in C : \A q \in C : Len(q) <= Len(p)
 SeqMod(a, b) == IF a % b = 0 THEN b ELSE a % b
-RECURSIVE FoldSeq(_, _, _)
-FoldSeq(Op(_, _), base, s) == IF s = <<>> THEN base ELSE Op(Head(s), FoldSeq(Op, base, Tail(s)))
+FoldSeq(Op(_, _), base, s) == FoldItems(LAMBDA acc, x : Op(x, acc), s, base)
 FoldLeft(Op(_, _), base, s) == FoldItems(Op, s, base)
 FoldRight(Op(_, _), s, base) == FoldItems(LAMBDA acc, x : Op(x, acc), Reverse(s), base)
 FoldLeftDomain(Op(_, _), base, s) == FoldItems(Op, [i \in Positions(s) |-> i], base)
@@ -133,7 +132,7 @@ RestrictDomain(f, P(_)) == Restricted(f, {x \in DOMAIN f : P(x)})
 RestrictValues(f, P(_)) == Restricted(f, {x \in DOMAIN f : P(f[x])})
 IsRestriction(f, g) == DOMAIN f \subseteq DOMAIN g /\ \A x \in DOMAIN f : f[x] = g[x]
 Range(f) == Image(f)
-Pointwise(Op(_, _), f, g) == [x \in DOMAIN f |-> Op(f[x], g[x])]
+Pointwise(f, g, Op(_, _)) == [x \in DOMAIN f |-> Op(f[x], g[x])]
 Inverse(f, S, T) == [t \in T |-> CHOOSE s \in S : t \in Image(f) => f[s] = t]
 AntiFunction(f) == Inverse(f, DOMAIN f, Image(f))
 IsInjective(f) == \A x, y \in DOMAIN f : f[x] = f[y] => x = y

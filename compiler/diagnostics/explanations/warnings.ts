@@ -97,4 +97,13 @@ Few == cooked <= 5 /\\ washed <= 1
 ====`,
     },
   },
+  MP910: {
+    meaning:
+      'Earlier versions of mpcal-ts gave Pointwise its operator first, and made factorial an operator instead of a function. Such calls still work, but TLC rejects them.',
+    examples: {
+      kind: 'module',
+      wrong: '---- MODULE Example ----\nEXTENDS Functions\nSums == Pointwise(+, <<1>>, <<2>>)\n====',
+      right: '---- MODULE Example ----\nEXTENDS Functions\nSums == Pointwise(<<1>>, <<2>>, +)\n====',
+    },
+  },
 } as const satisfies Readonly<Record<string, Explanation>>;

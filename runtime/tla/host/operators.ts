@@ -36,7 +36,12 @@ export function cons(x: Value, s: Value, at?: Site): Value {
   return tla.cons(admit(x, 'cons'), s, at);
 }
 
-/** `Snoc(s, x)`. */
+/** `Snoc(x, s)`. */
+export function appendTo(x: Value, s: Value, at?: Site): Value {
+  return tla.appendTo(admit(x, 'appendTo'), s, at);
+}
+
+/** Appends x to s. */
 export function snoc(s: Value, x: Value, at?: Site): Value {
   return tla.snoc(s, admit(x, 'snoc'), at);
 }
@@ -81,7 +86,12 @@ export function bagOfAll(f: (x: Value) => Value, bag: Value, at?: Site): Value {
   return tla.bagOfAll((x) => admit(f(x), 'bagOfAll', x), bag, at);
 }
 
-/** `Pointwise(op, f, g)`. */
+/** `Pointwise(f, g, op)`. */
+export function pointwiseWith(f: Value, g: Value, op: (x: Value, y: Value) => Value, at?: Site): Value {
+  return tla.pointwiseWith(f, g, (x, y) => admit(op(x, y), 'pointwiseWith'), at);
+}
+
+/** `pointwiseWith`, with the operator first. */
 export function pointwise(op: (x: Value, y: Value) => Value, f: Value, g: Value, at?: Site): Value {
   return tla.pointwise((x, y) => admit(op(x, y), 'pointwise'), f, g, at);
 }

@@ -1,5 +1,5 @@
 /** The standard module Bags. A bag is a function from elements to their counts. */
-import { asSet } from '../coerce.ts';
+import { asFunction, asInteger, asSet } from '../coerce.ts';
 import { makeSet } from '../enumerated-set.ts';
 import { fail } from '../errors.ts';
 import { TlaFunctionLike } from '../function-like.ts';
@@ -10,17 +10,18 @@ import { add } from '../integers.ts';
 import { intervalOf } from '../interval.ts';
 import { productOf } from '../lazy-sets.ts';
 import type { TlaSet } from '../set.ts';
-import { forAll, memberOf, subsetOf } from '../sets.ts';
+import { forAll, memberOf } from '../sets.ts';
 import type { Site } from '../site.ts';
 import type { TlaTuple } from '../tuple.ts';
 import { emptyTuple } from '../tuple.ts';
 import type { Value } from '../value.ts';
 
-/** A function to the positive integers. */
+/** A function to counts. As in TLC, only some operators insist that they are positive. */
 export type Bag = TlaFunctionLike;
 
 export const emptyBag: TlaTuple = emptyTuple;
 
+/** Checks that every count is positive. */
 export function asBag(v: Value, operator: string, at?: Site): Bag {
   const f = v instanceof TlaFunctionLike ? v.evaluated() : undefined;
   if (f !== undefined && hasPositiveCounts(f)) return f;
@@ -40,14 +41,13 @@ function hasPositiveCounts(f: TlaFunctionLike): boolean {
 /** Counts the copies of x. Throws if x is incomparable with the elements. */
 export function copies(bag: Bag, x: Value, at?: Site): number {
   const count = bag.get(x);
-  if (count !== undefined) return count as number;
+  if (count !== undefined) return asInteger(count, at);
   memberOf(x, domain(bag, at), at);
   return 0;
 }
 
-/** Returns a bag with `count` copies of x. A count of 0 removes it. */
+/** Returns a bag in which x has this count. */
 export function withCopies(bag: Bag, x: Value, count: number, at?: Site): Bag {
-  if (count === 0) return withoutKey(bag, x);
   return mergeFunctions(singletonFunction(x, count), bag, at) as Bag;
 }
 
@@ -58,7 +58,7 @@ export function isABag(v: Value): boolean {
 
 /** `BagToSet(B)`. */
 export function bagToSet(bag: Value, at?: Site): TlaSet {
-  return domain(asBag(bag, 'BagToSet', at), at);
+  return domain(bag, at);
 }
 
 /** `SetToBag(S)`. */
@@ -68,18 +68,20 @@ export function setToBag(set: Value, at?: Site): Value {
 
 /** `BagIn(x, B)`. */
 export function bagIn(x: Value, bag: Value, at?: Site): boolean {
-  return copies(asBag(bag, 'BagIn', at), x, at) > 0;
+  return copies(asFunction(bag, at), x, at) > 0;
 }
 
 /** `CopiesIn(x, B)`. */
 export function copiesIn(x: Value, bag: Value, at?: Site): number {
-  return copies(asBag(bag, 'CopiesIn', at), x, at);
+  return copies(asFunction(bag, at), x, at);
 }
 
 /** `A (+) B`; O(log n) per element of the smaller bag. */
 export function bagSum(a: Value, b: Value, at?: Site): Value {
-  const left = asBag(a, '(+)', at);
-  const right = asBag(b, '(+)', at);
+  return summed(asBag(a, '(+)', at), asBag(b, '(+)', at), at);
+}
+
+function summed(left: Bag, right: Bag, at?: Site): Bag {
   const other = left.size >= right.size ? right : left;
   let sum = other === right ? left : right;
   for (let i = 0; i < other.size; i++) {
@@ -91,21 +93,22 @@ export function bagSum(a: Value, b: Value, at?: Site): Value {
 
 /** `A (-) B`. */
 export function bagDifference(a: Value, b: Value, at?: Site): Value {
-  let rest = asBag(a, '(-)', at);
-  const other = asBag(b, '(-)', at);
-  for (let i = 0; i < other.size; i++) {
-    const x = other.keyAt(i);
-    const count = copies(rest, x, at);
-    if (count > 0) rest = withCopies(rest, x, Math.max(0, count - (other.valueAt(i) as number)), at);
-  }
-  return rest;
+  const left = asFunction(a, at);
+  const right = asFunction(b, at);
+  return domain(left, at)
+    .toArray(at)
+    .reduce<Bag>((rest, x) => {
+      const before = copies(left, x, at);
+      const count = before - copies(right, x, at);
+      if (count <= 0) return withoutKey(rest, x);
+      return count === before ? rest : withCopies(rest, x, count, at);
+    }, left);
 }
 
 /** `A \sqsubseteq B`. */
 export function isSubBag(a: Value, b: Value, at?: Site): boolean {
-  const left = asBag(a, '\\sqsubseteq', at);
-  const right = asBag(b, '\\sqsubseteq', at);
-  if (!subsetOf(domain(left, at), domain(right, at), at)) return false;
+  const left = asFunction(a, at);
+  const right = asFunction(b, at);
   return forAll(domain(left, at), (x) => copies(left, x, at) <= copies(right, x, at), at);
 }
 
@@ -113,7 +116,7 @@ export function isSubBag(a: Value, b: Value, at?: Site): boolean {
 export function bagUnion(bags: Value, at?: Site): Value {
   return asSet(bags, at)
     .toArray(at)
-    .reduce((sum, bag) => bagSum(sum, bag, at), emptyBag);
+    .reduce<Bag>((sum, bag) => summed(sum, asFunction(bag, at), at), emptyBag);
 }
 
 /** `SubBag(B)`, the set of all bags in B. */
@@ -125,7 +128,8 @@ export function subBag(bag: Value, at?: Site): TlaSet {
   const bags = choices.toArray(at).map((counts) => {
     let chosen: Bag = whole;
     (counts as TlaTuple).toArray().forEach((count, i) => {
-      chosen = withCopies(chosen, keys[i] as Value, count as number, at);
+      const key = keys[i] as Value;
+      chosen = count === 0 ? withoutKey(chosen, key) : withCopies(chosen, key, count as number, at);
     });
     return chosen;
   });
@@ -134,7 +138,7 @@ export function subBag(bag: Value, at?: Site): TlaSet {
 
 /** `BagOfAll(F, B)`: the bag of F(x) for all x in B. */
 export function bagOfAll(f: (x: Value) => Value, bag: Value, at?: Site): Value {
-  const source = asBag(bag, 'BagOfAll', at);
+  const source = asFunction(bag, at);
   let result: Bag = emptyBag;
   for (let i = 0; i < source.size; i++) {
     const y = f(source.keyAt(i));

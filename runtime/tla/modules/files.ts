@@ -27,17 +27,20 @@ export function readIfPresent(path: string, at: Site | undefined): string | unde
   }
 }
 
-/** The content of a file. It is parsed once, unless the spec writes it. */
+/** The content of a file, or `ifMissing`. It is parsed once, unless the spec writes it. */
 export function readParsed(
   path: string,
   format: string,
   parse: (text: string) => Value,
   at: Site | undefined,
+  ifMissing?: Value,
 ): Value {
   const host = surroundingsAt(at);
   const known = parsedFiles.get(host)?.get(path);
   if (known?.format === format) return known.value;
-  const value = parse(readIfPresent(path, at) ?? failFile('read', path, 'it does not exist', at));
+  const text = readIfPresent(path, at);
+  if (text === undefined) return ifMissing ?? failFile('read', path, 'it does not exist', at);
+  const value = parse(text);
   parsedFiles.set(host, (parsedFiles.get(host) ?? new Map()).set(path, { format, value }));
   return value;
 }
@@ -45,13 +48,14 @@ export function readParsed(
 export function writeText(
   path: string,
   text: string,
-  mode: 'replace' | 'append',
+  mode: 'replace' | 'append' | 'replace, creating folders',
   at: Site | undefined,
 ): void {
   const host = surroundingsAt(at);
   parsedFiles.get(host)?.delete(path);
   try {
-    host.writeText(path, text, mode);
+    if (mode === 'replace, creating folders') host.createFoldersFor?.(path);
+    host.writeText(path, text, mode === 'append' ? mode : 'replace');
   } catch (error) {
     failFile('write', path, messageOf(error), at);
   }

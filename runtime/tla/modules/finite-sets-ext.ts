@@ -1,21 +1,23 @@
 /** The community module FiniteSetsExt. */
 import { asInteger, asSet } from '../coerce.ts';
-import { EnumeratedSet, emptySet } from '../enumerated-set.ts';
+import { DeferredSet, isCostly } from '../deferred-set.ts';
+import { EnumeratedSet, emptySet, makeSet } from '../enumerated-set.ts';
 import { fail } from '../errors.ts';
 import { add, greaterThan, lessThan, multiply } from '../integers.ts';
 import { productOf } from '../lazy-sets.ts';
 import type { TlaSet } from '../set.ts';
-import { bigUnion, cardinality, difference, setFilter, setMap, unionOfSets } from '../sets.ts';
-import { makeSet } from '../enumerated-set.ts';
+import { bigUnion, cardinality, difference, powerSet, setFilter, setMap, unionOfSets } from '../sets.ts';
 import type { Site } from '../site.ts';
 import type { TlaTuple } from '../tuple.ts';
 import type { Value } from '../value.ts';
+import { toTlaString } from '../value.ts';
+import { combinations } from './combinatorics.ts';
 import type { Operator1, Operator2 } from './folds.ts';
-import { foldRightOver } from './folds.ts';
+import { foldFromFirst } from './folds.ts';
 
-/** `FoldSet(op, base, S)`: op(x, accumulated). */
+/** `FoldSet(op, base, S)`: op(x, accumulated), starting at the first element in canonical order. */
 export function foldSet(op: Operator2, base: Value, set: Value, at?: Site): Value {
-  return foldRightOver(op, asSet(set, at).toArray(at), base);
+  return foldFromFirst(op, base, asSet(set, at).toArray(at));
 }
 
 /** `ReduceSet(op, S, base)`. */
@@ -53,11 +55,24 @@ export function quantify(set: Value, predicate: Operator1, at?: Site): number {
   return cardinality(setFilter(set, predicate, at), at);
 }
 
-/** `kSubset(k, S)`: the subsets of k elements. */
+/** `kSubset(k, S)`: the subsets of k elements. A membership test does not list those of a large set. */
 export function kSubset(size: Value, set: Value, at?: Site): TlaSet {
   const k = asInteger(size, at);
   const items = asSet(set, at).toArray(at);
   if (k < 0 || k > items.length) return emptySet;
+  const all = powerSet(set, at);
+  if (!isCostly(all)) return subsetsOfSize(k, items);
+  return new DeferredSet({
+    has: (x, place) => all.has(x, place) && cardinality(x, place) === k,
+    list: () => {
+      all.checkListable(Number(combinations(items.length, k)), at, k);
+      return subsetsOfSize(k, items);
+    },
+    describe: () => `kSubset(${k}, ${toTlaString(set)})`,
+  });
+}
+
+function subsetsOfSize(k: number, items: readonly Value[]): EnumeratedSet {
   const subsets: Value[] = [];
   const choose = (from: number, chosen: Value[]): void => {
     if (chosen.length === k) {

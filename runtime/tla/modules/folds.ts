@@ -15,6 +15,11 @@ export function foldRightOver(op: Operator2, items: readonly Value[], base: Valu
   return items.reduceRight((accumulated, x) => op(x, accumulated), base);
 }
 
+/** `op(xn, ... op(x2, op(x1, base)))`: the order of TLC's FoldSet, FoldSeq and FoldFunction. */
+export function foldFromFirst(op: Operator2, base: Value, items: readonly Value[]): Value {
+  return items.reduce((accumulated, x) => op(x, accumulated), base);
+}
+
 /** `op(...op(op(base, x1), x2)..., xn)`. */
 export function foldLeftOver(op: Operator2, base: Value, items: readonly Value[]): Value {
   return items.reduce((accumulated, x) => op(accumulated, x), base);

@@ -1,18 +1,25 @@
 /** The community module Functions. */
-import { asFunction, asSet } from '../coerce.ts';
+import { asFunction } from '../coerce.ts';
 import { makeSet } from '../enumerated-set.ts';
 import { equals } from '../equality.ts';
+import { TlaFunctionLike } from '../function-like.ts';
 import { makeFunction } from '../function-literals.ts';
 import { applyFunction, domain } from '../functions.ts';
+import { add } from '../integers.ts';
 import type { TlaSet } from '../set.ts';
 import { cardinality, choose, forAll, functionSet, memberOf, setFilter, subsetOf } from '../sets.ts';
 import type { Site } from '../site.ts';
+import { TlaTuple } from '../tuple.ts';
+import { ValueMap } from '../value-map.ts';
 import type { Value } from '../value.ts';
+import { foldSet } from './finite-sets-ext.ts';
 import type { Operator1, Operator2 } from './folds.ts';
-import { foldRightOver } from './folds.ts';
+import { foldFromFirst } from './folds.ts';
 
-function valuesOf(f: Value, at?: Site): Value[] {
+/** The values of a function, in the canonical order of its arguments. */
+export function valuesOf(f: Value, at?: Site): readonly Value[] {
   const g = asFunction(f, at);
+  if (g instanceof TlaTuple) return g.toArray();
   return domain(g, at)
     .toArray(at)
     .map((x) => g.get(x) as Value);
@@ -44,9 +51,14 @@ export function range(f: Value, at?: Site): TlaSet {
   return makeSet(valuesOf(f, at), at);
 }
 
-/** `Pointwise(Op, f, g)`. */
-export function pointwise(op: Operator2, f: Value, g: Value, at?: Site): Value {
+/** `Pointwise(f, g, Op)`. */
+export function pointwiseWith(f: Value, g: Value, op: Operator2, at?: Site): Value {
   return makeFunction(domain(f, at), (x) => op(applyFunction(f, x, at), applyFunction(g, x, at)), at);
+}
+
+/** `Pointwise(Op, f, g)`, which TLC does not accept. */
+export function pointwise(op: Operator2, f: Value, g: Value, at?: Site): Value {
+  return pointwiseWith(f, g, op, at);
 }
 
 /** `Inverse(f, S, T)`: maps each element of T to a preimage in S, or to an arbitrary element if it has none. */
@@ -59,9 +71,11 @@ export function inverse(f: Value, from: Value, to: Value, at?: Site): Value {
   );
 }
 
-/** `AntiFunction(f)`: the inverse from the range to the domain. */
+/** `AntiFunction(f)`: maps each value to its first argument. */
 export function antiFunction(f: Value, at?: Site): Value {
-  return inverse(f, domain(f, at), range(f, at), at);
+  const preimages = new ValueMap<Value>();
+  for (const x of domain(f, at).toArray(at).toReversed()) preimages.set(applyFunction(f, x, at), x);
+  return makeFunction(range(f, at), (y) => preimages.get(y) as Value, at);
 }
 
 /** `IsInjective(f)`. */
@@ -120,15 +134,23 @@ export function existsBijection(from: Value, to: Value, at?: Site): boolean {
   return cardinality(from, at) === cardinality(to, at);
 }
 
-/** `FoldFunction(op, base, f)`: op(f[x], accumulated). */
+/** `FoldFunction(op, base, f)`: op(f[x], accumulated), starting at the first argument in canonical order. */
 export function foldFunction(op: Operator2, base: Value, f: Value, at?: Site): Value {
-  return foldRightOver(op, valuesOf(f, at), base);
+  return foldFromFirst(op, base, valuesOf(f, at));
 }
 
 /** `FoldFunctionOnSet(op, base, f, S)`. */
 export function foldFunctionOnSet(op: Operator2, base: Value, f: Value, set: Value, at?: Site): Value {
-  const values = asSet(set, at)
-    .toArray(at)
-    .map((x) => applyFunction(f, x, at));
-  return foldRightOver(op, values, base);
+  const g = f instanceof TlaFunctionLike ? f : asFunction(f, at);
+  return foldSet((x, accumulated) => op(applyFunction(g, x, at), accumulated), base, set, at);
+}
+
+/** `SumFunction(f)`. */
+export function sumFunction(f: Value, at?: Site): Value {
+  return foldFunction((x, y) => add(x, y, at), 0, f, at);
+}
+
+/** `SumFunctionOnSet(f, S)`. */
+export function sumFunctionOnSet(f: Value, set: Value, at?: Site): Value {
+  return foldFunctionOnSet((x, y) => add(x, y, at), 0, f, set, at);
 }

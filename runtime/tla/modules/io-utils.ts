@@ -40,10 +40,17 @@ export function serialize(value: Value, path: Value, options: Value, at?: Site):
   const text = isText ? asString(value, at) : toJsonLines(value, at);
   const flags = asTuple(fieldOf(options, 'openOptions', at), at).toArray();
   const write = (): string => {
-    if (flags.includes('CREATE_NEW') && readIfPresent(file, at) !== undefined)
-      failFile('create', file, 'it exists', at);
-    writeText(file, text, flags.includes('APPEND') ? 'append' : 'replace', at);
-    return '';
+    // Java's open options. None at all means CREATE and TRUNCATE_EXISTING.
+    const has = (flag: string): boolean => flags.includes(flag);
+    const keepsOld = flags.length > 0 && !has('APPEND') && !has('TRUNCATE_EXISTING');
+    const mayCreate = flags.length === 0 || has('CREATE') || has('CREATE_NEW');
+    const old = keepsOld || !mayCreate || has('CREATE_NEW') ? readIfPresent(file, at) : undefined;
+    if (old !== undefined && has('CREATE_NEW')) failFile('create', file, 'it exists', at);
+    if (old === undefined && !mayCreate)
+      failFile('write', file, 'it does not exist, and CREATE is not set', at);
+    const rest = keepsOld ? (old?.slice(text.length) ?? '') : '';
+    writeText(file, text + rest, has('APPEND') ? 'append' : 'replace', at);
+    return 'Finish writing to the file with success!';
   };
   if (isText) return outcomeOf(write);
   write();
@@ -59,7 +66,8 @@ export function deserializeText(path: Value, options: Value, at?: Site): Value {
 
 function formatOf(options: Value, supported: readonly string[], at: Site | undefined): string {
   const format = asString(fieldOf(options, 'format', at), at);
-  if (supported.includes(format) && fieldOf(options, 'charset', at) === 'UTF-8') return format;
+  if (supported.includes(format) && /^utf-?8$/i.test(asString(fieldOf(options, 'charset', at), at)))
+    return format;
   const remedy = `Use the format ${supported.join(' or ')} and the charset UTF-8.`;
   return fail('unusable-file', `The options {0} are not supported.\n  ${remedy}`, [options], at);
 }
@@ -86,7 +94,7 @@ export function zeroPadN(number: Value, length: Value, at?: Site): Value {
   return String(asInteger(number, at)).padStart(asInteger(length, at), '0');
 }
 
-/** `JavaTime`: the low 31 bits of the time in milliseconds. */
+/** `JavaTime`: the seconds since 1970. */
 export function javaTime(at?: Site): Value {
-  return surroundingsAt(at).milliseconds() % 2 ** 31;
+  return Math.floor(surroundingsAt(at).milliseconds() / 1000) % 2 ** 31;
 }

@@ -4,6 +4,7 @@ import { fail } from '../errors.ts';
 import { linesOf, messageOf, readParsed, writeText } from './files.ts';
 import { TlaFunctionLike } from '../function-like.ts';
 import { makeRecordFromObject } from '../function-literals.ts';
+import { TlaFunction } from '../function.ts';
 import { ModelValue, modelValue } from '../model-value.ts';
 import { TlaSet } from '../set.ts';
 import type { Site } from '../site.ts';
@@ -15,11 +16,7 @@ import { toTlaString } from '../value.ts';
 export function toJson(v: Value, at?: Site): string {
   if (typeof v !== 'object') return JSON.stringify(v);
   if (v instanceof ModelValue) return JSON.stringify(v.name);
-  if (v instanceof TlaSet)
-    return `[${v
-      .toArray(at)
-      .map((x) => toJson(x, at))
-      .join(',')}]`;
+  if (v instanceof TlaSet) return toJsonArray(v, at);
   if (v instanceof TlaFunctionLike) {
     const f = v.evaluated();
     return f instanceof TlaTuple ? toJsonArray(f, at) : toJsonObject(f, at);
@@ -27,19 +24,20 @@ export function toJson(v: Value, at?: Site): string {
   return fail('not-encodable', '{0} cannot be represented in JSON', [v], at);
 }
 
-/** `ToJsonArray(s)`. */
+/** `ToJsonArray(s)`. As in TLC, a function that is neither a sequence nor a record becomes an object. */
 export function toJsonArray(v: Value, at?: Site): string {
+  if (v instanceof TlaFunctionLike && v.evaluated() instanceof TlaFunction) return toJsonObject(v, at);
   const items = v instanceof TlaSet ? v.toArray(at) : asTuple(v, at).toArray();
   return `[${items.map((x) => toJson(x, at)).join(',')}]`;
 }
 
-/** `ToJsonObject(f)`. */
+/** `ToJsonObject(f)`. The elements of a sequence are numbered from 0. */
 export function toJsonObject(v: Value, at?: Site): string {
   const f = asFunction(v, at);
   if (f.size === Infinity) return fail('not-enumerable', 'The function {0} has an infinite domain', [v], at);
   const members: string[] = [];
   for (let i = 0; i < f.size; i++) {
-    const key = f.keyAt(i);
+    const key = f instanceof TlaTuple ? i : f.keyAt(i);
     const name = typeof key === 'string' ? key : toTlaString(key);
     members.push(`${JSON.stringify(name)}:${toJson(f.valueAt(i), at)}`);
   }
@@ -62,15 +60,22 @@ export function jsonDeserialize(path: Value, at?: Site): Value {
   return readParsed(file, 'JSON', (text) => parsed(text, file, remedy, at), at);
 }
 
-/** `JsonSerialize(path, v)`. */
+/** `JsonSerialize(path, f)`. As in TLC, the value must be a sequence or a record. */
+export function jsonSerializeFunction(path: Value, v: Value, at?: Site): boolean {
+  if (v instanceof TlaFunctionLike) return jsonSerialize(path, v, at);
+  const message = 'JsonSerialize writes a sequence or a record, but found {0}.\n  Wrap the value: <<value>>.';
+  return fail('not-a-function', message, [v], at);
+}
+
+/** Writes any value as JSON. */
 export function jsonSerialize(path: Value, v: Value, at?: Site): boolean {
-  writeText(asString(path, at), toJson(v, at), 'replace', at);
+  writeText(asString(path, at), toJson(v, at), 'replace, creating folders', at);
   return true;
 }
 
 /** `ndJsonSerialize(path, s)`: a line for each element. */
 export function ndJsonSerialize(path: Value, v: Value, at?: Site): boolean {
-  writeText(asString(path, at), toJsonLines(v, at), 'replace', at);
+  writeText(asString(path, at), toJsonLines(v, at), 'replace, creating folders', at);
   return true;
 }
 

@@ -6,14 +6,15 @@ import { random } from '../hooks.ts';
 import { elementAt, elementCount } from '../sets.ts';
 import type { TlaSet } from '../set.ts';
 import type { Site } from '../site.ts';
+import { TlaTuple } from '../tuple.ts';
 import type { Value } from '../value.ts';
 import { compare } from '../value.ts';
 
-/** `RandomSubset(k, S)`: k different elements of S; every such subset is as likely as any other. */
+/** `RandomSubset(k, S)`: k different elements of S, or all if it has fewer. Every such subset is as likely as any other. */
 export function randomSubset(size: Value, set: Value, at?: Site): TlaSet {
-  const wanted = asInteger(size, at);
   const count = elementCount(set, at);
-  if (wanted < 0 || wanted > count)
+  const wanted = Math.min(asInteger(size, at), count);
+  if (wanted < 0)
     return fail('not-in-domain', 'RandomSubset cannot take {0} elements out of {1}', [size, set], at);
   // Floyd's sampling: for each of the last k indices, draw an index up to it. If that one is taken, use the index
   // itself.
@@ -31,11 +32,19 @@ export function randomSetOfSubsets(tries: Value, size: Value, set: Value, at?: S
   const wanted = asInteger(size, at);
   if (wanted < 0 || wanted > count)
     return fail('not-in-domain', 'RandomSetOfSubsets cannot take {0} elements out of {1}', [size, set], at);
+  const draws = asInteger(tries, at);
+  if (draws < 0 || draws > 2 ** count)
+    return fail('not-in-domain', 'RandomSetOfSubsets cannot draw {0} subsets of {1}', [tries, set], at);
   const subsets: Value[] = [];
-  for (let n = asInteger(tries, at); n > 0; n--) {
+  for (let n = draws; n > 0; n--) {
     const kept: Value[] = [];
     for (let i = 0; i < count; i++) if (random() * count < wanted) kept.push(elementAt(set, i, at));
     subsets.push(EnumeratedSet.ofSorted(kept));
   }
   return makeSet(subsets, at);
+}
+
+/** `TestRandomSetOfSubsets(k, n, S)`: the sizes of five results of RandomSetOfSubsets. */
+export function testRandomSetOfSubsets(tries: Value, size: Value, set: Value, at?: Site): Value {
+  return TlaTuple.of(Array.from({ length: 5 }, () => randomSetOfSubsets(tries, size, set, at).size));
 }

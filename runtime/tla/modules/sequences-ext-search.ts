@@ -3,7 +3,6 @@ import { asInteger, asTuple } from '../coerce.ts';
 import { makeSet } from '../enumerated-set.ts';
 import { equals } from '../equality.ts';
 import { fail } from '../errors.ts';
-import { applyFunction } from '../functions.ts';
 import { concat, len, subSeq } from '../sequences.ts';
 import type { TlaSet } from '../set.ts';
 import type { Site } from '../site.ts';
@@ -17,11 +16,15 @@ function holds(test: Operator1, x: Value, at?: Site): boolean {
   return fail('not-a-boolean', 'Expected the test to return a boolean, but found {0}', [answer], at);
 }
 
+/** The elements from..to. As in SubSeq, both must be positions unless the range is empty. */
+function between(s: Value, from: Value, to: Value, at?: Site): readonly Value[] {
+  return asTuple(subSeq(asTuple(s, at), from, to, at), at).toArray();
+}
+
 /** `SelectInSubSeq(s, from, to, Test)`: the first position from..to whose element passes, 0 if none does. */
 export function selectInSubSeq(s: Value, from: Value, to: Value, test: Operator1, at?: Site): number {
-  const end = asInteger(to, at);
-  for (let i = asInteger(from, at); i <= end; i++) if (holds(test, applyFunction(s, i, at), at)) return i;
-  return 0;
+  const found = between(s, from, to, at).findIndex((x) => holds(test, x, at));
+  return found < 0 ? 0 : asInteger(from, at) + found;
 }
 
 /** `SelectInSeq(s, Test)`. */
@@ -31,9 +34,8 @@ export function selectInSeq(s: Value, test: Operator1, at?: Site): number {
 
 /** `SelectLastInSubSeq(s, from, to, Test)`. */
 export function selectLastInSubSeq(s: Value, from: Value, to: Value, test: Operator1, at?: Site): number {
-  const start = asInteger(from, at);
-  for (let i = asInteger(to, at); i >= start; i--) if (holds(test, applyFunction(s, i, at), at)) return i;
-  return 0;
+  const found = between(s, from, to, at).findLastIndex((x) => holds(test, x, at));
+  return found < 0 ? 0 : asInteger(from, at) + found;
 }
 
 /** `SelectLastInSeq(s, Test)`. */
@@ -55,10 +57,10 @@ export function removeFirst(s: Value, x: Value, at?: Site): Value {
 
 /** `SubSeqs(s)`: the contiguous subsequences. */
 export function subSeqs(s: Value, at?: Site): TlaSet {
-  const tuple = asTuple(s, at);
-  const found: Value[] = [tuple.slice(0, 0)];
-  for (let from = 0; from < tuple.length; from++) {
-    for (let to = from + 1; to <= tuple.length; to++) found.push(tuple.slice(from, to));
+  const length = len(s, at);
+  const found: Value[] = [subSeq(s, 1, 0, at)];
+  for (let from = 1; from <= length; from++) {
+    for (let to = from; to <= length; to++) found.push(subSeq(s, from, to, at));
   }
   return makeSet(found, at);
 }

@@ -1,5 +1,5 @@
 /** The community module SequencesExt. Its search and replace operators are in sequences-ext-search.ts. */
-import { asInteger, asSet, asTuple } from '../coerce.ts';
+import { asBoolean, asInteger, asSet, asTuple, tupleOf } from '../coerce.ts';
 import { EnumeratedSet, makeSet } from '../enumerated-set.ts';
 import { equals } from '../equality.ts';
 import { fail } from '../errors.ts';
@@ -13,8 +13,12 @@ import type { TlaSet } from '../set.ts';
 import type { Site } from '../site.ts';
 import { TlaTuple, emptyTuple } from '../tuple.ts';
 import type { Value } from '../value.ts';
+import { copies, emptyBag, withCopies } from './bags.ts';
+import type { Bag } from './bags.ts';
 import type { Operator2 } from './folds.ts';
 import { foldLeftOver, foldRightOver } from './folds.ts';
+import { warnOfFormerOrder } from './former-order.ts';
+import { foldFunction, range, valuesOf } from './functions.ts';
 import { ordersOf, sortSeq } from './tlc.ts';
 
 function items(s: Value, at?: Site): readonly Value[] {
@@ -25,7 +29,12 @@ function items(s: Value, at?: Site): readonly Value[] {
 
 /** `ToSet(s)`. */
 export function toSet(s: Value, at?: Site): TlaSet {
-  return makeSet(items(s, at), at);
+  return range(s, at);
+}
+
+/** `ToBag(s)`: how often each element occurs. */
+export function toBag(s: Value, at?: Site): Value {
+  return valuesOf(s, at).reduce<Bag>((bag, x) => withCopies(bag, x, copies(bag, x, at) + 1, at), emptyBag);
 }
 
 /** `Indices(s)`. */
@@ -81,6 +90,12 @@ export function contains(s: Value, x: Value, at?: Site): boolean {
   return items(s, at).some((y) => equals(x, y, at));
 }
 
+/** `IsSorted(s, Before)`. Every pair is compared, because `Before` need not be transitive. */
+export function isSorted(s: Value, before: Operator2, at?: Site): boolean {
+  const all = items(s, at);
+  return all.every((x, i) => all.every((y, j) => j <= i || asBoolean(before(x, y), at)));
+}
+
 /** `Reverse(s)`. */
 export function reverse(s: Value, at?: Site): TlaTuple {
   return TlaTuple.of(items(s, at).toReversed());
@@ -111,17 +126,16 @@ export function insertAt(s: Value, index: Value, x: Value, at?: Site): Value {
 
 /** `ReplaceAt(s, i, x)`. */
 export function replaceAt(s: Value, index: Value, x: Value, at?: Site): Value {
-  return except(asTuple(s, at), index, x, at);
+  return except(s, index, x, at);
 }
 
-/** `RemoveAt(s, i)`. */
+/** `RemoveAt(s, i)`. As published, it removes nothing at 0 and just after the end. */
 export function removeAt(s: Value, index: Value, at?: Site): Value {
-  const before = asTuple(s, at);
+  const length = len(s, at);
   const i = asInteger(index, at);
-  if (i < 1 || i > before.length) {
+  if (i < 0 || i > length + 1)
     return fail('not-in-domain', 'RemoveAt: {0} has no position {1}', [s, index], at);
-  }
-  return before.slice(0, i - 1).concat(before.slice(i, before.length));
+  return concat(subSeq(s, 1, i - 1, at), subSeq(s, i + 1, length, at), at);
 }
 
 /** `Cons(x, s)`. */
@@ -129,7 +143,16 @@ export function cons(x: Value, s: Value, at?: Site): Value {
   return TlaTuple.of([x]).concat(asTuple(s, at));
 }
 
-/** `Snoc(s, x)`. */
+/** `Snoc(x, s)`. If only the first argument is a sequence, it is read as `Snoc(s, x)`. */
+export function appendTo(x: Value, s: Value, at?: Site): Value {
+  if (tupleOf(s) === undefined && tupleOf(x) !== undefined && at !== undefined) {
+    warnOfFormerOrder('Write Snoc(element, sequence).', at);
+    return snoc(x, s, at);
+  }
+  return snoc(s, x, at);
+}
+
+/** Appends x to s. `appendTo` has the parameters of TLC's `Snoc`. */
 export function snoc(s: Value, x: Value, at?: Site): Value {
   return asTuple(s, at).append(x);
 }
@@ -175,8 +198,7 @@ export function isStrictSuffix(s: Value, t: Value, at?: Site): boolean {
 
 /** `Prefixes(s)`, the empty one and s included. */
 export function prefixes(s: Value, at?: Site): TlaSet {
-  const tuple = asTuple(s, at);
-  return makeSet(Array.from({ length: tuple.length + 1 }, (_, n) => tuple.slice(0, n)));
+  return makeSet(Array.from({ length: len(s, at) + 1 }, (_, n) => subSeq(s, 1, n, at)));
 }
 
 /** `Suffixes(s)`, the empty one and s included. */
@@ -205,9 +227,9 @@ export function longestCommonPrefix(set: Value, at?: Site): Value {
 
 // ---- folds
 
-/** `FoldSeq(op, base, s)`: op(x, accumulated). */
+/** `FoldSeq(op, base, s)`: op(x, accumulated), starting at the first element. */
 export function foldSeq(op: Operator2, base: Value, s: Value, at?: Site): Value {
-  return foldRightOver(op, items(s, at), base);
+  return foldFunction(op, base, s, at);
 }
 
 /** `FoldLeft(op, base, s)`: op(accumulated, x), starting at the first element. */
@@ -237,27 +259,25 @@ export function sumSeq(s: Value, at?: Site): Value {
 
 /** `FlattenSeq(s)`: the concatenation of its elements. */
 export function flattenSeq(s: Value, at?: Site): Value {
+  if (s === '') return s;
   const [first, ...rest] = items(s, at);
   return first === undefined ? emptyTuple : rest.reduce((whole, part) => concat(whole, part, at), first);
 }
 
-function sameLength(operator: string, s: Value, t: Value, at?: Site): readonly (readonly [Value, Value])[] {
+/** `Zip(s, t)`: stops at the end of the shorter sequence. */
+export function zip(s: Value, t: Value, at?: Site): Value {
+  const right = items(t, at);
+  const left = items(s, at).slice(0, right.length);
+  return TlaTuple.of(left.map((x, i) => TlaTuple.of([x, right[i] as Value])));
+}
+
+/** `Interleave(s, t)`, sequences of the same length. Each element becomes a sequence of one. */
+export function interleave(s: Value, t: Value, at?: Site): Value {
   const left = items(s, at);
   const right = items(t, at);
-  if (left.length !== right.length) {
-    return fail('different-lengths', `${operator} needs sequences of the same length: {0}, {1}`, [s, t], at);
-  }
-  return left.map((x, i) => [x, right[i] as Value] as const);
-}
-
-/** `Zip(s, t)`, sequences of the same length. */
-export function zip(s: Value, t: Value, at?: Site): Value {
-  return TlaTuple.of(sameLength('Zip', s, t, at).map(([x, y]) => TlaTuple.of([x, y])));
-}
-
-/** `Interleave(s, t)`, sequences of the same length; each element becomes a sequence of one. */
-export function interleave(s: Value, t: Value, at?: Site): Value {
-  return TlaTuple.of(
-    sameLength('Interleave', s, t, at).flatMap(([x, y]) => [TlaTuple.of([x]), TlaTuple.of([y])]),
-  );
+  if (left.length !== right.length)
+    return fail('different-lengths', 'Interleave needs sequences of the same length: {0}, {1}', [s, t], at);
+  // The published definition has this special case.
+  if (left.length === 0) return TlaTuple.of([emptyTuple, emptyTuple]);
+  return TlaTuple.of(left.flatMap((x, i) => [TlaTuple.of([x]), TlaTuple.of([right[i] as Value])]));
 }

@@ -1,12 +1,12 @@
 /** The operators of the standard modules TLC and TLCExt that make sense outside TLC. */
 import { asSet, asTuple } from '../coerce.ts';
 import { EnumeratedSet } from '../enumerated-set.ts';
-import { abbreviate, fail, failAssertion } from '../errors.ts';
+import { TlaEvaluationError, abbreviate, fail, failAssertion } from '../errors.ts';
 import { equals } from '../equality.ts';
 import { TlaFunctionLike } from '../function-like.ts';
 import { canonicalFunction } from '../function.ts';
 import { hashOf } from '../hash.ts';
-import { currentRegisters, printLine, printValue, random, statistic } from '../hooks.ts';
+import { currentRegisters, printLine, printValue, random, statistic, warn } from '../hooks.ts';
 import { modelValue } from '../model-value.ts';
 import type { TlaSet } from '../set.ts';
 import { elementAt, elementCount } from '../sets.ts';
@@ -62,7 +62,10 @@ export function permutations(set: Value, at?: Site): TlaSet {
   return EnumeratedSet.ofSorted(ordersOf(items).map((values) => canonicalFunction(items, values)));
 }
 
-/** `SortSeq(s, Before)`. The sort is stable, and `Before` may be non-strict. */
+/** TLC sorts by insertion. Longer sequences are merged, which gives the same result for any total order. */
+const MOST_INSERTED = 256;
+
+/** `SortSeq(s, Before)`. Equivalent elements keep their order if `Before` is strict, and are reversed if it is not. */
 export function sortSeq(s: Value, before: Operator2, at?: Site): TlaTuple {
   const holds = (x: Value, y: Value): boolean => {
     const answer = before(x, y);
@@ -74,12 +77,23 @@ export function sortSeq(s: Value, before: Operator2, at?: Site): TlaTuple {
       at,
     );
   };
-  const items = asTuple(s, at).toArray().slice();
-  items.sort((x, y) => {
-    const forth = holds(x, y);
-    return forth === holds(y, x) ? 0 : forth ? -1 : 1;
-  });
-  return TlaTuple.of(items);
+  return TlaTuple.of(sorted(asTuple(s, at).toArray(), holds));
+}
+
+/** An element moves in front of an earlier one exactly if `isBefore(later, earlier)`. */
+function sorted(items: readonly Value[], isBefore: (x: Value, y: Value) => boolean): readonly Value[] {
+  const result: Value[] = [];
+  if (items.length <= MOST_INSERTED) {
+    for (const x of items) result.splice(result.findLastIndex((y) => !isBefore(x, y)) + 1, 0, x);
+    return result;
+  }
+  const later = sorted(items.slice(items.length >> 1), isBefore);
+  let next = 0;
+  for (const x of sorted(items.slice(0, items.length >> 1), isBefore)) {
+    while (next < later.length && isBefore(later[next] as Value, x)) result.push(later[next++] as Value);
+    result.push(x);
+  }
+  return result.concat(later.slice(next));
 }
 
 /** `ToString(v)`. */
@@ -152,6 +166,21 @@ export function assertEq(a: Value, b: Value, at?: Site): boolean {
   if (equals(a, b, at)) return true;
   printLine(`AssertEq: ${toTlaString(a)} is not ${toTlaString(b)}`);
   return false;
+}
+
+/**
+ * `AssertError(message, e)`: true if evaluating e fails. Our messages differ from TLC's, so a warning says that they are
+ * not compared. `e` is a value if AssertError was passed as an operator.
+ */
+export function assertError(_message: Value, e: Value | (() => Value), at?: Site): boolean {
+  try {
+    if (typeof e === 'function') e();
+    return false;
+  } catch (error) {
+    if (!(error instanceof TlaEvaluationError)) throw error;
+    warn(() => 'AssertError found an error, but only TLC can check its message.', at);
+    return true;
+  }
 }
 
 /** `TLCModelValue("name")`. */

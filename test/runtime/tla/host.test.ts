@@ -12,6 +12,7 @@ type Library = Pick<typeof rt, keyof typeof tla>;
 /** For each checked function, the path that it reports and a call that hands it `x`. */
 const calls: Readonly<Record<string, readonly [string, (from: Library, x: Value) => Value]>> = {
   append: ['', (from, x) => from.append(one, x)],
+  appendTo: ['', (from, x) => from.appendTo(x, one)],
   bagAdd: ['', (from, x) => from.bagAdd(one, x)],
   bagOfAll: ['[1]', (from, x) => from.bagOfAll(() => x, one)],
   canonicalFunction: ['.a', (from, x) => from.canonicalFunction(['a'], [x])],
@@ -33,6 +34,7 @@ const calls: Readonly<Record<string, readonly [string, (from: Library, x: Value)
   makeTuple: ['[2]', (from, x) => from.makeTuple(1, x)],
   makeTupleFrom: ['[2]', (from, x) => from.makeTupleFrom([1, x])],
   pointwise: ['', (from, x) => from.pointwise(() => x, one, one)],
+  pointwiseWith: ['', (from, x) => from.pointwiseWith(one, one, () => x)],
   recordMaker: ['.a', (from, x) => from.recordMaker(['b', 'a'])([1, x])],
   replaceAll: ['', (from, x) => from.replaceAll(one, 1, x)],
   replaceAt: ['', (from, x) => from.replaceAt(one, 1, x)],

@@ -30,8 +30,9 @@ describe('RandomSubset', () => {
     expect(seen.size).toBe(6);
   });
 
-  it('rejects a size larger than the set', () => {
-    expect(() => randomSubset(3, interval(1, 2))).toThrow(TlaEvaluationError);
+  it('takes all of a set that is too small, and rejects a negative size', () => {
+    expect(randomSubset(3, interval(1, 2)).toArray()).toEqual([1, 2]);
+    expect(() => randomSubset(-1, interval(1, 2))).toThrow(TlaEvaluationError);
   });
 });
 
