@@ -32,6 +32,7 @@ export interface StandardOperator {
 }
 
 interface BuiltInModule {
+  /** As published. None is left out for being implied, because a project may replace the module that implies it. */
   readonly extends: readonly string[];
   readonly operators: readonly StandardOperator[];
 }
@@ -165,7 +166,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     ],
   },
   SequencesExt: {
-    extends: ['Sequences', 'FiniteSetsExt', 'Bags'],
+    extends: ['Sequences', 'Naturals', 'FiniteSets', 'FiniteSetsExt', 'Folds', 'Functions', 'Bags', 'TLC'],
     operators: [
       operator('ToSet', [0], 'toSet'),
       operator('ToBag', [0], 'toBag'),
@@ -224,7 +225,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     ],
   },
   FiniteSetsExt: {
-    extends: ['FiniteSets', 'Functions'],
+    extends: ['Integers', 'FiniteSets', 'Folds', 'Functions'],
     operators: [
       operator('FoldSet', [2, 0, 0], 'foldSet'),
       operator('SumSet', [0], 'sumSet'),
@@ -341,7 +342,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     ],
   },
   Graphs: {
-    extends: ['SequencesExt', 'Relation'],
+    extends: ['Naturals', 'Sequences', 'FiniteSets', 'SequencesExt', 'Relation'],
     operators: [
       operator('SimplePath', [0], 'simplePaths'),
       operator('AreConnectedIn', [0, 0, 0], 'hasPath', { result: 'boolean' }),
@@ -365,7 +366,7 @@ export const builtInModules: Readonly<Record<string, BuiltInModule>> = {
     ],
   },
   VectorClocks: {
-    extends: ['Sequences', 'Functions'],
+    extends: ['Naturals', 'Sequences', 'Functions'],
     operators: [operator('CausalOrder', [0, 1, 1, 1], 'causalOrder')],
   },
 };

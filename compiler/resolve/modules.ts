@@ -203,7 +203,7 @@ export class ModuleElaborator {
       for (const name of module.extends) this.extend(name, elaboration);
       const part = this.loader.partOf(module);
       const isLibrary = part?.isBuiltIn === true && !isCoreModule(module.name.text);
-      if (isLibrary) markOrigin(elaboration.exports, 'passedOn');
+      if (isLibrary) markOrigin(elaboration, 'passedOn');
       for (const name of part?.operators ?? []) this.standardOperator(name, elaboration);
       const before = this.operators.length;
       const own = instance === undefined ? (unit: Unit): Unit => unit : this.copier(module, instance, scope);
@@ -218,7 +218,7 @@ export class ModuleElaborator {
         else this.unit(own(unit), following, elaboration);
       });
       if (!isLibrary) return;
-      markOrigin(elaboration.exports, 'library');
+      markOrigin(elaboration, 'library');
       for (const symbol of this.operators.slice(before)) this.libraries.set(symbol, module.name.text);
     });
     this.current = around;
@@ -525,10 +525,13 @@ export class ModuleElaborator {
 }
 
 /** Marks the definitions that a built-in community module has gathered so far. A spec may reuse their names. */
-function markOrigin(exports: Exports, origin: NonNullable<Slot['origin']>): void {
-  for (const [name, slot] of exports)
-    if (slot.entry.kind !== 'variable' && (origin === 'passedOn' || slot.origin === undefined))
-      exports.set(name, { ...slot, shadowable: true, origin });
+function markOrigin({ scope, exports }: Elaboration, origin: NonNullable<Slot['origin']>): void {
+  for (const [name, slot] of exports) {
+    if (slot.entry.kind === 'variable' || (origin === 'library' && slot.origin !== undefined)) continue;
+    const marked: Slot = { ...slot, shadowable: true, origin };
+    scope.import(name, marked);
+    exports.set(name, marked);
+  }
 }
 
 /** True if an imported name takes the place of one in scope. A community module's name gives way where SANY's would clash. */

@@ -187,6 +187,12 @@ ASSUME F(1)!IsInjective(<<1>>) /\ F(1)!Range(<<1>>) = "own"`,
     await expectToHold(body, { Functions });
   });
 
+  it('leaves the other built-in modules intact', async () => {
+    const body =
+      'EXTENDS VectorClocks, Graphs\nASSUME IsCausalOrder(<<<<-1>>>>, Reverse) /\\ IsDag(EmptyGraph)';
+    await expectToHold(body, { Functions: 'Joins == 1\nG == 2' });
+  });
+
   it('hides the operators that it lacks', async () => {
     await expect(
       check('EXTENDS Functions\nASSUME Restrict(<<>>, {}) = <<>>', '', { Functions }),

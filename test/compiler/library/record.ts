@@ -1,6 +1,6 @@
 /**
- * Rewrites tlc-answers.tsv with TLC's answers to the calls of calls.ts. TLA2TOOLS_JAR and COMMUNITY_MODULES_JAR name the
- * jars. COUNT and SEED choose other calls.
+ * Rewrites tlc-answers.tsv with TLC's answers to the calls of calls.ts. TLA2TOOLS_JAR is the class path of TLC and the
+ * CommunityModules. COUNT and SEED choose other calls.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,11 +8,10 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { generatedCalls, moduleAround } from './calls.ts';
 
-function jar(variable: string): string {
-  const path = process.env[variable];
-  if (path === undefined) throw new Error(`Set ${variable} to the path of the jar.`);
-  return resolve(path);
-}
+const jars = process.env['TLA2TOOLS_JAR']?.split(delimiter) ?? [];
+if (jars.length < 2)
+  throw new Error(`Set TLA2TOOLS_JAR to tla2tools.jar${delimiter}CommunityModules-deps.jar.`);
+const classPath = jars.map((jar) => resolve(jar)).join(delimiter);
 
 /** TLC's value of each call, or `!error`. AssertError keeps TLC going after an error. */
 function answersOf(module: string, calls: readonly string[], folder: string): readonly string[] {
@@ -21,7 +20,6 @@ function answersOf(module: string, calls: readonly string[], folder: string): re
   );
   writeFileSync(join(folder, 'Calls.tla'), moduleAround(module, assumptions.join('\n')));
   writeFileSync(join(folder, 'Calls.cfg'), '');
-  const classPath = [jar('TLA2TOOLS_JAR'), jar('COMMUNITY_MODULES_JAR')].join(delimiter);
   const { status, stdout, error } = spawnSync('java', ['-cp', classPath, 'tlc2.TLC', 'Calls'], {
     cwd: folder,
     encoding: 'utf8',
