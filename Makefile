@@ -11,7 +11,7 @@ DIST := dist/.built-$(shell node --version)
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: playground bench-tla help install build run test test-browser test-package fuzz racetest oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test test-browser test-tlc test-package fuzz racetest oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -39,6 +39,9 @@ test: $(DIST) ## Run every test but the long ones and those that need a browser
 
 test-browser: $(MODULES) ## Test the playground and the diagrams in Chromium (CHROMIUM=path if it is not on the PATH)
 	npx vitest run --config vitest.browser.config.ts
+
+test-tlc: $(MODULES) ## Test --engine tlc, also distributed, against the TLC in TLA2TOOLS_JAR (needs a JDK; minutes)
+	npx vitest run --config vitest.tlc.config.ts $(VITEST_FLAGS)
 
 test-package: $(DIST) ## Test only the build, the installed package and the prompts: a short check of another Node version
 	npx vitest run test/package test/cli/repl.test.ts test/systems/shared/prompt.test.ts

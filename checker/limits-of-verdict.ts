@@ -27,11 +27,13 @@ function placesOf(uses: readonly ImpureUse[]): string {
   return uses.map(({ operator, span }) => `${operator} (${placeText(placeOf(span))})`).join(', ');
 }
 
+type Counts = Pick<SearchStatistics, 'initial' | 'distinct' | 'generated'>;
+
 /** Adds caveats to an `ok`, and downgrades it to `incomplete` if the initial states were drawn at random. */
 export function established(
   model: Model,
   finding: Finding,
-  statistics: SearchStatistics,
+  statistics: Counts,
 ): { readonly finding: Finding; readonly notes: readonly string[] } {
   if (finding.result !== 'ok' || model.variables.length === 0) return { finding, notes: [] };
   const notes = [...registerNotes(model), ...stepNotes(model, statistics), ...claimNotes(model)];
@@ -58,7 +60,7 @@ function registerNotes(model: Model): readonly string[] {
 }
 
 /** Warns if the search never left the initial states. */
-function stepNotes(model: Model, { initial, distinct, generated }: SearchStatistics): readonly string[] {
+function stepNotes(model: Model, { initial, distinct, generated }: Counts): readonly string[] {
   if (distinct > initial) return [];
   const isConstrained = model.constraints.length + model.actionConstraints.length > 0;
   if (isConstrained && generated > distinct)

@@ -11,8 +11,8 @@ import * as runtime from '../../runtime/index.ts';
 import * as raftkvs from '../../systems/raftkvs/index.ts';
 import { logsOf } from '../checker/conformance/log-lines.ts';
 import { folderWith } from '../cli/check-spec.ts';
-import { begin, figures, folderWithJava, initialStates, noError, toolOutput } from '../cli/fake-java.ts';
 import { runIn } from '../cli/harness.ts';
+import { folderWithRecording, recording } from '../cli/tlc/fake-java.ts';
 import { blocksOf } from '../package/tutorial.ts';
 import { captures, firstBlock, pages, read, root, savedFiles, wordsOf } from './pages.ts';
 
@@ -106,12 +106,9 @@ describe('the flags in the manual', async () => {
   });
 });
 
-it('the first command in docs/tlc.md reports the result of a fake TLC', async () => {
+it('the first command in docs/tlc.md reports the result of a recorded TLC', async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
-  const output = begin() + toolOutput([...initialStates(), noError, ...figures('7', '6', 6)]);
-  const folder = folderWithJava({ ...savedFiles('README.md'), output }, [
-    'case "$*" in *tlc2.TLC*) cat "$FOLDER/output";; esac',
-  ]);
+  const folder = folderWithRecording(savedFiles('README.md'), recording('ok-plain'));
   expect(await run(folder, firstBlock('docs/tlc.md', 'sh').split('\n')[1] ?? '')).toContain('6 distinct');
 });
 

@@ -1,8 +1,9 @@
+import type { Model, PreparedModel } from '../../../../checker/index.ts';
+import { safetyChecksOf } from '../../../../checker/index.ts';
 import { InputProblem } from '../../../failures.ts';
 import type { JavaEnd, Javas } from './java.ts';
-import { readTlcMessages, wordsOf } from './messages.ts';
-import { lacksCompiler, writeOnLoopback } from './on-loopback.ts';
-import { hasBegunToServe } from './output.ts';
+import { lacksCompiler, launcherName, loopbackProperty, writeLauncher } from './launcher.ts';
+import { code, messageListener, readTlcMessages, wordsOf } from './messages.ts';
 
 /** Settings for TLC's distributed mode. */
 export interface DistributedRequest {
@@ -19,186 +20,235 @@ export interface DistributedRequest {
 }
 
 interface Run extends DistributedRequest {
-  /** The working directory of the Java processes. */
+  readonly model: Model;
+  /** The temporary folder of the check. */
   readonly folder: string;
-  /** A class path. */
-  readonly jars: string;
+  /** The working directory of the Java processes. */
+  readonly directory: string;
   /** Threads per local worker. */
   readonly threads: number;
-  /** The coordinator's arguments that describe the spec. */
+  /** The coordinator's arguments, which end with the spec. */
   readonly specArguments: readonly string[];
   readonly say: (text: string) => void;
+  readonly onMessage: (code: number, text: string) => void;
+}
+
+/** Rejects everything that distributed TLC would skip, or check only in part. Throws InputProblem. */
+export function refuseWhatDistributedTlcSkips({ model, config }: PreparedModel): void {
+  const { temporal, actions } = safetyChecksOf(model);
+  const { initialValues = [], steps = [], formulas = [] } = model.impurities ?? {};
+  const registers = [...initialValues, ...steps, ...formulas].filter(
+    ({ impurity }) => impurity === 'remembers',
+  );
+  const names = (list: readonly { readonly name: string }[] = []): readonly string[] =>
+    list.map(({ name }) => name);
+  refuse([
+    ['liveness properties', names(temporal)],
+    // A worker looks at only one of the steps to a state, and only if the state is new.
+    ['action properties', names(actions)],
+    ['ACTION_CONSTRAINT', names(model.actionConstraints)],
+    ['CONSTRAINT together with a VIEW', config.view === undefined ? [] : names(model.constraints)],
+    ['POSTCONDITION', names(model.postconditions)],
+    ['_POSSIBLE', names(model.possible)],
+    ['registers and statistics', registers.map(({ operator }) => operator)],
+  ]);
+}
+
+function refuse(parts: readonly (readonly [what: string, names: readonly string[]])[]): void {
+  const lines = parts
+    .filter(([, names]) => names.length > 0)
+    .map(([what, names]) => `  ${what}: ${[...new Set(names)].join(', ')}\n`);
+  if (lines.length > 0)
+    throw new InputProblem(
+      `TLC's distributed mode cannot check\n${lines.join('')}Remove these, or check without --tlc-distributed.`,
+    );
 }
 
 /** TLC's classes read their settings from Java properties prefixed with the class name. */
 const coordinatorClass = 'tlc2.tool.distributed.TLCServer';
 const workerClass = 'tlc2.tool.distributed.TLCWorker';
-const fingerprintSetClass = 'tlc2.tool.distributed.fp.DistributedFPSet';
+const localHost = '127.0.0.1';
+/** The coordinator also notices the end of a very short search only after this time. */
+const reportMilliseconds = 2000;
 
 /**
- * Runs TLC's coordinator and workers, and returns the coordinator's exit. The caller must stop `javas`. Throws
- * InputProblem if the coordinator does not start or no worker is left.
+ * Runs TLC's coordinator and the local workers, and returns the coordinator's exit. The caller must stop `javas`.
+ * Throws InputProblem if the coordinator does not start or no worker is left.
  */
 export async function runDistributed(javas: Javas, run: Run): Promise<JavaEnd> {
-  if (run.host !== undefined) run.say(forOtherMachines(run, run.host));
-  const launcher = run.host === undefined ? writeOnLoopback(run.folder) : [];
-  const waits = new AbortController();
-  const ready = new Signal();
-  let soFar = '';
-  const coordinator = javas.start(coordinatorArguments(run, launcher), (text) => {
-    if (ready.isGiven) return;
-    soFar += text;
-    if (hasBegunToServe(soFar)) ready.give();
-  });
+  const cluster = new Cluster(javas, run);
   try {
-    return await Promise.race([
-      coordinator.ended.then(able),
-      neverReady(ready, run, waits.signal),
-      noWorkerLeft(startWorkers(javas, run, launcher, waits.signal), run, waits.signal),
-    ]);
+    const end = await cluster.ended;
+    if (lacksCompiler(end.errors))
+      throw new InputProblem(
+        '--tlc-distributed needs a JDK on this machine. This Java cannot compile programs.',
+      );
+    if (end.out.includes(`@!@!@STARTMSG ${code.propertyIgnored}:`))
+      refuse([
+        [
+          'properties that this TLC does not take for invariants',
+          run.model.properties.map(({ name }) => name),
+        ],
+      ]);
+    return end;
   } finally {
-    waits.abort();
+    cluster.forget();
   }
 }
 
-function coordinatorArguments(run: Run, launcher: readonly string[]): readonly string[] {
-  const { fingerprintSets, jars, specArguments } = run;
-  return [
-    '-XX:+UseParallelGC',
-    `-Djava.rmi.server.hostname=${run.host ?? localHost}`,
-    ...portProperty(run),
-    ...(fingerprintSets === 0 ? [] : [`-D${coordinatorClass}.expectedFPSetCount=${fingerprintSets}`]),
-    '-cp',
-    jars,
-    ...launcher,
-    coordinatorClass,
-    '-tool',
-    ...specArguments,
-  ];
+/** Follows the coordinator's output, and starts the local workers once it is ready. */
+class Cluster {
+  readonly ended: Promise<JavaEnd>;
+  readonly #javas: Javas;
+  readonly #run: Run;
+  readonly #launcher: string;
+  #fail: (problem: InputProblem) => void = () => undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isOver = false;
+  /** The worker threads that the coordinator can use. */
+  #threads = 0;
+  /** By address: the code of the last message about its worker. */
+  readonly #news = new Map<string, number>();
+  #lastLoss: string | undefined;
+
+  constructor(javas: Javas, run: Run) {
+    this.#javas = javas;
+    this.#run = run;
+    this.#launcher = writeLauncher(run.folder);
+    const { fingerprintSets, host, waitSeconds } = run;
+    if (host !== undefined) run.say(forOtherMachines(run, host, this.#launcher));
+    const args = [
+      ...this.#networkOptions(),
+      `-D${coordinatorClass}.report=${reportMilliseconds}`,
+      `-D${coordinatorClass}.expectedFPSetCount=${fingerprintSets}`,
+      ...[this.#launcher, 'coordinator', ...run.specArguments],
+    ];
+    const listener = messageListener((number, text) => this.#hear(number, text));
+    const onText = (text: string): void => {
+      listener(text);
+      // TLC would take every state for a new one, and never end.
+      if (text.includes('there is no fp server available'))
+        this.#fail(
+          new InputProblem('TLC has lost its last set of fingerprints, so the search cannot finish'),
+        );
+    };
+    this.ended = new Promise((resolve, reject) => {
+      this.#fail = reject;
+      javas.run(args, run.directory, onText).then(resolve, reject);
+    });
+    this.#failAfter(
+      waitSeconds,
+      `TLC's coordinator was not ready for workers after ${waitSeconds} s; use --tlc-wait to allow more time`,
+    );
+  }
+
+  forget(): void {
+    this.#isOver = true;
+    clearTimeout(this.#timer);
+  }
+
+  #failAfter(seconds: number, message: string): void {
+    if (this.#isOver) return;
+    this.#timer = setTimeout(
+      () => this.#fail(new InputProblem(message)),
+      Math.min(1000 * seconds, 2 ** 31 - 1),
+    );
+  }
+
+  #networkOptions(): readonly string[] {
+    const { host } = this.#run;
+    return [
+      `-Djava.rmi.server.hostname=${host ?? localHost}`,
+      `-D${loopbackProperty}=${host === undefined}`,
+      ...portProperty(this.#run),
+    ];
+  }
+
+  #hear(number: number, text: string): void {
+    if (this.#isOver) return;
+    this.#run.onMessage(number, text);
+    if (number === code.coordinatorRuns) {
+      clearTimeout(this.#timer);
+      this.#runWorkers().catch(this.#fail);
+    } else if (number === code.threadJoined) {
+      this.#threads++;
+      this.#announce(number, text, `A TLC worker has joined from ${text}\n`);
+    } else if (number === code.threadLost) {
+      this.#threads--;
+      this.#lastLoss = text;
+      this.#announce(number, text.split(': ')[0] ?? '', `TLC has lost a worker at ${text}\n`);
+      if (this.#threads === 0 && this.#run.host !== undefined)
+        this.#run.say('No worker is left. The search continues when one joins.\n');
+    }
+  }
+
+  /** Each thread of a worker brings the same news. Local workers are reported when their process ends. */
+  #announce(number: number, address: string, text: string): void {
+    if (this.#run.host !== undefined && this.#news.get(address) !== number) this.#run.say(text);
+    this.#news.set(address, number);
+  }
+
+  async #runWorkers(): Promise<void> {
+    const { host, localWorkers, waitSeconds } = this.#run;
+    const ends = await Promise.all(
+      Array.from({ length: localWorkers }, (_, index) => this.#runWorker(index + 1)),
+    );
+    // Remote workers may still join. If we stopped the workers, we are stopping the coordinator too.
+    if (host !== undefined || ends.some(({ wasStopped }) => wasStopped)) return;
+    const failed = ends.findLast(({ isSuccess }) => !isSuccess);
+    // The coordinator tells its workers to exit when it drops them, and when it is about to finish.
+    const isFinishing = this.#threads > 0 && ends.some(({ isSuccess }) => isSuccess);
+    const cause =
+      failed === undefined && this.#lastLoss !== undefined
+        ? `was lost at ${this.#lastLoss}`
+        : (failed?.end ?? 'exited with code 0');
+    const words = failed === undefined ? '' : `\n${wordsIn(failed)}`;
+    this.#failAfter(isFinishing ? waitSeconds : 0, `no TLC worker is left: the last ${cause}${words}`.trim());
+  }
+
+  async #runWorker(number: number): Promise<JavaEnd> {
+    const { directory, host, say, threads } = this.#run;
+    const program = host === undefined ? [this.#launcher, 'worker', localHost] : [workerClass, host];
+    const args = [...this.#networkOptions(), `-D${workerClass}.threadCount=${threads}`, ...program];
+    const end = await this.#javas.run(args, directory);
+    if (end.wasStopped || this.#isOver) return end;
+    // A worker that cannot start exits with code 0, and the others would fail in the same way.
+    if (end.out.includes('Failed to start worker'))
+      throw new InputProblem(`TLC's workers cannot start:\n${wordsIn(end)}`);
+    if (!end.isSuccess) say(`TLC's worker ${number} ${end.end}\n`);
+    return end;
+  }
 }
 
-const localHost = '127.0.0.1';
+function wordsIn({ out, errors }: JavaEnd): string {
+  return wordsOf(readTlcMessages(`${out}\n${errors}`));
+}
 
 function portProperty({ port }: DistributedRequest): readonly string[] {
   return port === undefined ? [] : [`-D${coordinatorClass}.port=${port}`];
 }
 
-/** Starts the local workers and returns a promise of each one's exit. Workers wait for the coordinator on their own. */
-function startWorkers(
-  javas: Javas,
-  run: Run,
-  launcher: readonly string[],
-  finished: AbortSignal,
-): readonly Promise<JavaEnd>[] {
-  const host = run.host ?? localHost;
-  return Array.from({ length: run.localWorkers }, async (_, index) => {
-    const worker = javas.start([
-      '-XX:+UseParallelGC',
-      `-Djava.rmi.server.hostname=${host}`,
-      ...portProperty(run),
-      `-D${workerClass}.threadCount=${run.threads}`,
-      '-cp',
-      run.jars,
-      ...launcher,
-      workerClass,
-      host,
-    ]);
-    const end = able(await worker.ended);
-    // Workers exit with code 0 when the search is done. If one dies, the coordinator reassigns its states.
-    if (!end.isSuccess && !end.wasStopped && !finished.aborted)
-      run.say(`TLC's worker ${index + 1} ${end.end}\n`);
-    return end;
-  });
-}
-
-/**
- * Throws InputProblem if a process reports that it cannot start, since the others would fail too. Workers report this
- * with exit code 0.
- */
-function able(end: JavaEnd): JavaEnd {
-  const { wasStopped } = end;
-  const out = `${end.out}\n${end.errors}`;
-  if (wasStopped) return end;
-  if (lacksCompiler(out))
-    throw new InputProblem(
-      'to listen on this machine only, --tlc-distributed needs a JDK; --tlc-host NAME works without one, but listens on all interfaces',
-    );
-  if (!/Failed to start worker/.test(out)) return end;
-  const cause = /java\.io\.NotSerializableException: \S+/.exec(out)?.[0];
-  throw new InputProblem(
-    cause === undefined
-      ? `TLC's workers cannot start:\n${wordsOf(readTlcMessages(out))}`
-      : `this TLC cannot run distributed: its workers cannot load the model from the coordinator (${cause}). Omit --tlc-distributed; --workers N searches with N threads`,
-  );
-}
-
-async function neverReady(ready: Signal, { waitSeconds }: Run, finished: AbortSignal): Promise<never> {
-  await Promise.race([ready.given, seconds(waitSeconds, finished)]);
-  if (ready.isGiven) return forever();
-  throw new InputProblem(
-    `TLC's coordinator was not ready for workers after ${waitSeconds} s; use --tlc-wait to allow more time`,
-  );
-}
-
-async function noWorkerLeft(
-  workers: readonly Promise<JavaEnd>[],
-  { host, waitSeconds }: Run,
-  finished: AbortSignal,
-): Promise<never> {
-  const ends = await Promise.all(workers);
-  // Remote workers may still join. If we stopped the workers, we are stopping the coordinator too.
-  if (host !== undefined || ends.some(({ wasStopped }) => wasStopped)) return forever();
-  const failed = ends.findLast(({ isSuccess }) => !isSuccess) ?? ends.at(-1);
-  // Workers exit cleanly only when the coordinator is about to finish.
-  if (failed?.isSuccess === true) await seconds(waitSeconds, finished);
-  const words = failed === undefined ? '' : wordsOf(readTlcMessages(`${failed.out}\n${failed.errors}`));
-  throw new InputProblem(`no TLC worker is left: the last ${failed?.end ?? 'never started'}\n${words}`);
-}
-
 /** Returns the commands that other machines run to join. */
-function forOtherMachines(run: Run, host: string): string {
-  const command = (className: string): string =>
-    ['java', '-Djava.rmi.server.hostname=THAT_MACHINE', ...portProperty(run), '-cp', 'tla2tools.jar']
-      .concat(className, host)
-      .join(' ');
+function forOtherMachines(run: Run, host: string, launcher: string): string {
+  const java = [
+    'java',
+    '-Djava.rmi.server.hostname=THAT_MACHINE',
+    ...portProperty(run),
+    '-cp tla2tools.jar',
+  ].join(' ');
   const { fingerprintSets } = run;
-  const sets =
-    fingerprintSets === 0
-      ? ''
-      : `TLC is waiting for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints. Start each on another machine with\n  ${command(fingerprintSetClass)}\n`;
-  return (
-    `${sets}To add a machine, run this there with the same tla2tools.jar. Replace THAT_MACHINE with its host name:\n` +
-    `  ${command(workerClass)}\n`
-  );
-}
-
-/** A one-time event that can be awaited. */
-class Signal {
-  readonly given: Promise<void>;
-  isGiven = false;
-  private resolve: () => void = () => undefined;
-
-  constructor() {
-    this.given = new Promise((resolve) => {
-      this.resolve = resolve;
-    });
-  }
-
-  give(): void {
-    this.isGiven = true;
-    this.resolve();
-  }
-}
-
-/** Resolves after `count` seconds, or never if `finished` aborts first. */
-function seconds(count: number, finished: AbortSignal): Promise<void> {
-  if (finished.aborted) return forever();
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, count * 1000);
-    finished.addEventListener('abort', () => void clearTimeout(timer));
-  });
-}
-
-function forever(): Promise<never> {
-  return new Promise(() => undefined);
+  return [
+    'To add a machine, run this there with the same tla2tools.jar.',
+    'Replace THAT_MACHINE with its host name:',
+    `  ${java} ${workerClass} ${host}`,
+    ...(fingerprintSets === 0
+      ? []
+      : [
+          `TLC is waiting for ${fingerprintSets} set${fingerprintSets === 1 ? '' : 's'} of fingerprints. For each, copy this file:`,
+          `  ${launcher}`,
+          'to a machine with a JDK, and run there:',
+          `  ${java} ${launcherName} fingerprints ${host}`,
+        ]),
+    '',
+  ].join('\n');
 }

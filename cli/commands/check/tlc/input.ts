@@ -1,58 +1,72 @@
-import { copyFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import type { Dirent } from 'node:fs';
-import type { Source, Span } from '../../../../compiler/index.ts';
+import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { parseConfig } from '../../../../checker/config/index.ts';
+import { withConstants } from '../../../../checker/index.ts';
+import type { PreparedModel } from '../../../../checker/index.ts';
+import { Source, renderDiagnostics } from '../../../../compiler/index.ts';
+import type { FindModule, Span } from '../../../../compiler/index.ts';
+import { pluscalOf, translatable } from '../../../../compiler/pluscal/index.ts';
+import { algorithmOf } from '../../../../compiler/print/index.ts';
+import { parseModule } from '../../../../compiler/syntax/index.ts';
 import { moduleFolders } from '../../../checking/class-path.ts';
 import { readSpec } from '../../../checking/spec-files.ts';
 import { InputProblem } from '../../../failures.ts';
+import { isFolder, writeAtomically, writing } from '../../../files.ts';
 import type { Terminal } from '../../../terminal.ts';
 import type { CheckRequest } from '../run-check.ts';
+import { readableConfig } from './constants.ts';
 
-/** Writes TLC's input to a folder: the spec as PlusCal, its modules and the configuration. Returns the module's name. */
+export interface TlcInput {
+  /** The name of the root module, which also names the configuration. */
+  readonly module: string;
+  /** The file that pcal.trans must translate. Undefined for plain TLA+. */
+  readonly withAlgorithm: string | undefined;
+}
+
+/** Writes TLC's input to a folder: the spec, its modules and the configuration. Modular PlusCal becomes PlusCal. */
 export async function writeTlcInput(
   folder: string,
+  prepared: PreparedModel,
   request: CheckRequest,
   terminal: Terminal,
-): Promise<string> {
+): Promise<TlcInput> {
   const texts = await readSpec(request, terminal);
   const path = resolve(terminal.workingDirectory, request.spec);
   const others = request.modulePath.map((each) => resolve(terminal.workingDirectory, each));
+  const write = (name: string, text: string): void => writeAtomically(join(folder, name), text);
   // The spec's folder is copied last, so its modules take precedence.
-  for (const source of [...[...others, ...moduleFolders(terminal)].toReversed(), dirname(path)]) {
-    for (const { name } of readdirSync(source, { withFileTypes: true }).filter(isModule))
-      copyFileSync(join(source, name), join(folder, name));
+  for (const source of [...[...others, ...moduleFolders(terminal)].toReversed(), dirname(path)].filter(
+    isFolder,
+  )) {
+    for (const name of readdirSync(source).filter((each) => isModule(join(source, each))))
+      writing(`in ${folder}`, () => writeFileSync(join(folder, name), readFileSync(join(source, name))));
   }
-  const module = basename(path).replace(/\.tla$/, '');
-  const spec = await plusCalText(texts);
-  const [{ readableConfig }, { parseConfig }, { Source }] = await Promise.all([
-    import('./constants.ts'),
-    import('../../../../checker/config/index.ts'),
-    import('../../../../compiler/index.ts'),
-  ]);
-  const config = await configText(texts.config, request);
+  const module = parseModule(texts.source).value.name.text;
+  // The algorithm may be in a module that the root extends.
+  const { algorithm } = prepared.recipe.lowered.bound.spec;
+  const holder = (algorithm?.processes[0] ?? algorithm?.instances[0])?.span.source;
+  const holderName = holder && parseModule(holder).value.name.text;
+  const plusCal = holder && plusCalText(holder, texts.findModule);
+  if (plusCal !== undefined) write(`${holderName}.tla`, plusCal);
+  const spec = holderName === module ? (plusCal as string) : texts.source.text;
+  const config = configText(texts.config, prepared, request);
   const { values } = parseConfig(new Source(`${module}.cfg`, config)).value;
   const readable = readableConfig(config, values, spec);
-  writeFileSync(join(folder, `${module}.tla`), await withUnits(spec, readable.units));
-  writeFileSync(join(folder, `${module}.cfg`), readable.config);
-  if (readable.module !== undefined)
-    writeFileSync(join(folder, `${readable.module.name}.tla`), readable.module.text);
-  return module;
+  write(`${module}.tla`, withUnits(spec, readable.units));
+  write(`${module}.cfg`, readable.config);
+  if (readable.module !== undefined) write(`${readable.module.name}.tla`, readable.module.text);
+  return { module, withAlgorithm: holderName && `${holderName}.tla` };
 }
 
-function isModule(entry: Dirent): boolean {
-  return entry.name.endsWith('.tla') && !entry.isDirectory();
+/** Editors leave dangling links with this ending. */
+function isModule(path: string): boolean {
+  return path.endsWith('.tla') && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
-async function plusCalText({ source, findModule }: Awaited<ReturnType<typeof readSpec>>): Promise<string> {
-  const [{ pluscalOf, translatable }, { algorithmOf }, { parseModule }] = await Promise.all([
-    import('../../../../compiler/pluscal/index.ts'),
-    import('../../../../compiler/print/index.ts'),
-    import('../../../../compiler/syntax/index.ts'),
-  ]);
+function plusCalText(source: Source, findModule: FindModule): string {
   // pcal.trans reads plain PlusCal directly.
   if (algorithmOf(parseModule(source).value)?.dialect !== 'mpcal')
     return translatable(source, { findModule });
-  const { renderDiagnostics } = await import('../../../../compiler/index.ts');
   const { value, diagnostics } = pluscalOf(source, { findModule });
   if (value === undefined)
     throw new InputProblem(
@@ -62,40 +76,44 @@ async function plusCalText({ source, findModule }: Awaited<ReturnType<typeof rea
 }
 
 /** Appends units to the spec's module. */
-async function withUnits(text: string, units: string): Promise<string> {
+function withUnits(text: string, units: string): string {
   if (units === '') return text;
-  const [{ parseModule }, { Source }] = await Promise.all([
-    import('../../../../compiler/syntax/index.ts'),
-    import('../../../../compiler/index.ts'),
-  ]);
   const { span } = parseModule(new Source('Spec.tla', text)).value;
   const inside = text.slice(0, span.end).replace(/={4,}\s*$/, '');
   return `${inside}\n${units}${text.slice(inside.length)}`;
 }
 
 /** Merges the command line into the configuration. Constants on the command line override those in the file. */
-async function configText(
+function configText(
   config: Source | undefined,
+  prepared: PreparedModel,
   { inv, prop, const: constants }: CheckRequest,
-): Promise<string> {
+): string {
   const notNames = [...inv, ...prop].filter((name) => !/^\w+$/.test(name));
   if (notNames.length > 0)
     throw new InputProblem(`TLC takes names of definitions, not expressions: ${notNames.join(', ')}`);
-  const [{ withConstants }, { parseConfig }, { Source }] = await Promise.all([
-    import('../../../../checker/index.ts'),
-    import('../../../../checker/config/index.ts'),
-    import('../../../../compiler/index.ts'),
-  ]);
   const text = withConstants(config ?? new Source('none', ''), constants);
-  const { alias, specification, init } = parseConfig(new Source('with constants', text)).value;
+  const { alias, specification, init, values } = parseConfig(new Source('with constants', text)).value;
+  const hasAlgorithm = prepared.model.processes.length > 0;
   return [
     alias === undefined ? text : withoutAlias(text, alias.span),
-    // TLC needs a specification; our own engine takes Spec by default.
-    ...(specification === undefined && init === undefined ? ['SPECIFICATION Spec'] : []),
+    ...(specification === undefined && init === undefined ? usualBehaviours(prepared) : []),
+    // pcal.trans declares this constant for variables without an initial value.
+    ...(hasAlgorithm && !values.some(({ name }) => name.text === 'defaultInitValue')
+      ? ['CONSTANT defaultInitValue = defaultInitValue']
+      : []),
     ...inv.map((name) => `INVARIANT ${name}`),
     ...prop.map((name) => `PROPERTY ${name}`),
     '',
   ].join('\n');
+}
+
+/** Names the behaviours that our engine assumes if the configuration has none. */
+function usualBehaviours({ model, recipe }: PreparedModel): readonly string[] {
+  if (model.variables.length === 0) return [];
+  const { algorithm, operators } = recipe.lowered.bound.spec;
+  const hasSpec = operators.some(({ symbol, params }) => symbol.name === 'Spec' && params.length === 0);
+  return algorithm !== undefined || hasSpec ? ['SPECIFICATION Spec'] : ['INIT Init', 'NEXT Next'];
 }
 
 /**

@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
 import { causeOf, InputProblem } from '../../../failures.ts';
 
 /** The outcome of a Java process. */
@@ -14,31 +16,32 @@ export interface JavaEnd {
   readonly wasStopped: boolean;
 }
 
-/** A running Java process. */
-export interface JavaRun {
-  /** Rejects with InputProblem if Java cannot be started. */
-  readonly ended: Promise<JavaEnd>;
-}
-
 /** The grace period before a process that was asked to stop is killed. */
 const patienceMilliseconds = 3000;
 
-/** Signals that terminate this process by default. The terminal handles Ctrl-C. */
-const fatalSignals = ['SIGTERM', 'SIGHUP'] as const;
-
-/** The Java processes of one check. They share a working directory and stop when the check ends. */
+/** The Java processes of one check. They stop when the check ends. */
 export class Javas {
   private readonly folder: string;
+  private readonly jars: string;
   private readonly running = new Set<ChildProcess>();
   private readonly stopped = new Set<ChildProcess>();
 
-  constructor(folder: string) {
+  /** `folder` takes their temporary files, and `jars` is their class path. */
+  constructor(folder: string, jars: string) {
     this.folder = folder;
+    this.jars = jars;
   }
 
-  /** Starts a process and streams its standard output to `onText`. */
-  start(args: readonly string[], onText: (text: string) => void = () => undefined): JavaRun {
-    const child = spawn('java', [...args], { cwd: this.folder, stdio: ['ignore', 'pipe', 'pipe'] });
+  /** Starts a process in `directory` and streams its standard output to `onText`. Rejects with InputProblem. */
+  run(
+    args: readonly string[],
+    directory: string,
+    onText: (text: string) => void = () => undefined,
+  ): Promise<JavaEnd> {
+    // TLC 1.7.4 unpacks its modules under fixed names, so processes must not share a temporary folder.
+    const temporary = mkdtempSync(join(this.folder, 'java-'));
+    const options = ['-XX:+UseParallelGC', `-Djava.io.tmpdir=${temporary}`, '-cp', this.jars];
+    const child = spawn('java', [...options, ...args], { cwd: directory, stdio: ['ignore', 'pipe', 'pipe'] });
     this.running.add(child);
     const out: string[] = [];
     const errors: string[] = [];
@@ -67,24 +70,7 @@ export class Javas {
     });
     // Avoid an unhandled rejection if the caller has stopped waiting.
     ended.catch(() => undefined);
-    return { ended };
-  }
-
-  /**
-   * Stops the processes when this one receives a fatal signal, so that none is orphaned. Returns a function that
-   * removes the handlers.
-   */
-  endWithProcess(): () => void {
-    const end = (signal: NodeJS.Signals): void => {
-      for (const child of this.running) child.kill('SIGKILL');
-      forget();
-      process.kill(process.pid, signal);
-    };
-    const forget = (): void => {
-      for (const signal of fatalSignals) process.off(signal, end);
-    };
-    for (const signal of fatalSignals) process.on(signal, end);
-    return forget;
+    return ended;
   }
 
   /** Stops all processes and waits for them to exit. */

@@ -2,7 +2,7 @@
 export interface TlcMessage {
   /** A code from TLC's class EC. */
   readonly code: number;
-  readonly isError: boolean;
+  readonly kind: 'error' | 'warning' | 'other';
   readonly text: string;
 }
 
@@ -15,16 +15,56 @@ export interface TlcPrint {
   readonly printed: string;
 }
 
-/** `Starting...`, after the parser has finished. */
-const starting = 2185;
+/** Codes from TLC's class EC, and from 9000 on those of our launcher. */
+export const code = {
+  general: 1000,
+  firstState: 2102,
+  assumption: 2104,
+  assumptionFailed: 2105,
+  invariantInitial: 2107,
+  propertyInitial: 2108,
+  invariant: 2110,
+  actionProperty: 2112,
+  deadlock: 2114,
+  temporal: 2116,
+  noInitialState: 2118,
+  backToState: 2122,
+  assertion: 2132,
+  computingInitialStates: 2189,
+  initialStates: 2190,
+  initialStatesUnderConstraint: 2191,
+  starting: 2185,
+  success: 2193,
+  depth: 2194,
+  statistics: 2199,
+  progress: 2200,
+  state: 2217,
+  stuttering: 2218,
+  postcondition: 2404,
+  parsingFailed: 3002,
+  coordinatorRuns: 7000,
+  threadJoined: 9000,
+  threadLost: 9001,
+  propertyIgnored: 9002,
+} as const;
 
-/** The severities in TLC's class MP for errors in the spec and in TLC itself. */
-const errorSeverities = ['1', '2'];
+/** The severities of TLC's class MP. 1 is an error in the spec, and 2 one in TLC itself. */
+const kinds: Readonly<Record<string, TlcMessage['kind']>> = { 1: 'error', 2: 'error', 3: 'warning' };
 
-interface OpenMessage {
-  readonly code: number;
-  readonly isError: boolean;
-  text: string;
+type OpenMessage = Omit<TlcMessage, 'text'> & { text: string };
+
+/** Returns a function that takes TLC's output in pieces, and reports the last line of each message as soon as it ends. */
+export function messageListener(onMessage: (code: number, text: string) => void): (piece: string) => void {
+  let lines: readonly string[] = [''];
+  return (piece) => {
+    const all = [...lines.slice(0, -1), ...`${lines.at(-1) ?? ''}${piece}`.split(/\r?\n/)];
+    // The last line is incomplete.
+    for (let index = lines.length - 1; index < all.length - 1; index++) {
+      const number = /^@!@!@ENDMSG (\d+) /.exec(all[index] ?? '')?.[1];
+      if (number !== undefined) onMessage(Number(number), all[index - 1] ?? '');
+    }
+    lines = all.slice(-2);
+  };
 }
 
 /** Parses TLC's tool-mode output. Drops an unterminated message, which means that TLC was stopped while writing it. */
@@ -42,14 +82,13 @@ export function readTlcMessages(output: string): TlcPrint {
   for (const mark of output.matchAll(/@!@!@(STARTMSG|ENDMSG) (\d+)(?::(\d+))? @!@!@(?:\r?\n)?/g)) {
     take(output.slice(end, mark.index));
     end = mark.index + mark[0].length;
-    const code = Number(mark[2]);
-    if (mark[1] === 'STARTMSG')
-      open.push({ code, isError: errorSeverities.includes(mark[3] ?? ''), text: '' });
-    else if (open.at(-1)?.code === code) {
+    const number = Number(mark[2]);
+    if (mark[1] === 'STARTMSG') open.push({ code: number, kind: kinds[mark[3] ?? ''] ?? 'other', text: '' });
+    else if (open.at(-1)?.code === number) {
       const message = open.pop() as OpenMessage;
       if (open.length > 0) take(message.text);
       else messages.push({ ...message, text: message.text.trim() });
-      if (code === starting) parsed = rest.length;
+      if (number === code.starting) parsed = rest.length;
     }
   }
   if (open.length === 0) rest += output.slice(end);

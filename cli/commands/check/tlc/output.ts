@@ -1,12 +1,12 @@
-import type { RecordedTrace } from '../../../../checker/index.ts';
+import type { RecordedTrace, TimedProgress } from '../../../../checker/index.ts';
 import { TlaParseError, parseTlaValue } from '../../../../runtime/tla/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { readTlcMessages, wordsOf } from './messages.ts';
-import type { TlcMessage } from './messages.ts';
+import { code, readTlcMessages, wordsOf } from './messages.ts';
+import type { TlcMessage, TlcPrint } from './messages.ts';
 
 /** The parts of TLC's tool-mode output that reports use. */
 export interface TlcOutput {
-  /** Undefined if TLC reached no verdict. */
+  /** Undefined if TLC reached no verdict, and `incomplete` if it found no state. */
   readonly result: RecordedTrace['result'] | 'ok' | 'assumption' | 'incomplete' | undefined;
   readonly violated: string | undefined;
   readonly isLiveness: boolean;
@@ -23,49 +23,15 @@ export interface TlcOutput {
   readonly printed: string;
   /** The number of worker threads that joined in distributed mode. */
   readonly registered: number;
+  readonly warnings: readonly string[];
   /** The states as TLC printed them, without their numbers. */
   readonly stateTexts: readonly string[];
   /** The parsed states. Undefined if there are none or one cannot be parsed. */
   readonly trace: RecordedTrace | undefined;
 }
 
-// Codes from TLC's class EC.
-const code = {
-  general: 1000,
-  outOfMemory: 1001,
-  tooManyInitialStates: 1002,
-  firstState: 2102,
-  assumption: 2104,
-  assumptionFailed: 2105,
-  invariantInitial: 2107,
-  propertyInitial: 2108,
-  invariant: 2110,
-  actionProperty: 2112,
-  deadlock: 2114,
-  temporal: 2116,
-  noInitialState: 2118,
-  backToState: 2122,
-  assertion: 2132,
-  computingInitialStates: 2189,
-  initialStates: 2190,
-  initialStatesUnderConstraint: 2191,
-  success: 2193,
-  depth: 2194,
-  statistics: 2199,
-  progress: 2200,
-  state: 2217,
-  stuttering: 2218,
-  postcondition: 2404,
-  parsingFailed: 3002,
-  coordinatorRuns: 7000,
-  workerRegistered: 7001,
-} as const;
-
-/** True if the coordinator's output announces that workers can join. */
-export function hasBegunToServe(text: string): boolean {
-  const signs = [code.coordinatorRuns, code.workerRegistered, code.progress];
-  return signs.some((number) => text.includes(`@!@!@STARTMSG ${number}:`)) || /server .*is ready/i.test(text);
-}
+/** Errors of the machine, such as a full heap or disk. They say nothing about the spec. */
+const systemErrors = [1001, 1002, 1003, 2125, 2127, 2129, 2160, 2161, 2163, 2167, 2174, 2175];
 
 /** Parses TLC's tool-mode output and Java's standard error. */
 export function readTlcOutput(text: string, errors = ''): TlcOutput {
@@ -73,22 +39,19 @@ export function readTlcOutput(text: string, errors = ''): TlcOutput {
   const { messages } = print;
   const last = (...codes: readonly number[]): string =>
     messages.findLast((message) => codes.includes(message.code))?.text ?? '';
-  const error = messages.find(({ isError }) => isError);
+  const error = messages.find(({ kind }) => kind === 'error');
   const stateTexts = statesIn(messages, error);
   // If TLC was stopped, only its last progress report is available.
-  const [, generated, distinct] =
-    /([\d,]+) states generated(?: \([^)]*\))?, ([\d,]+) distinct/.exec(
-      last(code.statistics) || last(code.progress),
-    ) ?? [];
-  const depth =
-    /search is ([\d,]+)/.exec(last(code.depth)) ?? /^Progress\(([\d,]+)\)/.exec(last(code.progress));
+  const progress = progressIn(last(code.progress));
+  const { generated, distinct } = last(code.statistics) === '' ? progress : progressIn(last(code.statistics));
+  const depth = /search is ([\d,]+)/.exec(last(code.depth))?.[1];
   const initial = /([\d,]+) of them distinct|([\d,]+) distinct state/.exec(
     last(code.initialStates, code.initialStatesUnderConstraint),
   );
   const figures = {
-    distinct: count(distinct),
-    generated: count(generated),
-    depth: count(depth?.[1]),
+    distinct,
+    generated,
+    depth: depth === undefined ? progress.depth : count(depth),
     initial: count(initial?.[1] ?? initial?.[2]),
   };
   const verdict = verdictIn(messages, error, figures);
@@ -99,16 +62,41 @@ export function readTlcOutput(text: string, errors = ''): TlcOutput {
     failure:
       verdict.result === undefined ? failureIn(wordsOf({ rest: `${print.rest}\n${errors}` }), error) : '',
     printed: print.printed,
-    registered: messages.filter((message) => message.code === code.workerRegistered).length,
+    registered: messages.filter((message) => message.code === code.threadJoined).length,
+    warnings: warningsIn(print),
     stateTexts,
     trace: traceOf(verdict, stateTexts, endIn(messages)),
+  };
+}
+
+function warningsIn({ messages, rest }: TlcPrint): readonly string[] {
+  // General warnings are about lost workers, which `check` has already reported.
+  const warnings = messages.filter((message) => message.kind === 'warning' && message.code !== code.general);
+  return [
+    ...new Set(warnings.map(({ text }) => text.replace(/\s+/g, ' '))),
+    ...(/Failed to connect from .* to the fp server/.test(rest)
+      ? ['A set of fingerprints was lost. Some states were explored again, so the counts are wrong.']
+      : []),
+  ];
+}
+
+/** Parses a progress report, such as `Progress(7) at ...: 1,200 states generated (600 s/min), 300 distinct ...`. */
+export function progressIn(text: string): TimedProgress {
+  const before = (words: string): number => count(new RegExp(`(\\d[\\d,.]*)${words}`).exec(text)?.[1]);
+  return {
+    depth: before('\\)'),
+    generated: before(' states generated'),
+    distinct: before(' distinct'),
+    queued: before(' states left'),
+    generatedPerSecond: before(' s/min') / 60,
+    elapsedMilliseconds: 0,
   };
 }
 
 const oneState = { distinct: 1, generated: 1, depth: 1, initial: 1 };
 
 function count(digits: string | undefined): number {
-  return digits === undefined ? 0 : Number(digits.replaceAll(',', ''));
+  return digits === undefined ? 0 : Number(digits.replace(/\D/g, ''));
 }
 
 // --- the verdict ---
@@ -119,7 +107,7 @@ type Verdict = Pick<TlcOutput, 'result' | 'violated' | 'isLiveness' | 'message'>
 function verdictIn(
   messages: readonly TlcMessage[],
   error: TlcMessage | undefined,
-  { distinct, generated }: Pick<TlcOutput, 'distinct' | 'generated'>,
+  { distinct }: Pick<TlcOutput, 'distinct'>,
 ): Verdict {
   const none: Verdict = { result: undefined, violated: undefined, isLiveness: false, message: undefined };
   if (error !== undefined) {
@@ -129,28 +117,23 @@ function verdictIn(
     return isAboutChecking ? { ...none, ...verdictOf(error) } : none;
   }
   if (!messages.some((message) => message.code === code.success)) return none;
-  if (distinct > 0) return { ...none, result: 'ok' };
-  const reason =
-    generated > 0 ? 'the constraints exclude every initial state' : 'the spec has no initial state';
-  return { ...none, result: 'incomplete', message: `Nothing was checked: ${reason}` };
+  return { ...none, result: distinct > 0 ? 'ok' : 'incomplete' };
 }
 
 function verdictOf(error: TlcMessage): Partial<Verdict> {
   const message = readable(error);
   const named = (pattern: RegExp): string | undefined => pattern.exec(message)?.[1];
+  if (systemErrors.includes(error.code)) return {};
   switch (error.code) {
-    case code.outOfMemory:
-    case code.tooManyInitialStates:
-      return {};
     case code.assumption:
       return { result: 'assumption', message };
     case code.postcondition:
       return { result: 'assumption', message, violated: named(/^Postcondition (\S+)/) };
     case code.noInitialState:
-      return { result: 'incomplete', message: 'Nothing was checked: the spec has no initial state' };
+      return { result: 'incomplete' };
     case code.invariant:
     case code.invariantInitial:
-      return { result: 'invariant', message, violated: named(/^Invariant (\S+) is violated/) };
+      return { result: 'invariant', message, violated: named(/^Invariant (.+?) is violated/) };
     case code.actionProperty:
     case code.propertyInitial:
       return { result: 'property', message, violated: named(/property (\S+) is violated/i) };
@@ -166,20 +149,21 @@ function verdictOf(error: TlcMessage): Partial<Verdict> {
     case code.assertion:
       return { result: 'assert', message };
     case code.general:
+    case code.firstState:
       return generalVerdict(message);
     default:
       return { result: 'error', message };
   }
 }
 
-/** Classifies an exception. Distributed workers report violations as exceptions that contain TLC's usual wording. */
+/** Classifies an exception. Distributed workers report violations as exceptions. */
 function generalVerdict(message: string): Partial<Verdict> {
-  if (/\bOutOfMemoryError\b/.test(message)) return {};
+  if (/OutOfMemoryError|No space left on device/.test(message)) return {};
   if (/first argument of Assert evaluated to FALSE/.test(message)) return { result: 'assert', message };
-  const [, kind, violated] = /\b(Invariant|Action property) (\S+) is violated/.exec(message) ?? [];
+  const [, kind, violated] = /^Error: (Invariant|Implied-init) (.+?) is violated/.exec(message) ?? [];
   if (kind !== undefined)
     return { result: kind === 'Invariant' ? 'invariant' : 'property', message, violated };
-  return { result: /\bDeadlock reached/.test(message) ? 'deadlock' : 'error', message };
+  return { result: /^Error: deadlock reached/.test(message) ? 'deadlock' : 'error', message };
 }
 
 /** Strips TLC's exception boilerplate from an error, and also the state, which is shown separately. */

@@ -1,5 +1,18 @@
-import type { CheckReport, PreparedModel, RecordedTrace, ReplayOutcome } from '../../../../checker/index.ts';
+import { explain } from '../../../../checker/explain.ts';
+import { replay, replayReport, traceExpressions } from '../../../../checker/index.ts';
+import type {
+  CheckReport,
+  Model,
+  PreparedModel,
+  RecordedTrace,
+  ReplayOutcome,
+} from '../../../../checker/index.ts';
+import { drawsWhereAllCount, established } from '../../../../checker/limits-of-verdict.ts';
+import { withPossible } from '../../../../checker/postcondition.ts';
+import { findingOf } from '../../../../checker/report.ts';
+import type { Finding } from '../../../../checker/report.ts';
 import type { TlcOutput } from './output.ts';
+import { agreementsWith } from './trace.ts';
 
 interface ReportRequest {
   readonly traceExpr: readonly string[];
@@ -8,14 +21,9 @@ interface ReportRequest {
 }
 
 /** Builds a report by replaying TLC's trace on our model, which knows the labels, positions and choices in the source. */
-export async function tlcReport(
-  prepared: PreparedModel,
-  output: TlcOutput,
-  request: ReportRequest,
-): Promise<CheckReport> {
+export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: ReportRequest): CheckReport {
   const { model, config } = prepared;
-  const followed = output.trace === undefined ? undefined : await follow(prepared, output.trace);
-  const { replayReport, traceExpressions } = await import('../../../../checker/index.ts');
+  const followed = output.trace && follow(model, output.trace);
   const expressions = traceExpressions(model, config, request.traceExpr);
   const outcome = followed?.outcome;
   // TLC's integers overflow at 2^31, so it can fail on a behaviour that our engine accepts.
@@ -24,27 +32,20 @@ export async function tlcReport(
       ? undefined
       : replayReport(model, followed.trace, { kind: 'reproduced', path: outcome.path }, expressions);
   const report = shown?.kind === 'reproduced' ? shown.report : undefined;
-  const { explain } = await import('../../../../checker/explain.ts');
-  const failure = report?.path?.end?.kind === 'failure' ? report.path.end.message : undefined;
+  const reproduced = outcome?.kind === 'reproduced' ? report : undefined;
+  const { finding, notes } = established(model, findingIn(model, output, reproduced), output);
+  const { distinct, generated, depth, initial } = output;
   return {
     spec: model.name,
-    result: output.result ?? 'incomplete',
-    violated: output.violated ?? report?.violated,
-    isLiveness: output.isLiveness,
-    message: messageOf(output, report?.violated, failure),
-    place: undefined,
-    explanation:
-      report !== undefined && outcome?.kind === 'reproduced' ? explain(prepared, report) : undefined,
+    ...finding,
+    explanation: reproduced && explain(prepared, reproduced),
     trace: report?.trace,
     path: report?.path,
-    distinct: output.distinct,
-    generated: output.generated,
-    depth: output.depth,
-    initial: output.initial,
+    ...{ distinct, generated, depth, initial },
     statistics: undefined,
     walks: undefined,
     coverage: [],
-    notes: notesOf(output, outcome),
+    notes: [...output.warnings.map((text) => `TLC warns: ${text}`), ...notes, ...notesOf(output, outcome)],
     seconds: request.seconds,
     workers: request.workers,
     seed: undefined,
@@ -57,18 +58,10 @@ interface Followed {
 }
 
 /** Returns the first interpretation of the trace that reproduces TLC's result, or else the closest one. */
-async function follow({ model }: PreparedModel, trace: RecordedTrace): Promise<Followed | undefined> {
-  const [{ replay }, { agreementsWith }] = await Promise.all([
-    import('../../../../checker/index.ts'),
-    import('./trace.ts'),
-  ]);
-  // TLC does not always name the property, or names a part of it.
-  const properties = model.properties.map(({ name }) => name);
-  const isNamed = trace.result !== 'property' || properties.includes(trace.violated ?? '');
+function follow(model: Model, trace: RecordedTrace): Followed | undefined {
   const attempts: Followed[] = [];
   for (const agrees of agreementsWith(trace, model.variables)) {
-    for (const violated of isNamed ? [trace.violated] : properties) {
-      const attempt = { ...trace, violated };
+    for (const attempt of readingsOf(model, trace)) {
       const outcome = replay(model, attempt, agrees);
       if (outcome.kind === 'reproduced') return { trace: attempt, outcome };
       attempts.push({ trace: attempt, outcome });
@@ -77,31 +70,59 @@ async function follow({ model }: PreparedModel, trace: RecordedTrace): Promise<F
   return attempts.find(({ outcome }) => outcome.kind === 'harmless') ?? attempts[0];
 }
 
-/**
- * Words the result as our engine would. Failures use our engine's message, because TLC's refers to the output of
- * pcal.trans.
- */
-function messageOf(
-  { result, message, violated }: TlcOutput,
-  shown: string | undefined,
-  failure: string | undefined,
-): string {
-  const name = violated ?? shown;
+/** TLC does not always name a property, or names a part of it. It also takes the P of a property []P for an invariant. */
+function readingsOf({ invariants, properties }: Model, trace: RecordedTrace): readonly RecordedTrace[] {
+  if (trace.result !== 'invariant' && trace.result !== 'property') return [trace];
+  const formulas = trace.result === 'invariant' ? invariants : properties;
+  if (formulas.some(({ name }) => name === trace.violated) || properties.length === 0) return [trace];
+  return properties.map(({ name }) => ({ ...trace, result: 'property', violated: name }));
+}
+
+/** Words the result as our engine would. TLC's own words refer to the output of pcal.trans. */
+function findingIn(model: Model, output: TlcOutput, reproduced: CheckReport | undefined): Finding {
+  const { result, violated } = reproduced ?? output;
+  const end = reproduced?.path?.end;
+  const base = { violated, isLiveness: output.isLiveness, place: undefined, path: undefined };
+  const told = output.message ?? '';
   switch (result) {
-    case 'invariant':
-      return name === undefined ? (message ?? '') : `Invariant ${name} is violated`;
-    case 'property':
-      return name === undefined ? (message ?? '') : `Property ${name} is violated`;
-    case 'assert':
-      return failure === undefined ? (message ?? '') : `An assertion failed: ${failure}`;
-    case 'error':
-      return failure === undefined ? (message ?? '') : `The evaluation failed: ${failure}`;
+    case undefined:
+      return {
+        ...base,
+        result: 'incomplete',
+        message: 'TLC was interrupted; it had found no violation so far',
+      };
+    case 'ok':
+      return drawsWhereAllCount(model).length === 0
+        ? { ...base, result, message: 'TLC found nothing wrong' }
+        : {
+            ...base,
+            result: 'incomplete',
+            message: 'TLC found nothing wrong, but the spec draws values at random',
+          };
+    case 'incomplete':
+      return findingOf(model, {
+        kind: result,
+        reason: output.generated > 0 ? 'constrained-away' : 'no-initial-state',
+      });
     case 'deadlock':
-      return 'Deadlock: nothing can happen any more, and not every process is done';
-    case 'assumption':
-      return name === undefined ? (message ?? '') : `Postcondition ${name} is not TRUE`;
-    default:
-      return message ?? 'TLC found nothing wrong';
+      return findingOf(model, { kind: result, path: reproduced?.path ?? { states: [], steps: [] } });
+    case 'invariant':
+    case 'property': {
+      const what = result === 'invariant' ? 'Invariant' : 'Property';
+      return { ...base, result, message: violated === undefined ? told : `${what} ${violated} is violated` };
+    }
+    case 'assert':
+    case 'error': {
+      const verb = result === 'assert' ? 'An assertion failed' : 'The evaluation failed';
+      return { ...base, result, message: end?.kind === 'failure' ? `${verb}: ${end.message}` : told };
+    }
+    case 'assumption': {
+      const message = violated === undefined ? told : `Postcondition ${violated} is not TRUE`;
+      // TLC turns _POSSIBLE into postconditions.
+      const reached = (model.possible ?? []).flatMap(({ name }, index) => (name === violated ? [] : [index]));
+      const impossible = withPossible(model, { ...base, result: 'ok', message }, reached);
+      return impossible.result === 'ok' ? { ...base, result, message } : impossible;
+    }
   }
 }
 

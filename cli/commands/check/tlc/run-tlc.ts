@@ -1,22 +1,24 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import type { CheckReport, PreparedModel } from '../../../../checker/index.ts';
 import { grouped } from '../../../checking/amounts.ts';
 import { classPath } from '../../../checking/class-path.ts';
+import { ProgressLine } from '../../../checking/progress.ts';
 import { InputProblem } from '../../../failures.ts';
-import { readText, readTextIfThere } from '../../../files.ts';
+import { readTextIfThere, writing } from '../../../files.ts';
 import type { Terminal } from '../../../terminal.ts';
 import type { CheckRequest } from '../run-check.ts';
-import { runDistributed } from './distributed.ts';
+import { refuseWhatDistributedTlcSkips, runDistributed } from './distributed.ts';
 import { writeTlcInput } from './input.ts';
 import { Javas } from './java.ts';
 import type { JavaEnd } from './java.ts';
-import { readTlcOutput } from './output.ts';
+import { code, messageListener } from './messages.ts';
+import { progressIn, readTlcOutput } from './output.ts';
 import type { TlcOutput } from './output.ts';
 import { tlcReport } from './report.ts';
 
-/** Checks the spec's PlusCal form with TLC and converts the result to our report. Throws InputProblem. */
+/** Checks the spec with TLC and converts the result to our report. Throws InputProblem. */
 export async function checkByTlc(
   prepared: PreparedModel,
   request: CheckRequest,
@@ -24,51 +26,42 @@ export async function checkByTlc(
 ): Promise<{ readonly report: CheckReport; readonly wasInterrupted: boolean }> {
   const jars = classPath(terminal).join(delimiter);
   refuseWhatTlcCannot(request);
-  if (request.distributed !== undefined) await refuseWhatDistributedTlcCannot(prepared);
-  const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-tlc-'));
-  const javas = new Javas(folder);
+  if (request.distributed !== undefined) refuseWhatDistributedTlcSkips(prepared);
+  const folder = writing(`in ${tmpdir()}`, () => mkdtempSync(join(tmpdir(), 'mpcal-ts-tlc-')));
+  const javas = new Javas(folder, jars);
   let wasInterrupted = false;
-  const forgetSignals = javas.endWithProcess();
   const forgetInterrupt = terminal.onInterrupt?.(() => {
     wasInterrupted = true;
     void javas.stop();
-  });
+  }, true);
   try {
     const begin = performance.now();
-    const module = await writeTlcInput(folder, request, terminal);
-    const translated = await javas.start(['-cp', jars, 'pcal.trans', '-nocfg', `${module}.tla`]).ended;
-    if (!translated.isSuccess && !wasInterrupted)
+    const { module, withAlgorithm } = await writeTlcInput(folder, prepared, request, terminal);
+    const translated =
+      withAlgorithm === undefined
+        ? undefined
+        : await javas.run(['pcal.trans', '-nocfg', withAlgorithm], folder);
+    if (translated?.isSuccess === false && !wasInterrupted)
       throw new InputProblem(
         `pcal.trans failed to translate the PlusCal form:\n${`${translated.out}\n${translated.errors}`.trim()}`,
       );
     const { out, errors, end } = wasInterrupted
-      ? translated
-      : await runTlc(javas, { folder, jars, module, request, say: terminal.error });
+      ? { out: '', errors: '', end: '' }
+      : await runTlc(javas, join(folder, module), prepared, request, terminal);
     const output = inWordsOfSpec(readTlcOutput(out, errors), folder);
     if (output.printed.trim() !== '') (request.json ? terminal.error : terminal.out)(output.printed);
     if (output.result === undefined && !wasInterrupted)
-      throw new InputProblem(withoutVerdict(output, end, join(folder, `${module}.tla`)));
-    const { distributed } = request;
-    const report = await tlcReport(prepared, output, {
+      throw new InputProblem(withoutVerdict(output, end, folder, module));
+    const report = tlcReport(prepared, output, {
       traceExpr: request.traceExpr,
-      workers:
-        distributed === undefined
-          ? request.workers
-          : Math.max(output.registered, distributed.localWorkers * request.workers),
+      workers: request.distributed === undefined ? request.workers : Math.max(1, output.registered),
       seconds: (performance.now() - begin) / 1000,
     });
-    return {
-      report:
-        output.result === undefined
-          ? { ...report, message: 'TLC was interrupted; it had found no violation so far' }
-          : report,
-      wasInterrupted: wasInterrupted && output.result === undefined,
-    };
+    return { report, wasInterrupted: output.result === undefined };
   } finally {
-    forgetInterrupt?.();
     await javas.stop();
-    forgetSignals();
     rmSync(folder, { recursive: true, force: true });
+    forgetInterrupt?.();
   }
 }
 
@@ -87,45 +80,52 @@ function inWordsOfSpec(output: TlcOutput, folder: string): TlcOutput {
 }
 
 /** Explains a missing verdict. Quotes the line that TLC refers to, because the user cannot see the translated file. */
-function withoutVerdict({ failure, distinct }: TlcOutput, end: string, path: string): string {
+function withoutVerdict({ failure, distinct }: TlcOutput, end: string, folder: string, root: string): string {
   const reached = distinct === 0 ? '' : `; it had found ${grouped(distinct)} states and no violation`;
-  const number = /\bline (\d+),? col/.exec(failure)?.[1];
-  const line = number === undefined ? undefined : readText(path).split('\n')[Number(number) - 1];
-  const shown = line === undefined ? '' : `\nLine ${number} of the translation: ${line.trim()}`;
+  const [, number, module = root] = /\bline (\d+),? col(?:.* of module (\w+))?/.exec(failure) ?? [];
+  const line = readTextIfThere(join(folder, `${module}.tla`))?.split('\n')[Number(number) - 1];
+  const shown = line === undefined ? '' : `\nLine ${number} of ${module}, as TLC read it: ${line.trim()}`;
   return `TLC ${end} without a verdict${reached}${failure === '' ? '' : `:\n${failure}`}${shown}`;
 }
 
-interface TlcRun {
-  /** The working directory of the Java processes. */
-  readonly folder: string;
-  /** A class path. */
-  readonly jars: string;
-  readonly module: string;
-  readonly request: CheckRequest;
-  readonly say: (text: string) => void;
-}
-
-async function runTlc(javas: Javas, { folder, jars, module, request, say }: TlcRun): Promise<JavaEnd> {
+/**
+ * `path` is that of the root module, without its ending. TLC finds the other modules beside it, and runs in the user's
+ * directory, so that the spec's relative paths mean the same as with our engine.
+ */
+async function runTlc(
+  javas: Javas,
+  path: string,
+  { model }: PreparedModel,
+  { distributed, workers }: CheckRequest,
+  terminal: Terminal,
+): Promise<JavaEnd> {
   const specArguments = [
-    ...(request.deadlock ? [] : ['-deadlock']),
-    '-config',
-    `${module}.cfg`,
-    `${module}.tla`,
+    // Its checkpoints would disappear with the temporary folder.
+    ...['-tool', '-checkpoint', '0'],
+    // The coordinator ignores CHECK_DEADLOCK.
+    ...(model.checksDeadlock ? [] : ['-deadlock']),
+    ...['-config', `${path}.cfg`, `${path}.tla`],
   ];
-  const { distributed, workers } = request;
-  if (distributed !== undefined)
-    return runDistributed(javas, { ...distributed, folder, jars, threads: workers, specArguments, say });
-  return javas.start([
-    '-XX:+UseParallelGC',
-    '-cp',
-    jars,
-    'tlc2.TLC',
-    '-tool',
-    '-noGenerateSpecTE',
-    '-workers',
-    String(workers),
-    ...specArguments,
-  ]).ended;
+  const directory = terminal.workingDirectory;
+  const progress = new ProgressLine(terminal);
+  const onMessage = (number: number, text: string): void => {
+    if (number === code.progress) progress.show(progressIn(text));
+  };
+  const say = (text: string): void => {
+    progress.end();
+    terminal.error(text);
+  };
+  try {
+    // Without variables, there is no search to distribute.
+    if (distributed === undefined || model.variables.length === 0) {
+      const args = ['tlc2.TLC', '-workers', String(workers), ...specArguments];
+      return await javas.run(args, directory, messageListener(onMessage));
+    }
+    const run = { model, folder: dirname(path), directory, threads: workers, specArguments, say, onMessage };
+    return await runDistributed(javas, { ...distributed, ...run });
+  } finally {
+    progress.end();
+  }
 }
 
 /** Rejects options that TLC would silently ignore. */
@@ -139,21 +139,8 @@ function refuseWhatTlcCannot(request: CheckRequest): void {
     ['--memory', request.memory !== undefined],
     ['--minimize', request.minimize],
     ['--coverage', request.coverage],
+    ['--big-integers', request.bigIntegers === true],
   ];
   const refused = asked.filter(([, isAsked]) => isAsked).map(([option]) => option);
   if (refused.length > 0) throw new InputProblem(`--engine tlc does not support ${refused.join(', ')}`);
-}
-
-async function refuseWhatDistributedTlcCannot({ model, config }: PreparedModel): Promise<void> {
-  const { safetyChecksOf } = await import('../../../../checker/index.ts');
-  const names = safetyChecksOf(model).temporal.map(({ name }) => name);
-  if (names.length > 0)
-    throw new InputProblem(
-      `TLC's distributed mode checks only safety and cannot check these properties: ${names.join(', ')}; without --tlc-distributed TLC checks them`,
-    );
-  const [postcondition] = config.postconditions;
-  if (postcondition !== undefined)
-    throw new InputProblem(
-      `TLC's distributed mode does not support POSTCONDITION (${postcondition.text}); without --tlc-distributed TLC checks it`,
-    );
 }

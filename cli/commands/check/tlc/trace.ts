@@ -21,7 +21,10 @@ export function agreementsWith(
 
   const agreesOnNames: Agreement = (model, state, { values }) =>
     sure.every((name) => sameValue(values.get(name) as Value, model.variableValue(state, name))) &&
-    (!variables.includes('pc') || sameLabels(values.get('pc'), model.variableValue(state, 'pc')));
+    // pcal.trans omits `pc` if each process is one endless loop.
+    (!variables.includes('pc') ||
+      !values.has('pc') ||
+      sameLabels(values.get('pc'), model.variableValue(state, 'pc')));
   const agreesOnValues: Agreement = (model, state, recorded) =>
     agreesOnNames(model, state, recorded) &&
     sameTexts(
