@@ -13,13 +13,14 @@ import type { BuiltModel, Model, ModelOverrides } from './model/index.ts';
 import type { Crew, ParallelOptions, SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
 import { identityOf } from './host.ts';
-import { withPossible, withPostconditions } from './postcondition.ts';
+import { counterexampleNotes, withPossible, withPostconditions } from './postcondition.ts';
 import type { CheckReport, Finding } from './report.ts';
 import { inOwnRun, surroundingsOfRun } from './run.ts';
 import { coverageOfSteps, traceOfFinding } from './report.ts';
 import { NondeterministicModel } from './search/index.ts';
 import type { Checkpoint, SearchOptions, SearchOutcome, StateGraph, TimedProgress } from './search/index.ts';
 import { minimizeFinding, minimizeNotes } from './minimize-finding.ts';
+import { translationNotes, withTranslationHints, withoutAlgorithm } from './translation.ts';
 import type { TraceExpression } from './trace/index.ts';
 
 /** The source text of a spec and its configuration. */
@@ -38,6 +39,10 @@ export interface SpecTexts {
   readonly bigIntegers?: boolean | undefined;
   /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
   readonly optimize?: boolean | undefined;
+  /** Checks the TLA+ translation in the file instead of the algorithm, as TLC does. */
+  readonly translation?: boolean | undefined;
+  /** Seeds the constant definitions that draw at random. Default: 0. */
+  readonly seed?: number | undefined;
   /**
    * The files, environment and clock that the spec sees. Default: those of the process. Threads cannot share them, so
    * setting this limits the search to one thread.
@@ -66,8 +71,12 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
   const config = deadlock === false ? { ...parsed.value, checkDeadlock: false } : parsed.value;
   const overrides = overridesOf(texts);
-  const { source } = texts;
-  const recorder = new ModuleRecorder(texts.findModule);
+  const read = (file: Source): Source => (texts.translation === true ? withoutAlgorithm(file) : file);
+  const source = read(texts.source);
+  const recorder = new ModuleRecorder((name) => {
+    const file = texts.findModule(name);
+    return file && read(file);
+  });
   const { value: model, diagnostics } = buildModel({
     source,
     findModule: recorder.findModule,
@@ -77,19 +86,25 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     ...(texts.optimize === false ? { tuning: unoptimized } : {}),
   });
   const all = [...parsed.diagnostics, ...diagnostics];
-  if (model === undefined) return { value: undefined, diagnostics: all };
   const modules = recorder.found;
+  if (model === undefined)
+    return {
+      value: undefined,
+      diagnostics:
+        texts.translation === true ? all : withTranslationHints(all, [source, ...modules.values()]),
+    };
   const recipe = specRecipe({ lowered: model.lowered, modules, config: texts.config, deadlock, overrides });
   const identity = identityOf(JSON.stringify(recipe.spec));
   return { value: { model, config, identity, recipe, surroundings }, diagnostics: all };
 }
 
-function overridesOf({ invariants, properties, constants, bigIntegers }: SpecTexts): ModelOverrides {
+function overridesOf({ invariants, properties, constants, bigIntegers, seed }: SpecTexts): ModelOverrides {
   return {
     invariants: invariants ?? [],
     properties: properties ?? [],
     constants: constants ?? [],
     ...(bigIntegers === true ? { bigIntegers } : {}),
+    ...(seed === undefined ? {} : { seed }),
   };
 }
 
@@ -151,18 +166,21 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   });
   const limited = established(model, finding, outcome.statistics);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
+  const figures = figuresAfter(outcome, order, workers, (performance.now() - begin) / 1000);
   const shown =
     finding.result === 'ok' && judged === limited.finding
-      ? withPostconditions(
-          model,
-          judged,
-          figuresAfter(outcome, order, workers, (performance.now() - begin) / 1000),
-        )
+      ? withPostconditions(model, judged, figures)
       : judged;
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
-    notes: [...notes, ...limited.notes, ...(options.minimize === true ? minimizeNotes(model, shown) : [])],
+    notes: [
+      ...translationNotes(model),
+      ...notes,
+      ...limited.notes,
+      ...counterexampleNotes(model, shortest, figures),
+      ...(options.minimize === true ? minimizeNotes(model, shown) : []),
+    ],
     workers,
     seconds: (performance.now() - begin) / 1000,
   };
@@ -235,6 +253,11 @@ function traceExpression(model: Model, text: string, at: Span | undefined): Trac
   } catch (error) {
     if (!(error instanceof ExpressionProblem)) throw error;
     const { diagnostics } = error;
+    // An ALIAS only changes how a trace is shown, so one that we cannot evaluate does not stop the check.
+    if (at !== undefined && diagnostics.every(({ code }) => code === 'MP801'))
+      return () => {
+        throw error;
+      };
     throw new SpecProblem(
       at === undefined ? diagnostics : diagnostics.map((diagnostic) => ({ ...diagnostic, span: at })),
     );

@@ -2,11 +2,11 @@ import { spanText } from '../compiler/internals.ts';
 import { toTlaString } from '../runtime/tla/index.ts';
 import type { DecisivePart, WaitingProcess } from './model/machine/explanation.ts';
 import type { BuiltModel, Model, ModelStep, State } from './model/index.ts';
-import { retracing } from './model/index.ts';
+import { withHooks } from './model/index.ts';
 import { Reasons } from './model/reasons/reasons.ts';
 import type { CheckReport } from './report.ts';
 import type { Place } from './trace/index.ts';
-import { placeOf } from './trace/index.ts';
+import { figuresOnPath, placeOf } from './trace/index.ts';
 
 /** The subformula that makes a formula FALSE, with the relevant values in TLA+ notation. */
 export interface ExplainedPart {
@@ -50,8 +50,12 @@ type Explainable = { readonly model: BuiltModel };
  * verdict matters more than its explanation.
  */
 export function explain({ model }: Explainable, report: Explained): Explanation | undefined {
+  const { path } = report;
+  const statistics = path && figuresOnPath(model, path, path.states.length);
   try {
-    return retracing(model, report.path?.states.length ?? 0, () => explained({ model }, report));
+    return withHooks(model, { output: () => undefined, ...(statistics && { statistics }) }, () =>
+      explained({ model }, report),
+    );
   } catch {
     return undefined;
   }

@@ -87,9 +87,20 @@ export function figuresAfter(
   workers: number,
   seconds: number | undefined,
 ): Figures {
-  const { distinct, generated, depth } = statistics;
+  const { distinct, generated, depth, initial } = statistics;
   const mode = order === 'depth-first' ? 'dfs' : 'bfs';
-  return { mode, distinct, generated, diameter: depth, level: depth, queue: 0, traces: 0, workers, seconds };
+  return {
+    mode,
+    distinct,
+    generated,
+    initial,
+    diameter: depth,
+    level: depth,
+    queue: 0,
+    traces: 0,
+    workers,
+    seconds,
+  };
 }
 
 /** The reason that the search cannot run in parallel, or undefined if it can. */
@@ -132,6 +143,7 @@ function figuresDuring(search: Search, order: ExploreOptions['order']): () => Fi
       workers: 1,
       traces: 0,
       level: search.level,
+      path: () => search.path(),
     };
   };
 }

@@ -29,7 +29,7 @@ function placesOf(uses: readonly ImpureUse[]): string {
 
 type Counts = Pick<SearchStatistics, 'initial' | 'distinct' | 'generated'>;
 
-/** Adds caveats to an `ok`, and downgrades it to `incomplete` if the initial states were drawn at random. */
+/** Adds caveats to an `ok`, and downgrades it to `incomplete` if initial values or constants were drawn at random. */
 export function established(
   model: Model,
   finding: Finding,
@@ -39,7 +39,7 @@ export function established(
   const notes = [...registerNotes(model), ...stepNotes(model, statistics), ...claimNotes(model)];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];
   if (draws.length === 0) return { finding, notes };
-  const message = `Nothing wrong was found from the randomly drawn initial states: ${placesOf(draws)}`;
+  const message = `Nothing wrong was found with the values that were drawn at random: ${placesOf(draws)}`;
   return { finding: { ...finding, result: 'incomplete', message }, notes };
 }
 

@@ -1,7 +1,7 @@
 import type { Value } from '../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../runtime/tla/index.ts';
-import type { Figures, Model, Postcondition, StatePredicate } from './model/index.ts';
-import { figureOf, withHooks } from './model/index.ts';
+import type { Figures, Model, Possibility, Postcondition } from './model/index.ts';
+import { counterExampleValue, figureOf, uses, withHooks } from './model/index.ts';
 import type { Finding } from './report.ts';
 import { placeText } from './report.ts';
 import { placeOf } from './trace/index.ts';
@@ -13,6 +13,25 @@ export function withPostconditions(model: Model, finding: Finding, figures: Figu
       judged === finding ? withPostcondition(model, finding, postcondition, figures) : judged,
     finding,
   );
+}
+
+/**
+ * After a violation, evaluates the postconditions for what they do with `CounterExample`, such as writing it to a file.
+ * One that fails is noted, but the violation stays the result.
+ */
+export function counterexampleNotes(model: Model, finding: Finding, figures: Figures): readonly string[] {
+  const { path } = finding;
+  if (path === undefined || !uses(model, 'CounterExample')) return [];
+  const lasso = path.end?.kind === 'lasso' ? path.end : undefined;
+  const graph = counterExampleValue(
+    model,
+    path.states,
+    lasso === undefined ? path.steps : [...path.steps, lasso.step],
+    lasso?.backTo,
+  );
+  const statistics = (name: string): Value | undefined => (name === 'CounterExample' ? graph : undefined);
+  const judged = withHooks(model, { statistics }, () => withPostconditions(model, finding, figures));
+  return judged === finding ? [] : [judged.message];
 }
 
 function withPostcondition(
@@ -51,15 +70,12 @@ function withPostcondition(
 export function withPossible(model: Model, finding: Finding, reached: readonly number[]): Finding {
   const never = neverReached(model, reached)[0];
   if (finding.result !== 'ok' || never === undefined) return finding;
-  const { name, span } = never;
+  const { name, span, isAction } = never;
   const place = placeOf(span);
-  const message = `No state satisfies ${name}, which must be possible (${placeText(place)})`;
+  const message = `No ${isAction === true ? 'step' : 'state'} satisfies ${name}, which must be possible (${placeText(place)})`;
   return { ...finding, result: 'property', violated: name, place, message };
 }
 
-export function neverReached(
-  { possible = [] }: Model,
-  reached: readonly number[],
-): readonly StatePredicate[] {
+export function neverReached({ possible = [] }: Model, reached: readonly number[]): readonly Possibility[] {
   return possible.filter((_, place) => !reached.includes(place));
 }

@@ -3,12 +3,13 @@ import { traceExpressions } from './check.ts';
 import { explain } from './explain.ts';
 import type { CheckReport } from './report.ts';
 import { coverageOfSteps, findingOf, traceOfFinding } from './report.ts';
-import { neverReached, withPostconditions } from './postcondition.ts';
+import { counterexampleNotes, neverReached, withPostconditions } from './postcondition.ts';
 import { minimizeFinding, minimizeNotes } from './minimize-finding.ts';
-import type { Model } from './model/index.ts';
+import type { Figures, Model } from './model/index.ts';
 import { prints } from './model/index.ts';
 import { parallelSimulation, pause } from './host.ts';
 import { inOwnRun } from './run.ts';
+import { translationNotes } from './translation.ts';
 import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
 
@@ -54,21 +55,19 @@ async function simulated(
       ? await walkByThreads(prepared, { ...walk, workers }, options)
       : await walkAlone(model, walk, options);
   const found = findingOf(model, verdict);
-  const judged =
-    found.result === 'ok'
-      ? withPostconditions(model, found, {
-          mode: 'simulate',
-          settings: walk,
-          distinct: 0,
-          generated: statistics.states,
-          queue: 0,
-          diameter: statistics.longest,
-          traces: statistics.walks,
-          level: statistics.longest,
-          workers,
-          seconds: (performance.now() - begin) / 1000,
-        })
-      : found;
+  const figures: Figures = {
+    mode: 'simulate',
+    settings: walk,
+    distinct: 0,
+    generated: statistics.states,
+    queue: 0,
+    diameter: statistics.longest,
+    traces: statistics.walks,
+    level: statistics.longest,
+    workers,
+    seconds: (performance.now() - begin) / 1000,
+  };
+  const judged = found.result === 'ok' ? withPostconditions(model, found, figures) : found;
   const finding = options.minimize === true ? minimizeFinding(model, judged) : judged;
   const liveness = model.properties.length > 0 && finding.result === 'ok';
   const seconds = (performance.now() - begin) / 1000;
@@ -88,10 +87,13 @@ async function simulated(
     walks: { count: statistics.walks, violating: violatingWalk },
     coverage: coverageOfSteps(model, statistics.coverage),
     notes: [
+      ...translationNotes(model),
+      ...counterexampleNotes(model, finding, figures),
       ...(options.minimize === true ? minimizeNotes(model, judged) : []),
       ...(liveness ? ['Walks check only safety, not liveness'] : []),
       ...neverReached(model, statistics.reached).map(
-        ({ name }) => `No walk reached a state that satisfies ${name}`,
+        ({ name, isAction }) =>
+          `No walk reached a ${isAction === true ? 'step' : 'state'} that satisfies ${name}`,
       ),
     ],
     workers,

@@ -5,6 +5,7 @@ import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 // Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
 import { emitTypeScript } from './emit/emit.ts';
+import { readyToEmit } from './emit/on-demand.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
 import { resolveSpec } from './resolve/index.ts';
@@ -75,7 +76,7 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
   const checked = withoutUnneededFormulas(parseModule(source), (parsed) => checkParsed(parsed, options));
   if (checked.value === undefined) return failed(checked.diagnostics);
-  const lowered = lower(checked.value);
+  const lowered = readyToEmit(lower(checked.value)).spec;
   const emitted = emitTypeScript(lowered, source, options);
   return {
     value: emitted.value,

@@ -1,10 +1,11 @@
 import { closest, errorAt, hasErrors, nameHint, warningAt } from './diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
-import { mapCore, mapSpec, stateDependencies } from './lower/index.ts';
+import { mapSpec } from './lower/index.ts';
 import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol } from './lower/index.ts';
-import { copiesInInstances } from './instance-copies.ts';
-import { ModulesOfText } from './modules-of-text.ts';
-import type { ConstantSymbol } from './resolve/index.ts';
+import { OverrideRules, ownName } from './override-rules.ts';
+import { applyOverrides, arityOf, operatorOf } from './overrides.ts';
+import type { Override } from './overrides.ts';
+import type { ConstantSymbol, Symbol as SpecSymbol } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { canonicalSpelling } from './syntax/index.ts';
 
@@ -18,7 +19,9 @@ export interface NameAt {
 export interface GivenValue<V> {
   readonly name: NameAt;
   readonly value: V;
-  /** `N = [M] 3` applies only inside module M. */
+  /** `F(1, _) = 3` gives a constant operator its value for some arguments. Undefined stands for any argument. */
+  readonly args?: readonly (V | undefined)[] | undefined;
+  /** `N = [M] 3` means the N of module M. */
   readonly module: NameAt | undefined;
   readonly span: Span;
 }
@@ -26,7 +29,7 @@ export interface GivenValue<V> {
 export interface GivenReplacement {
   readonly name: NameAt;
   readonly by: NameAt;
-  /** `N <- [M] Other` applies only inside module M. */
+  /** `N <- [M] Other` means the N of module M. */
   readonly module: NameAt | undefined;
   readonly span: Span;
 }
@@ -47,6 +50,8 @@ export interface BindingOptions<V> {
   readonly askFor?: (missing: readonly ConstantSymbol[]) => string;
   /** Returns true if setting an unknown name at this span is an error rather than a warning. */
   readonly isStrict?: (span: Span) => boolean;
+  /** Definitions that the caller may use by name. If this is given, overrides that nothing uses get a warning. */
+  readonly namedElsewhere?: readonly string[];
 }
 
 /** A spec with the configuration's values and replacements applied. */
@@ -55,15 +60,16 @@ export interface BoundSpec<V> {
   readonly added: readonly LoweredOperator[];
   readonly constants: readonly ConstantSymbol[];
   readonly values: ReadonlyMap<ConstantSymbol, V>;
+  /** The expressions that stand for those names in `namedElsewhere` that are overridden. */
+  readonly overridden?: ReadonlyMap<string, Core>;
 }
 
-/** A replacement that applies in one module or in all. */
-interface Substitution {
-  readonly module: string | undefined;
-  readonly by: ConstantSymbol | LoweredOperator['symbol'];
-  /** Restricts it to the uses at these spans. */
-  readonly only?: ReadonlySet<Span>;
-}
+const predefined: Readonly<Record<string, (span: Span) => Core>> = {
+  TRUE: (span) => ({ kind: 'boolean', value: true, span }),
+  FALSE: (span) => ({ kind: 'boolean', value: false, span }),
+  BOOLEAN: (span) => ({ kind: 'builtinSet', name: 'BOOLEAN', span }),
+  STRING: (span) => ({ kind: 'builtinSet', name: 'STRING', span }),
+};
 
 /**
  * Binds a configuration to a spec, for both `check` and `eval`. `added` holds extra definitions that see the same
@@ -84,156 +90,192 @@ class ConstantBinder<V> {
   private readonly options: BindingOptions<V>;
   private readonly diagnostics: Diagnostic[] = [];
   private readonly values = new Map<ConstantSymbol, V>();
-  private readonly substitutions = new Map<object, Substitution[]>();
+  /** The last statement comes first. */
+  private readonly overrides: Override[] = [];
   private readonly extraConstants: ConstantSymbol[] = [];
-  private readonly modules = new ModulesOfText();
-  /** The operators of standard modules that the spec uses. */
-  private readonly standard = new Map<string, OperatorSymbol>();
-  /** Modules that have expressions. */
-  private readonly moduleNames = new Set<string>();
+  private readonly rules: OverrideRules;
 
   constructor(spec: LoweredSpec, added: readonly LoweredOperator[], options: BindingOptions<V>) {
     this.spec = spec;
     this.added = added;
     this.options = options;
+    this.rules = new OverrideRules(spec.outline, spec.moduleName);
   }
 
   bind(given: GivenConstants<V>): PhaseResult<BoundSpec<V> | undefined> {
-    if (given.values.length + given.replacements.length > 0) this.survey();
-    for (const value of given.values) this.value(value);
+    const cases = given.values.filter(({ args }) => args !== undefined);
+    const values = given.values.filter(({ args }) => args === undefined);
+    this.reportRepeated([...values, ...given.replacements]);
+    for (const value of values) this.value(value);
+    for (const text of new Set(cases.map(({ name }) => name.text)))
+      this.table(cases.filter(({ name }) => name.text === text));
     for (const replacement of given.replacements) this.replacement(replacement);
     this.reportMissing();
     const { diagnostics } = this;
-    return { value: hasErrors(diagnostics) ? undefined : this.result(), diagnostics };
-  }
-
-  private survey(): void {
-    mapSpec(this.spec, (core) => {
-      this.moduleNames.add(this.modules.at(core.span));
-      if ((core.kind === 'apply' || core.kind === 'operatorReference') && typeof core.operator !== 'string')
-        if (core.operator.kind === 'standard') this.standard.set(core.operator.name, core.operator);
-      return undefined;
-    });
+    const value = hasErrors(diagnostics) ? undefined : this.result();
+    return { value: hasErrors(diagnostics) ? undefined : value, diagnostics };
   }
 
   private value({ name, value, module, span }: GivenValue<V>): void {
-    if (name.text === 'defaultInitValue' && this.targets(name, undefined).length === 0) {
+    const target = this.target(name, module);
+    if (name.text === 'defaultInitValue' && target === undefined) {
       const { defaultInitValue = value } = this.options;
       if (value !== defaultInitValue)
-        this.diagnostics.push(
-          errorAt('MP110', span, 'defaultInitValue can only be the model value of the same name.', {
-            hint: 'Write defaultInitValue = defaultInitValue, or remove the line.',
-          }),
+        this.error(
+          span,
+          'defaultInitValue can only be the model value of the same name.',
+          'Write defaultInitValue = defaultInitValue, or remove the line.',
         );
-      return;
+    } else if (target === undefined)
+      this.reportUnknown(name, module, this.options.isStrict?.(name.span) ?? false);
+    else if (target.kind === 'constant' && target.arity > 0)
+      this.error(
+        span,
+        `${name.text} takes ${countOf(target.arity)}, so it cannot have a value.`,
+        `Define an operator Op with the same number of parameters, and write ${name.text} <- Op.`,
+      );
+    else if (target.kind === 'constant' && module === undefined) this.values.set(target, value);
+    else {
+      const constant = this.constantFor(value, name);
+      this.overrides.unshift({
+        name,
+        target,
+        module: module?.text,
+        by: (_, at) => ({ ...constant, span: at }),
+      });
     }
-    const targets = this.targets(name, module);
-    if (targets.length === 0) this.reportUnknown(name, module, this.options.isStrict?.(name.span) ?? false);
-    for (const target of targets) {
-      const arity = arityOf(target);
-      if (arity > 0) {
-        this.diagnostics.push(
-          errorAt('MP110', span, `${name.text} takes ${countOf(arity)}, so it cannot have a value.`, {
-            hint: `Define an operator Op with the same number of parameters, and write ${name.text} <- Op.`,
-          }),
+  }
+
+  private constantFor(value: V, { text, span }: NameAt): Core {
+    const symbol: ConstantSymbol = { kind: 'constant', name: text, span, arity: 0 };
+    this.extraConstants.push(symbol);
+    this.values.set(symbol, value);
+    return { kind: 'name', symbol, span };
+  }
+
+  /** The statements `F(1) = 2` of one operator become a CASE. */
+  private table(rows: readonly GivenValue<V>[]): void {
+    const { name, module } = rows[0] as GivenValue<V>;
+    const target = this.target(name, module);
+    if (target === undefined) return this.reportUnknown(name, module, true);
+    const misfit = rows.find(({ args }) => args?.length !== arityOf(target));
+    if (misfit !== undefined)
+      return this.error(
+        misfit.span,
+        `${name.text} takes ${countOf(arityOf(target))}.`,
+        'Give one value, or _, for each.',
+      );
+    const cases = rows.map(({ args = [], value }) => ({
+      keys: args.map((key) => (key === undefined ? undefined : this.constantFor(key, name))),
+      value: this.constantFor(value, name),
+    }));
+    const by = (args: readonly CoreArgument[], span: Span): Core => {
+      const arms = cases.map(({ keys, value }) => {
+        const tests = keys.map((key, position): Core =>
+          key === undefined
+            ? { kind: 'boolean', value: true, span }
+            : { kind: 'primitive', operator: '=', args: [args[position] as Core, key], span },
         );
-        return;
-      }
-      if (target.kind === 'constant' && module === undefined) this.values.set(target, value);
-      else {
-        const constant: ConstantSymbol = { kind: 'constant', name: name.text, span: name.span, arity: 0 };
-        this.extraConstants.push(constant);
-        this.values.set(constant, value);
-        this.substitute(target, { module: module?.text, by: constant });
-      }
-    }
+        return { condition: { kind: 'primitive', operator: '/\\', args: tests, span } as const, value };
+      });
+      return { kind: 'case', arms, other: undefined, span };
+    };
+    this.overrides.unshift({ name, target, module: module?.text, by });
   }
 
   private replacement({ name, by, module, span }: GivenReplacement): void {
-    const targets = this.targets(name, module);
-    const [other] = this.targets(by, undefined);
-    if (targets.length === 0) this.reportUnknown(name, module, true);
+    const target = this.target(name, module);
+    const literal = Object.hasOwn(predefined, by.text) ? predefined[by.text] : undefined;
+    const other: Override['by'] | undefined =
+      literal === undefined ? this.target(by, undefined) : (_, at) => literal(at);
+    if (target === undefined) this.reportUnknown(name, module, true);
     if (other === undefined) this.reportUnknown(by, undefined, true);
-    if (other === undefined) return;
-    if (other.kind !== 'operator' && other.kind !== 'function' && other.kind !== 'constant') {
+    if (target === undefined || other === undefined) return;
+    const [wanted, found] = [arityOf(target), typeof other === 'function' ? undefined : arityOf(other)];
+    // A parameterised instance passes its arguments before a definition's own.
+    if (found === undefined || wanted === found || (target.name.includes('!') && wanted > found))
+      this.overrides.unshift({ name, target, module: module?.text, by: other });
+    else
       this.diagnostics.push(
-        errorAt('MP110', by.span, `${by.text} is not a definition in the spec.`, {
-          hint: 'Name a constant or a definition.',
-        }),
-      );
-      return;
-    }
-    for (const target of targets) {
-      // A parameterised instance passes its arguments before a definition's own.
-      const isOfInstance = target.name.includes('!');
-      if (isOfInstance ? arityOf(target) >= arityOf(other) : arityOf(target) === arityOf(other))
-        this.substitute(target, { module: module?.text, by: other });
-      else {
-        const counts = `${name.text} takes ${countOf(arityOf(target))}, but ${by.text} takes ${countOf(arityOf(other))}.`;
-        this.diagnostics.push(
-          errorAt('MP202', span, counts, {
+        errorAt(
+          'MP202',
+          span,
+          `${name.text} takes ${countOf(wanted)}, but ${by.text} takes ${countOf(found)}.`,
+          {
             hint: 'Use an operator that takes the same number of arguments.',
-          }),
-        );
-        return;
-      }
-    }
-  }
-
-  /** A later substitution for the same target wins. */
-  private substitute(target: OperatorSymbol, { module, by }: Substitution): void {
-    // A constant has only one value, so setting it in its declaring module sets it everywhere.
-    const isDeclaredThere =
-      target.kind === 'constant' && target.span !== undefined && this.modules.at(target.span) === module;
-    const substitution = { module: isDeclaredThere ? undefined : module, by };
-    this.substitutions.set(target, [substitution, ...(this.substitutions.get(target) ?? [])]);
-    for (const { symbol, uses } of copiesInInstances(target, this.spec.operators))
-      this.substitutions.set(symbol, [
-        ...(this.substitutions.get(symbol) ?? []),
-        { ...substitution, only: uses },
-      ]);
+          },
+        ),
+      );
   }
 
   private hasValue(constant: ConstantSymbol): boolean {
-    const substitutions = this.substitutions.get(constant) ?? [];
-    return this.values.has(constant) || substitutions.some(({ module }) => module === undefined);
+    const everywhere = constant.span && this.rules.moduleAt(constant.span);
+    return (
+      this.values.has(constant) ||
+      this.overrides.some(({ target, module = everywhere }) => target === constant && module === everywhere)
+    );
   }
 
   // --- names ---
 
-  /** The symbols that a name refers to. A module with several instances has one for each. */
-  private targets({ text }: NameAt, module: NameAt | undefined): readonly OperatorSymbol[] {
-    const spelling = canonicalSpelling(text);
-    const { constants, operators } = this.spec;
-    const isMeant = ({ name }: { readonly name: string }): boolean => name === text || name === spelling;
-    const constant = constants.find(isMeant);
-    const operator = operators.find(({ symbol }) => isMeant(symbol))?.symbol;
-    const standard = this.standard.get(text) ?? this.standard.get(spelling);
-    const inModule =
-      module === undefined
-        ? []
-        : this.definedIn(module.text).filter(
-            (symbol) => symbol !== operator && isMeant({ name: ownName(symbol) }),
-          );
-    const everywhere = constant ?? operator ?? (inModule.length === 0 ? standard : undefined);
-    return everywhere === undefined ? inModule : [everywhere, ...inModule];
+  private target({ text }: NameAt, module: NameAt | undefined): OperatorSymbol | undefined {
+    const names = [text, canonicalSpelling(text)];
+    const visible = names.map((name) => this.spec.outline.visible.get(name)).find(isOverridable);
+    if (module === undefined) return visible ?? this.symbols().find(({ name }) => names.includes(name));
+    const named = this.symbols().filter((symbol) => names.includes(ownName(symbol)));
+    const isOfModule = (symbol: OperatorSymbol): boolean =>
+      symbol.kind === 'standard'
+        ? symbol.module === module.text
+        : symbol.span !== undefined && this.rules.moduleAt(symbol.span) === module.text;
+    const candidates = [...(visible === undefined ? [] : [visible]), ...named];
+    return candidates.find(isOfModule) ?? candidates.find((symbol) => this.rules.has(module.text, symbol));
   }
 
-  private definedIn(module: string): readonly LoweredOperator['symbol'][] {
-    return this.spec.operators.flatMap(({ symbol }) =>
-      symbol.span !== undefined && this.modules.at(symbol.span) === module ? [symbol] : [],
-    );
+  /** The definitions, including those of instances in a LET, and the standard operators in use. */
+  private symbols(): readonly OperatorSymbol[] {
+    const symbols = new Set<OperatorSymbol>(this.spec.operators.map(({ symbol }) => symbol));
+    mapSpec(this.spec, (core) => {
+      const symbol = operatorOf(core);
+      if (symbol?.kind === 'standard' || (isOverridable(symbol) && symbol.name.includes('!')))
+        symbols.add(symbol);
+      return undefined;
+    });
+    return [...symbols];
+  }
+
+  // --- problems ---
+
+  private error(span: Span, message: string, hint: string): void {
+    this.diagnostics.push(errorAt('MP110', span, message, { hint }));
+  }
+
+  /** `settings` are in the order in which they take effect. */
+  private reportRepeated(settings: readonly (GivenValue<V> | GivenReplacement)[]): void {
+    const keyOf = ({ name, module }: GivenReplacement | GivenValue<V>): string =>
+      `${name.text} ${module?.text}`;
+    const last = new Map(settings.map((setting) => [keyOf(setting), setting]));
+    for (const setting of settings) {
+      const { span } = last.get(keyOf(setting)) ?? setting;
+      if (span.source === setting.span.source && span !== setting.span)
+        this.diagnostics.push(
+          warningAt('MP110', setting.span, `This has no effect, because ${setting.name.text} is set twice.`, {
+            related: [{ span, message: 'this one is used' }],
+            hint: 'Remove one of them.',
+          }),
+        );
+    }
   }
 
   private reportUnknown(name: NameAt, module: NameAt | undefined, isError: boolean): void {
-    if (module !== undefined && !this.moduleNames.has(module.text)) {
+    const { outline, constants, operators } = this.spec;
+    if (module !== undefined && !outline.modules.has(module.text)) {
       this.diagnostics.push(
         errorAt(
           'MP201',
           module.span,
           `The spec has no module ${module.text} with definitions of its own.`,
           nameHint(
-            closest(module.text, this.moduleNames),
+            closest(module.text, outline.modules.keys()),
             'Name a module that the spec extends or instantiates.',
           ),
         ),
@@ -241,11 +283,10 @@ class ConstantBinder<V> {
       return;
     }
     const at = isError ? errorAt : warningAt;
-    const { constants, operators } = this.spec;
     const symbols = operators.map(({ symbol }) => symbol);
     const elsewhere = symbols.find((symbol) => symbol.name.includes('!') && ownName(symbol) === name.text);
     if (module === undefined && elsewhere?.span !== undefined) {
-      const place = this.modules.at(elsewhere.span);
+      const place = this.rules.moduleAt(elsewhere.span);
       this.diagnostics.push(
         at('MP201', name.span, `${name.text} is defined in module ${place}, which the spec instantiates.`, {
           hint: `Name the module: ${name.text} <- [${place}] Other, or ${name.text} = [${place}] 3.`,
@@ -256,7 +297,7 @@ class ConstantBinder<V> {
     const known =
       module === undefined
         ? [...constants, ...symbols].map((symbol) => symbol.name)
-        : this.definedIn(module.text).map(ownName);
+        : symbols.filter((symbol) => this.rules.has(module.text, symbol)).map(ownName);
     const where = module === undefined ? 'The spec' : `Module ${module.text}`;
     this.diagnostics.push(
       at(
@@ -296,85 +337,24 @@ class ConstantBinder<V> {
 
   private result(): BoundSpec<V> {
     const constants = [...this.spec.constants, ...this.extraConstants];
-    if (this.substitutions.size === 0)
+    if (this.overrides.length === 0)
       return { spec: this.spec, added: this.added, constants, values: this.values };
-    const replace = (core: CoreArgument): CoreArgument | undefined => this.replaced(core, replace);
-    const spec = mapSpec(this.spec, replace);
-    const added = this.added.map((operator) =>
-      operator.definition.kind === 'operator'
-        ? {
-            ...operator,
-            definition: { ...operator.definition, body: mapCore(operator.definition.body, replace) },
-          }
-        : operator,
+    const { spec, added, overridden, diagnostics } = applyOverrides(
+      this.spec,
+      this.added,
+      this.overrides,
+      this.options.namedElsewhere,
     );
-    const dependencies = stateDependencies(spec.operators.map(({ definition }) => definition));
-    const operators = spec.operators.map((operator) => ({
-      ...operator,
-      dependsOn: dependencies.get(operator.symbol),
-    }));
-    return { spec: { ...spec, operators }, added, constants, values: this.values };
-  }
-
-  private replaced(
-    core: CoreArgument,
-    replace: (core: CoreArgument) => CoreArgument | undefined,
-  ): CoreArgument | undefined {
-    if (core.kind === 'name') {
-      const by = this.substituteFor(core.symbol, core);
-      return by === undefined ? undefined : applied(by, [], core);
-    }
-    if (core.kind !== 'apply' && core.kind !== 'operatorReference') return undefined;
-    const { operator } = core;
-    if (typeof operator === 'string') return undefined;
-    const by = this.substituteFor(operator, core);
-    if (by === undefined) return undefined;
-    if (core.kind === 'operatorReference') return { ...core, operator: by };
-    const own = core.args.slice(core.args.length - arityOf(by));
-    return applied(
-      by,
-      own.map((argument) => mapAny(argument, replace)),
-      core,
-    );
-  }
-
-  private substituteFor(symbol: object, core: CoreArgument): Substitution['by'] | undefined {
-    const found = this.substitutions.get(symbol);
-    if (found === undefined) return undefined;
-    const module = this.modules.at(core.span);
-    return found.find(
-      (substitution) =>
-        (substitution.module ?? module) === module && substitution.only?.has(core.span) !== false,
-    )?.by;
+    this.diagnostics.push(...diagnostics);
+    return { spec, added, constants, values: this.values, overridden };
   }
 }
 
-/** Returns `Days` for `P!Days`. */
-function ownName({ name }: { readonly name: string }): string {
-  return name.slice(name.lastIndexOf('!') + 1);
+function isOverridable(symbol: SpecSymbol | undefined): symbol is OperatorSymbol {
+  return ['constant', 'operator', 'function', 'standard'].includes(symbol?.kind ?? '');
 }
 
 function countOf(arity: number): string {
   if (arity === 0) return 'no arguments';
   return arity === 1 ? '1 argument' : `${arity} arguments`;
-}
-
-function mapAny(
-  argument: CoreArgument,
-  replace: (core: CoreArgument) => CoreArgument | undefined,
-): CoreArgument {
-  if (argument.kind === 'operatorReference') return replace(argument) ?? argument;
-  if (argument.kind === 'lambda') return { ...argument, body: mapCore(argument.body, replace) };
-  return mapCore(argument, replace);
-}
-
-function applied(by: Substitution['by'], args: readonly CoreArgument[], core: CoreArgument): Core {
-  return by.kind === 'constant' && by.arity === 0
-    ? { kind: 'name', symbol: by, span: core.span }
-    : { kind: 'apply', operator: by, args, span: core.span };
-}
-
-function arityOf(symbol: OperatorSymbol): number {
-  if (symbol.kind === 'operator') return symbol.params.length;
-  return symbol.kind === 'function' ? 0 : symbol.arity;
 }

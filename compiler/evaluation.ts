@@ -3,7 +3,7 @@ import type { GivenConstants } from './constants.ts';
 import { depthProblem } from './depth.ts';
 import type { PhaseResult } from './diagnostics/index.ts';
 import { errorAt, failed, hasErrors } from './diagnostics/index.ts';
-import { emitExpression } from './emit/index.ts';
+import { emitExpression, readyToEmit } from './emit/index.ts';
 import type { StandaloneExpression } from './emit/index.ts';
 import { lower } from './lower/index.ts';
 import { definitionOf } from './model.ts';
@@ -68,7 +68,8 @@ export function compileExpression<V = unknown>(
     isStrict: (span) => span.source === source,
   });
   if (bound.value === undefined) return failed(bound.diagnostics);
-  const { spec, constants, values } = bound.value;
+  const { constants, values } = bound.value;
+  const { spec } = readyToEmit(bound.value.spec);
   const definition = spec.operators.find(({ symbol }) => symbol.definition === result)?.definition;
   if (definition?.kind !== 'operator') throw new Error('evaluating: the expression was not resolved');
   const emitted = emitExpression(definition.body, { operators: spec.operators, constants });

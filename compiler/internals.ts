@@ -12,6 +12,8 @@ export {
   modelLayout,
   modelSections,
   programCounter,
+  readyToEmit,
+  impureUses,
   slotOf,
   reachableOperators,
   stepExpressions,
@@ -48,6 +50,9 @@ export {
   mapSpec,
   patternSymbols,
   stateDependencies,
+  freshCopy,
+  specialised,
+  substituted,
 } from './lower/index.ts';
 export type {
   Core,

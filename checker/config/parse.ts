@@ -174,6 +174,12 @@ class ConfigParser {
         `Expected TRUE or FALSE after CHECK_DEADLOCK, but found ${shown(token)}.`,
         truthHint(token.text),
       );
+    if (this.checkDeadlock === (token.text !== 'TRUE'))
+      this.diagnostics.push(
+        warningAt('MP110', token.span, 'An earlier CHECK_DEADLOCK says the opposite, and has no effect.', {
+          hint: 'Remove one of them.',
+        }),
+      );
     this.checkDeadlock = token.text === 'TRUE';
     this.advance();
   }
@@ -185,12 +191,13 @@ class ConfigParser {
     const params = this.present.text === '(' ? this.point() : undefined;
     if (this.accept('<-')) {
       const module = this.scope();
-      if (this.present.kind !== 'name' && this.present.kind !== 'end')
+      if (!['name', 'end', 'operator'].includes(this.present.kind))
         this.fail(
           `Expected the name of a definition, but found ${shown(this.present)}.`,
           `Write ${name.text} = ... to assign a value. Use <- only with a name from the spec.`,
         );
-      const by = this.name('the name of a definition');
+      const by =
+        this.present.kind === 'operator' ? this.constantName() : this.name('the name of a definition');
       this.replacements.push({ name, by, module, span: between(start, by.span) });
       return;
     }
@@ -215,15 +222,8 @@ class ConfigParser {
     this.warnOfTruth(name);
     const value = this.value();
     const span = between(start, this.previous.span);
-    if (params === undefined) this.values.push({ name, value, module, span });
-    else {
-      this.report(
-        span,
-        `${name.text} is given a value for some arguments only.`,
-        `Define an operator Op and write ${name.text} <- Op.`,
-      );
-      throw new Abandoned();
-    }
+    const args = params?.map((key) => (key === modelValue('_') ? undefined : key));
+    this.values.push({ name, value, module, span, ...(args === undefined ? {} : { args }) });
   }
 
   /** As in TLC, `N = true` assigns a model value named true. */

@@ -21,20 +21,21 @@ export function assemble(
   problems: Problems,
   settings: Pick<SpecSettings, 'context' | 'front'> = {},
 ): ExecutableModel | undefined {
-  const { source, bound, roles, bigIntegers, tuning } = lowered;
-  const spec = new CompiledSpec(bound, { source, bigIntegers, ...settings });
-  const { layout, levels, unfolding } = spec;
+  const { source, roles, bigIntegers, tuning } = lowered;
+  const spec = new CompiledSpec(lowered.bound, { source, bigIntegers, ...settings });
+  const { bound, layout, levels, unfolding } = spec;
   const expressions = new Expressions();
   const filled = roles.map((role, place) => ({
     ...role,
     definition: bound.added[place] as LoweredOperator,
   }));
-  const plan = problems.taken(planOf(bound.spec, filled, expressions, levels, unfolding, layout));
+  const plan = problems.taken(planOf(bound, filled, expressions, levels, unfolding, layout));
   const { all, transitions } = expressions;
   const loaded = problems.taken(spec.program({ expressions: all, transitions }));
   if (plan === undefined || loaded === undefined) return undefined;
   const { program, impurities, analysis } = loaded;
   const purity = purityOf(expressions, unfolding, impurities, layout.pc !== undefined);
+  const drawn = lowered.drawn.flatMap(({ symbol, uses }) => (analysis.definitions.has(symbol) ? uses : []));
   const reads = new Reads(layout, [...spec.operators, ...bound.added]);
   const population = problems.taken(populationOf(spec, program));
   if (population === undefined) return undefined;
@@ -55,7 +56,7 @@ export function assemble(
           if (core === undefined || !purity.ofExpression(place)) return undefined;
           return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
         },
-        impurities,
+        impurities: { ...impurities, initialValues: [...drawn, ...impurities.initialValues] },
         loadAgain: () => loadProgram(loaded, spec.runtime),
         analysis,
         tuning,

@@ -5,8 +5,10 @@ import type { Config } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
 import { assemble } from './assemble.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
+import { withConstantsDrawn } from './drawn-constants.ts';
 import type { LoweredModel, Tuning } from './model-parts.ts';
 import type { Model } from './model.ts';
+import type { BoundSpec } from './plan/front-end.ts';
 import { FrontEnd } from './plan/front-end.ts';
 import type { NamedExpression } from './plan/names.ts';
 import { namedExpression, writtenExpression } from './plan/names.ts';
@@ -30,6 +32,8 @@ export interface ModelOverrides {
   readonly constants?: readonly string[];
   /** See `SpecTexts.bigIntegers`. */
   readonly bigIntegers?: boolean;
+  /** See `SpecTexts.seed`. */
+  readonly seed?: number;
 }
 
 export interface BuildModelOptions {
@@ -91,18 +95,19 @@ class ModelBuilder {
       return undefined;
     }
     const { source, overrides, tuning = {}, context } = this.options;
-    return assemble(
-      {
-        source,
-        bound,
-        roles,
-        checksDeadlock: config.checkDeadlock ?? true,
-        bigIntegers: overrides?.bigIntegers === true,
-        tuning,
+    const bigIntegers = overrides?.bigIntegers === true;
+    const draw = (spec: BoundSpec): ReturnType<typeof withConstantsDrawn> =>
+      withConstantsDrawn(spec, { source, bigIntegers, context }, overrides?.seed ?? 0);
+    const checksDeadlock = config.checkDeadlock ?? true;
+    return assemble({ source, ...draw(bound), roles, checksDeadlock, bigIntegers, tuning }, this.problems, {
+      context,
+      front: {
+        bound: (units) => {
+          const { value, diagnostics } = front.bound(units);
+          return { value: value && draw(value).bound, diagnostics };
+        },
       },
-      this.problems,
-      { context, front },
-    );
+    });
   }
 
   // --- what the configuration and the command line say ---

@@ -19,6 +19,7 @@ import {
   levelOf,
   modelLayout,
   modelSections,
+  readyToEmit,
 } from '../../compiler/internals.ts';
 import { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -56,7 +57,7 @@ export interface SpecSettings {
   /** Default: a new context. */
   readonly context?: EvaluationContext | undefined;
   /** Compiles further expressions. Worker threads have none. */
-  readonly front?: FrontEnd | undefined;
+  readonly front?: Pick<FrontEnd, 'bound'> | undefined;
 }
 
 /** The code to generate, and its instrumentation. The default is the algorithm alone. */
@@ -87,7 +88,8 @@ export class CompiledSpec implements MachineSpec {
   readonly runtime: Runtime;
   private readonly settings: SpecSettings;
 
-  constructor(bound: BoundSpec, settings: SpecSettings) {
+  constructor(given: BoundSpec, settings: SpecSettings) {
+    const bound = { ...given, ...readyToEmit(given.spec, given.added) };
     const { algorithm, variables, operators } = bound.spec;
     this.bound = bound;
     this.settings = settings;

@@ -22,6 +22,7 @@ import type {
   Model,
   ModelProcess,
   ModelStep,
+  Possibility,
   Postcondition,
   Slot,
   SlotValues,
@@ -56,7 +57,7 @@ export class ExecutableModel implements Model {
   readonly fairness: readonly StepFairness[];
   readonly assumedFormulas: readonly Formula[];
   readonly postconditions: readonly Postcondition[];
-  readonly possible: readonly StatePredicate[];
+  readonly possible: readonly Possibility[];
   readonly hasSymmetry: boolean;
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
@@ -101,7 +102,11 @@ export class ExecutableModel implements Model {
     this.predicates = predicates;
     this.invariants = plan.invariants.map((predicate) => predicates.ofStates(predicate));
     this.constraints = plan.constraints.map((predicate) => predicates.ofStates(predicate));
-    this.possible = plan.possible.map((predicate) => predicates.ofStates(predicate));
+    this.possible = plan.possible.map((predicate) =>
+      predicate.isAction === true
+        ? { ...predicates.ofSteps(predicate), isAction: true }
+        : predicates.ofStates(predicate),
+    );
     this.actionConstraints = plan.actionConstraints.map((predicate) => predicates.ofSteps(predicate));
     this.properties = plan.properties.map(({ name, span, formula }) => ({
       name,
@@ -148,8 +153,13 @@ export class ExecutableModel implements Model {
 
   isAboutState(): boolean {
     return (
-      this.predicates.isAboutState || this.engine.machine.primes + (this.recorder?.machine.primes ?? 0) > 0
+      this.predicates.state !== undefined ||
+      this.engine.machine.primes + (this.recorder?.machine.primes ?? 0) > 0
     );
+  }
+
+  stateInQuestion(): State | undefined {
+    return this.predicates.state;
   }
 
   violatedAssumption(): ViolatedAssumption | undefined {
@@ -223,7 +233,7 @@ export class ExecutableModel implements Model {
   }
 
   private fingerprintOfView(view: RowFormula, state: State, into: Fingerprint): void {
-    const word = this.predicates.about(true, () => view.word(asRow(state)));
+    const word = this.predicates.about(state, () => view.word(asRow(state)));
     if (this.symmetry === undefined) fingerprintOfWord(this.engine.rows.heap, word, into);
     else this.symmetry.fingerprintOfView(word, into);
   }

@@ -3,6 +3,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { Hooks } from '../../runtime/tla/hooks.ts';
 import { makeRecordFromObject } from '../../runtime/tla/index.ts';
 import type { Model } from './model.ts';
+import { recordOfSpec, traceValue } from './reflection.ts';
 
 /** What TLCGet tells of an exploration. */
 export interface Figures {
@@ -11,6 +12,7 @@ export interface Figures {
   readonly settings?: { readonly walks: number; readonly depth: number; readonly seed: number };
   readonly distinct: number;
   readonly generated: number;
+  readonly initial?: number;
   /** States that wait; 0 after a search that came to its end. */
   readonly queue: number;
   readonly diameter: number;
@@ -21,7 +23,18 @@ export interface Figures {
   readonly traces: number;
   /** States on the path to the state that is being left, 0 before there is one; after the end, as the diameter. */
   readonly level: number;
+  /** Their records, for `Trace`. */
+  readonly path?: () => readonly Value[];
 }
+
+/** `TLCGet("revision")`: the TLC whose results are ours. Specs test it before they use a recent feature. */
+const revision = {
+  timestamp: 1_777_470_630,
+  date: '2026-04-29T13:50:30.0Z',
+  calver: '2026.04.29.135030',
+  count: 0,
+  tag: 'mpcal-ts',
+};
 
 /** The value that TLCGet has for a name; undefined if it is none of those that are known. */
 export function figureOf(model: Model, figures: Figures, name: string): Value | undefined {
@@ -40,9 +53,16 @@ export function figureOf(model: Model, figures: Figures, name: string): Value | 
       return duration;
     case 'level':
       return levelIn(model, level);
+    case 'Trace':
+      return figures.path && traceValue(model, figures.path());
+    case 'spec':
+      return recordOfSpec(model);
+    case 'revision':
+      return makeRecordFromObject(revision);
     case 'stats':
       return makeRecordFromObject({
-        ...{ distinct, generated, queue, diameter, traces },
+        ...{ distinct, generated, queue, diameter, traces, worker: 0 },
+        ...(figures.initial === undefined ? {} : { initial: figures.initial }),
         ...(duration === undefined ? {} : { duration }),
       });
     case 'config':
@@ -82,6 +102,13 @@ function levelIn(model: Model, level: number): number {
 /** True after `TLCSet("exit", TRUE)`. */
 export function isExitRequested({ context }: Model): boolean {
   return context?.registers.get('exit') === true;
+}
+
+/** True if any expression of the model uses this impure operator. */
+export function uses({ impurities }: Model, name: string): boolean {
+  return [...usesWhileExploring({ impurities }), ...(impurities?.once ?? [])].some(
+    ({ operator }) => operator === name,
+  );
 }
 
 export function setsRegisters(model: Model): boolean {

@@ -7,6 +7,7 @@ export type {
   Model,
   ModelProcess,
   ModelStep,
+  Possibility,
   Postcondition,
   Slot,
   SlotValues,
@@ -32,9 +33,11 @@ export {
   prints,
   retracing,
   setsRegisters,
+  uses,
   withHooks,
 } from './figures.ts';
 export type { Figures } from './figures.ts';
+export { counterExampleValue, recordOfState, recordOfStep, traceValue } from './reflection.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';
 export type { Requirements } from './plan/initial-config.ts';

@@ -10,6 +10,7 @@ import type {
 } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
+import type { DrawnDefinition } from './drawn-constants.ts';
 import type { Population } from './machine/processes.ts';
 import type { Program } from './machine/program.ts';
 import type { NamedRole, Plan } from './plan/plan.ts';
@@ -35,6 +36,7 @@ export interface LoweredModel<V = Value> {
   readonly checksDeadlock: boolean;
   readonly bigIntegers: boolean;
   readonly tuning: Tuning;
+  readonly drawn: readonly DrawnDefinition[];
 }
 
 /** A compiled spec and configuration, from which a model is assembled. */

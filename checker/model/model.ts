@@ -73,6 +73,10 @@ export interface ActionPredicate {
   /** During a call of a sink: true if the predicate is known to hold because its subscript is unchanged. */
   readonly isUntouched?: (() => boolean) | undefined;
 }
+/** `_POSSIBLE`: must hold in some reachable state or, if it `isAction`, on some step. A state is passed twice. */
+export interface Possibility extends ActionPredicate {
+  readonly isAction?: boolean | undefined;
+}
 export interface TemporalProperty {
   readonly name: string;
   readonly span: Span;
@@ -150,8 +154,7 @@ export interface Model {
   /** Fairness and other temporal conjuncts of the specification that are not about steps alone; assumed, like `fairness`. */
   readonly assumedFormulas: readonly Formula[];
   readonly postconditions?: readonly Postcondition[];
-  /** Each must hold in some reachable state. */
-  readonly possible?: readonly StatePredicate[];
+  readonly possible?: readonly Possibility[];
   readonly hasSymmetry: boolean;
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
@@ -163,6 +166,8 @@ export interface Model {
 
   /** True while a state predicate is evaluated, rather than a step or an action. */
   isAboutState?(): boolean;
+  /** The state of the predicate that is being evaluated. Known only if the model asks for figures. */
+  stateInQuestion?(): State | undefined;
 
   /** Returns the first ASSUME that is not TRUE. */
   violatedAssumption(): ViolatedAssumption | undefined;

@@ -16,8 +16,8 @@ export type Test = (before: State, after: State) => boolean;
 
 /** Turns the expressions of a plan into predicates on the states of a model. */
 export class Predicates {
-  /** True while a state predicate runs. Tracked only for specs that call TLCGet, whose "level" depends on it. */
-  isAboutState = false;
+  /** The state while a state predicate runs. Tracked only for specs that call TLCGet, whose "level" depends on it. */
+  state: State | undefined;
   readonly binder: FormulaBinder;
   private readonly parts: ModelParts;
   private readonly engine: Engine;
@@ -68,18 +68,18 @@ export class Predicates {
         : asBoolean(value, origin && { ...siteOf(origin.span), text: origin.name });
     };
     return asksFigures(this.parts)
-      ? (before, after) => this.about(before === after, () => test(before, after))
+      ? (before, after) => this.about(before === after ? before : undefined, () => test(before, after))
       : test;
   }
 
-  /** Evaluates with `isAboutState` set. */
-  about<T>(isState: boolean, evaluate: () => T): T {
-    const outside = this.isAboutState;
-    this.isAboutState = isState;
+  /** Evaluates with `state` set. */
+  about<T>(state: State | undefined, evaluate: () => T): T {
+    const outside = this.state;
+    this.state = state;
     try {
       return evaluate();
     } finally {
-      this.isAboutState = outside;
+      this.state = outside;
     }
   }
 

@@ -1,5 +1,5 @@
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { ActionPredicate, Model, State, StatePredicate, SuccessorSink } from '../model/index.ts';
+import type { ActionPredicate, Model, Possibility, State, SuccessorSink } from '../model/index.ts';
 import { StepFailure } from '../model/model.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
@@ -79,7 +79,7 @@ export class Explorer {
   readonly #offset: number;
   readonly #fingerprint = { low: 0, high: 0 };
   readonly #stateChecks: readonly StateCheck[];
-  readonly #possible: readonly StatePredicate[];
+  readonly #possible: readonly Possibility[];
   readonly #sink: SuccessorSink;
   readonly #numbered: boolean;
   /**
@@ -184,6 +184,7 @@ export class Explorer {
           (counters.newStates[step] as number) += 1;
           this.#newStates++;
         }
+        if (counters.reached.size < this.#possible.length) this.#noteReached(next, true);
       } else {
         this.#parts.graph?.addEdge(OUTSIDE, step);
         this.#check(this.#stateChecks, next, step);
@@ -240,16 +241,17 @@ export class Explorer {
     }
     this.#parts.frontier.push(next, id);
     this.#check(this.#stateChecks, next, step);
-    if (this.counters.reached.size < this.#possible.length) this.#noteReached(next);
+    if (this.counters.reached.size < this.#possible.length) this.#noteReached(next, false);
     return true;
   }
 
-  #noteReached(state: State): void {
+  #noteReached(state: State, ofStep: boolean): void {
     for (const [place, predicate] of this.#possible.entries()) {
+      if ((predicate.isAction === true) !== ofStep) continue;
       // An untouched predicate has the same value as in the parent, which was already checked.
       if (this.counters.reached.has(place) || predicate.isUntouched?.() === true) continue;
       this.#evaluating = predicate.name;
-      if (predicate.holds(state)) this.counters.reached.add(place);
+      if (predicate.holds(ofStep ? this.#state : state, state)) this.counters.reached.add(place);
     }
   }
 

@@ -1,5 +1,7 @@
 import type { StateCollector, Model, State } from '../model/index.ts';
-import { collectorOf } from '../model/index.ts';
+import { collectorOf, recordOfState, uses } from '../model/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
+import { fail } from '../../runtime/tla/index.ts';
 import { asksFigures, isExitRequested, setsRegisters } from '../model/figures.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
 import type { CheckpointHead, FoundParts } from './checkpoint.ts';
@@ -22,6 +24,7 @@ import type { SafetyChecks } from './safety.ts';
 import { safetyChecksOf } from './safety.ts';
 import type { Spill } from './state-deque.ts';
 import { StateDeque } from './state-deque.ts';
+import { NO_PARENT } from './state-graph.ts';
 import { statisticsOf } from './statistics.ts';
 
 export interface SearchOptions {
@@ -64,6 +67,9 @@ export class Search {
   #begun = false;
   readonly #mode: string;
   readonly #usesRegisters: boolean;
+  /** The expanded states by number, if the spec uses `Trace`. */
+  readonly #records: Map<number, Value> | undefined;
+  #expanding = NO_PARENT;
 
   constructor(model: Model, options: SearchOptions = {}) {
     this.model = model;
@@ -72,6 +78,7 @@ export class Search {
     const revisits = isDepthFirst && this.#maximumDepth < Infinity;
     this.#mode = modeOf(options.order ?? 'breadth-first', this.#maximumDepth);
     this.#usesRegisters = asksFigures(model) || setsRegisters(model);
+    this.#records = uses(model, 'Trace') ? new Map() : undefined;
     this.checks = safetyChecksOf(model);
     this.#graph = options.recordGraph === true ? new GraphBuilder() : undefined;
     this.#depths = isDepthFirst ? new NumberList() : undefined;
@@ -113,6 +120,14 @@ export class Search {
   /** The depth of the state being expanded, or 0 while initial states are visited. */
   get level(): number {
     return this.#level;
+  }
+
+  /** The records of the states from an initial state to the one being expanded. */
+  path(): readonly Value[] {
+    const path: Value[] = [];
+    for (let id = this.#expanding; id !== NO_PARENT; id = this.#ancestry.parents.get(id))
+      path.push(this.#records?.get(id) ?? fail('unknown-register', 'Trace has no value in a resumed search'));
+    return path.reverse();
   }
 
   /**
@@ -226,6 +241,8 @@ export class Search {
 
   #expand(state: State): void {
     const { id } = this.#queue;
+    this.#records?.set(id, recordOfState(this.model, state));
+    this.#expanding = id;
     this.#explorer.expand(state, id);
     if (!this.#usesRegisters) return;
     this.#graph?.noteFigures(id, this.#queue.length, this.#level);

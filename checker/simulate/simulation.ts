@@ -1,7 +1,15 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { StateCollector, Figures, Model, State } from '../model/index.ts';
-import { collectorOf, Random, figureOf, isExitRequested, seedOfWalk, withHooks } from '../model/index.ts';
+import {
+  collectorOf,
+  Random,
+  figureOf,
+  isExitRequested,
+  recordOfState,
+  seedOfWalk,
+  withHooks,
+} from '../model/index.ts';
 import { StepFailure } from '../model/model.ts';
 import type { SafetyChecks, StateCheck, StepCoverage, Verdict } from '../search/index.ts';
 import { allHold, safetyChecksOf } from '../search/index.ts';
@@ -183,6 +191,7 @@ export class Simulation {
       workers: 1,
       traces: this.#walks,
       level: this.#level,
+      path: () => this.#walkStates.slice(0, this.#level).map((state) => recordOfState(this.#model, state)),
     };
   }
 
@@ -195,23 +204,24 @@ export class Simulation {
     const violation =
       this.#failedCheck(this.#checks.always, state) ?? this.#failedCheck(this.#checks.initially, state);
     if (violation !== undefined) return violation;
-    this.#noteReached(state);
+    this.#noteReached(undefined, state);
     while (this.#walkStates.length < this.#options.depth) {
       const next = this.#moveFrom(state);
       if (next.state === undefined) return next.violation;
+      this.#noteReached(state, next.state);
       state = next.state;
-      this.#noteReached(state);
     }
     return undefined;
   }
 
-  #noteReached(state: State): void {
+  #noteReached(before: State | undefined, state: State): void {
     const { possible = [] } = this.#model;
     if (this.#reached.size === possible.length) return;
     for (const [place, predicate] of possible.entries()) {
-      if (this.#reached.has(place)) continue;
+      const from = predicate.isAction === true ? before : state;
+      if (this.#reached.has(place) || from === undefined) continue;
       this.#evaluating = predicate.name;
-      if (predicate.holds(state)) this.#reached.add(place);
+      if (predicate.holds(from, state)) this.#reached.add(place);
     }
   }
 

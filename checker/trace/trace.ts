@@ -1,8 +1,8 @@
 import type { Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { TlaRecord } from '../../runtime/tla/index.ts';
+import { TlaRecord, makeRecordFromObject, makeTupleFrom } from '../../runtime/tla/index.ts';
 import type { Model, ModelStep, State } from '../model/index.ts';
-import { retracing, withHooks } from '../model/index.ts';
+import { recordOfState, recordOfStep, retracing, withHooks } from '../model/index.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
 
@@ -156,11 +156,11 @@ export function traceOf(
           : retracing(model, i, () => stepOf(model, stepTaken, { before, after: state })),
       values,
       changes: differences(states[i - 1]?.values ?? values, values),
-      expressions: shown.map((expression) => outcomeOf(model, expression, i + 1, state, next)),
+      expressions: shown.map((expression) => outcomeOf(model, expression, path, i + 1, state, next)),
       alias:
         alias === undefined
           ? undefined
-          : aliasOf(outcomeOf(model, alias, i + 1, state, next), states[i - 1]?.alias),
+          : aliasOf(outcomeOf(model, alias, path, i + 1, state, next), states[i - 1]?.alias),
     });
   });
   return {
@@ -177,15 +177,30 @@ function loopedBack(path: Path): State | undefined {
   return path.end?.kind === 'lasso' ? path.states[path.end.backTo] : undefined;
 }
 
-/** `level` is the one-based index of the state in its path, which `TLCGet("level")` returns here. */
+/** The values of TLCGet and `Trace` in the state of a path whose one-based index is `level`. */
+export function figuresOnPath(
+  model: Model,
+  { states, steps }: Path,
+  level: number,
+): (name: string) => Value | undefined {
+  return (name) => {
+    if (name === 'Trace')
+      return makeTupleFrom(states.slice(0, level).map((state) => recordOfState(model, state)));
+    if (name !== 'action') return name === 'level' ? level : undefined;
+    const step = model.steps[steps[level - 2] ?? -1];
+    return step === undefined ? makeRecordFromObject({ name: 'Init' }) : recordOfStep(step);
+  };
+}
+
 function outcomeOf(
   model: Model,
   { name, evaluate }: TraceExpression,
+  path: Path,
   level: number,
   before: State,
   after: State,
 ): ExpressionOutcome {
-  const statistics = (asked: string): Value | undefined => (asked === 'level' ? level : undefined);
+  const statistics = figuresOnPath(model, path, level);
   try {
     return { name, value: withHooks(model, { statistics }, () => evaluate(before, after)) };
   } catch (error) {

@@ -10,6 +10,7 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly const: string[];
   readonly deadlock: boolean;
   readonly 'big-integers': boolean;
+  readonly translation: boolean;
   readonly 'trace-expr': string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
@@ -45,6 +46,11 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
         default: false,
         describe: "In plain TLA+, use 53-bit integers instead of TLC's 32-bit ones",
       })
+      .option('translation', {
+        type: 'boolean',
+        default: false,
+        describe: 'Check the TLA+ translation in the file instead of the algorithm',
+      })
       .option('const', {
         ...severalValues,
         describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated",
@@ -52,7 +58,10 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
     'deadlock',
     'Do not report deadlocks',
   )
-    .group(['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'module-path'], 'What to check:')
+    .group(
+      ['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'translation', 'module-path'],
+      'What to check:',
+    )
     // Reserves this position in the help for each verb's own search options.
     .group([], 'How to search:')
     .option('trace-expr', {

@@ -18,6 +18,8 @@ export interface SpecArguments {
   readonly deadlock: boolean;
   readonly bigIntegers?: boolean;
   readonly optimize?: boolean;
+  readonly translation?: boolean;
+  readonly seed?: number | undefined;
   readonly modulePath: readonly string[];
   /** With `tlc`, modules are also looked up on TLC's class path. */
   readonly engine?: string;
@@ -41,6 +43,8 @@ export async function readSpec(args: SpecArguments, terminal: Terminal): Promise
     deadlock: args.deadlock,
     bigIntegers: args.bigIntegers,
     optimize: args.optimize,
+    translation: args.translation,
+    seed: args.seed,
   };
 }
 

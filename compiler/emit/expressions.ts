@@ -103,6 +103,11 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return callOf(this.module.use(name), args);
   }
 
+  /** The last arguments of a runtime function that can leave its result unevaluated. */
+  private siteAndDemand({ span, onDemand }: Core): readonly Doc[] {
+    return onDemand === true ? [this.module.site(span), 'true'] : [this.module.site(span)];
+  }
+
   private failure(code: string, message: string, core: Core): Emitted {
     return atom(this.call('fail', [quote(code), quote(message), '[]', this.module.site(core.span)]));
   }
@@ -155,7 +160,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
         const set = this.value(core.set, block);
         const predicate = this.patternClosure([core.pattern], core.predicate, block);
         const name = core.kind === 'choose' ? 'choose' : 'setFilter';
-        return atom(this.call(name, [set, predicate, module.site(core.span)]));
+        return atom(this.call(name, [set, predicate, ...this.siteAndDemand(core)]));
       }
       case 'setMap':
         return this.mapping(core, ['setMap', 'setMapMany'], block);
@@ -271,7 +276,10 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     const name = primitiveFunctions[operator];
     if (name !== undefined)
       return atom(
-        this.call(name, [...this.values(args, block), this.module.site(core.span)]),
+        this.call(name, [
+          ...this.values(args, block),
+          ...(operator === 'SUBSET' ? [this.module.site(core.span)] : this.siteAndDemand(core)),
+        ]),
         this.module.types.of(core),
       );
     switch (operator) {
@@ -412,11 +420,11 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     );
     const sets = ranges.map((range) => range.set);
     const [only] = sets;
-    const site = this.module.site(core.span);
+    const last = this.siteAndDemand(core);
     return atom(
       sets.length === 1 && only !== undefined
-        ? this.call(one, [only, closure, site])
-        : this.call(many, [list('[', sets, ']'), closure, site]),
+        ? this.call(one, [only, closure, ...last])
+        : this.call(many, [list('[', sets, ']'), closure, ...last]),
     );
   }
 

@@ -13,7 +13,7 @@ export function functionValue(
 ): Doc {
   const { module } = emitter;
   const { symbol, bounds, body, span } = definition;
-  const plain: Core = { kind: 'function', bounds, body, span };
+  const plain: Core = { kind: 'function', bounds, body, span, onDemand: definition.onDemand === true };
   const isRecursive = anyCore(body, (node) => node.kind === 'apply' && node.operator === symbol);
   if (!isRecursive) return emitter.value(plain, block);
   const patterns = bounds.flatMap((bound) => bound.patterns);

@@ -33,7 +33,7 @@ export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: B
     case '\\cup':
     case '\\': {
       const element = right.kind === 'set' && right.elements.length === 1 ? right.elements[0] : undefined;
-      if (element === undefined) return undefined;
+      if (element === undefined || core.onDemand === true) return undefined;
       const name = core.operator === '\\' ? 'differenceWith' : 'unionWith';
       return atom(fusedCall(name, [left, element], [core], emitter, block));
     }
@@ -72,7 +72,11 @@ function unionOfMap(
   const parts = emitter.mapped(map, block);
   if (parts === undefined) return undefined;
   const { module } = emitter;
-  const sites = [module.site(map.span), module.site(whole.span)];
+  const sites = [
+    module.site(map.span),
+    module.site(whole.span),
+    ...(whole.onDemand === true ? ['true'] : []),
+  ];
   return atom(callOf(module.use('unionOfMap'), [parts.set, parts.closure, ...sites]), module.types.of(whole));
 }
 

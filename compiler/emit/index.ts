@@ -28,3 +28,5 @@ export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
+export { readyToEmit } from './on-demand.ts';
+export { impureUses } from './impurity.ts';

@@ -113,7 +113,9 @@ class ModuleEmitter {
   // --- the file ---
 
   emit(): Doc {
-    const operators = this.operators.map((operator) => this.operatorEmitter.emit(operator, true));
+    const operators = this.operators.map((operator) =>
+      this.operatorEmitter.emit(operator, operator.isVariant !== true),
+    );
     const bodies = this.bodies.map((body) => this.body(body));
     const tables = this.tables();
     const archetypes = this.bodies

@@ -23,9 +23,10 @@ import type { Span } from '../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../lower/index.ts';
 import { anyCore, coreChildren, endsPath } from '../lower/index.ts';
 import { Block, specialNames } from './block.ts';
-import { forEachStep, stepExpressions } from './definitions.ts';
+import { forEachStep, stepExpressions, stepsWithin } from './definitions.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
+import { keptValue } from './kept-values.ts';
 import type { Doc } from './layout.ts';
 import { blockOf, callOf, group, indent, line, list, mark } from './layout.ts';
 import type { ModuleContext } from './module-context.ts';
@@ -435,7 +436,7 @@ class SectionEmitter implements Caller {
     const { module } = this;
     const site = module.site(step.set.span);
     const set = inner.declare(`${step.symbol.name}_set`);
-    inner.add([`const ${set} = `, this.emitter.value(step.set, inner), ';']);
+    inner.add([`const ${set} = `, keptValue(step.set, this.emitter, inner), ';']);
     const count = inner.declare(`${step.symbol.name}_count`);
     inner.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
     inner.add([`if (${count} === 0) `, this.waiting('with', step.set, inner)]);
@@ -469,10 +470,13 @@ class SectionEmitter implements Caller {
       return;
     }
     const isEager = emitter.isSafe(value, inner) || evaluates(body, symbol, module.strictness);
+    const chooses = stepsWithin(body).some(({ kind }) => kind === 'choose');
     const name = inner.declare(symbol.name);
     const before = inner.capture(() =>
       isEager
-        ? this.settled(value, inner, () => emitter.value(value, inner))
+        ? this.settled(value, inner, () =>
+            chooses ? keptValue(value, emitter, inner) : emitter.value(value, inner),
+          )
         : this.settled(
             value,
             inner,

@@ -19,6 +19,8 @@ import type { Span } from '../source/index.ts';
 interface Node<K extends string> {
   readonly kind: K;
   readonly span: Span;
+  /** Marks a set or function that is only tested or applied, and so need not be built. See on-demand.ts. */
+  readonly onDemand?: boolean;
 }
 
 /** A value computed by an earlier step. Temporaries are compared by identity, and `hint` is only a readable name. */
@@ -189,6 +191,7 @@ export interface CoreFunctionDefinition {
   readonly bounds: readonly CoreBound[];
   readonly body: Core;
   readonly span: Span;
+  readonly onDemand?: boolean;
 }
 export type CoreDefinition = CoreOperatorDefinition | CoreFunctionDefinition;
 export interface CoreLet extends Node<'let'> {

@@ -18,3 +18,5 @@ export type * from './lowered-spec.ts';
 export { anyCore, coreChildren, mapArgument, mapChildren, mapCore, mapDefinition } from './map-core.ts';
 export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';
+export { freshCopy, specialised, substituted } from './substitution.ts';
+export { withValuesOnDemand } from './on-demand.ts';

@@ -4,6 +4,7 @@ import type {
   ConstantSymbol,
   OperatorParameterSymbol,
   VariableSymbol,
+  Outline,
 } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import type { FairnessKind } from '../syntax/algorithms.ts';
@@ -190,6 +191,8 @@ export interface LoweredOperator {
   readonly comment: string | undefined;
   /** The reason why the operator depends on a state or behaviour, directly or indirectly. Undefined if it is constant. */
   readonly dependsOn: string | undefined;
+  /** True if it is not in the spec, but stands in for another definition. See on-demand.ts. */
+  readonly isVariant?: boolean;
 }
 
 /** The algorithm as critical sections. */
@@ -215,5 +218,6 @@ export interface LoweredSpec {
   /** In definition order. */
   readonly operators: readonly LoweredOperator[];
   readonly assumptions: readonly Core[];
+  readonly outline: Outline;
   readonly algorithm: LoweredAlgorithm | undefined;
 }

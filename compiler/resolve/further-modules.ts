@@ -21,7 +21,7 @@ function operators(...texts: readonly string[]): Operators {
 /** The unimplemented operators of modules that are in the catalogue. */
 export const furtherOperators: Readonly<Record<string, Operators>> = {
   Reals: operators('Infinity'),
-  TLCExt: operators('Trace PickSuccessor/1 TLCEvalDefinition/1 CounterExample ToTrace/1'),
+  TLCExt: operators('PickSuccessor/1 TLCEvalDefinition/1'),
   Randomization: operators('RandomSubsetSet/2 TestRandomSubset/3'),
   Functions: operators('RestrictionOf/2'),
   SequencesExt: operators('IsSubSeq/2 IsStrictSubSeq/2'),

@@ -17,6 +17,7 @@ import { Scope } from './scope.ts';
 import type { Bindings, ResolvedSpec } from './symbols.ts';
 
 export type * from './symbols.ts';
+export type { Outline, Redefinition } from './outline.ts';
 export type { FindModule } from './module-loader.ts';
 export { patternNames, boundNames } from './binders.ts';
 export { standardModules, yieldsToFile } from './standard-modules.ts';
@@ -78,6 +79,7 @@ export function resolveSpec(
       assumptions: elaborator.assumptions,
       bindings: findings.bindings(),
       algorithm: resolved,
+      outline: elaborator.outline,
     },
     diagnostics: inSourceOrder(findings.diagnostics),
   };

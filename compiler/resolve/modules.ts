@@ -14,6 +14,7 @@
  * from a file starts with a fresh scope, while a nested module sees the definitions above it.
  */
 import { errorAt } from '../diagnostics/index.ts';
+import { spanText } from '../source/index.ts';
 import type {
   Algorithm,
   ConstantDeclaration,
@@ -40,6 +41,7 @@ import { definitionOf, Theorems } from './named-statements.ts';
 import type { Statement } from './named-statements.ts';
 import { arityOf, declare, definedTwice, isSymbol, parameterAritiesOf } from './naming.ts';
 import type { Findings } from './naming.ts';
+import { OutlineBuilder } from './outline.ts';
 import { isCoreModule } from './standard-modules.ts';
 import { StandardSymbols } from './standard-symbols.ts';
 import { Substituter } from './substitutions.ts';
@@ -107,6 +109,7 @@ export class ModuleElaborator {
   private readonly libraries = new Map<DefinitionSymbol, string>();
   private readonly theorems: Theorems;
   readonly assumptions: Expression[] = [];
+  readonly outline = new OutlineBuilder();
   readonly definitions: DefinitionResolver;
   private readonly findings: Findings;
   private readonly resolveAlgorithm: ResolveAlgorithm;
@@ -142,7 +145,11 @@ export class ModuleElaborator {
         if (base.own(operator) === undefined)
           base.import(operator, { ...slot, shadowable: true, origin: undefined });
     }
-    this.elaborate(module, base, undefined, undefined);
+    const { scope } = this.elaborate(module, base, undefined, undefined);
+    for (const name of scope.names()) {
+      const entry = scope.find(name)?.entry;
+      if (entry !== undefined && isSymbol(entry)) this.outline.visible.set(name, entry);
+    }
     this.qualifyHidden();
     this.theorems.reportUsed();
   }
@@ -177,7 +184,8 @@ export class ModuleElaborator {
     base: Scope,
     parent: Elaboration | undefined,
     instance: ModuleInstance | undefined,
-  ): Extended {
+  ): Elaboration {
+    this.outline.enter(module);
     const scope = new Scope(base);
     const elaboration: Elaboration = {
       module,
@@ -200,7 +208,10 @@ export class ModuleElaborator {
     const around = this.current;
     this.loader.during(module, () => {
       this.current = elaboration;
-      for (const name of module.extends) this.extend(name, elaboration);
+      for (const name of module.extends) {
+        this.extend(name, elaboration);
+        this.outline.import(module, name.text, elaboration.exports.keys(), 'extends');
+      }
       const part = this.loader.partOf(module);
       const isLibrary = part?.isBuiltIn === true && !isCoreModule(module.name.text);
       if (isLibrary) markOrigin(elaboration, 'passedOn');
@@ -307,7 +318,10 @@ export class ModuleElaborator {
     }
   }
 
-  /** Resolves an assumption or theorem, defining its name as an operator. `own` copies it for the current instance. */
+  /**
+   * Resolves an assumption or theorem, defining its name as an operator. `own` copies it for the current instance. As in
+   * TLC, an AXIOM is not evaluated.
+   */
   private statement(unit: Statement, own: (unit: Unit) => Unit, to: Elaboration): void {
     const definition = definitionOf(unit);
     if (definition === undefined) {
@@ -322,7 +336,8 @@ export class ModuleElaborator {
     if (symbol === undefined) return;
     this.statements.add(symbol);
     this.export(definition.name.text, false, to);
-    if (unit.kind === 'assume' && to.instance === undefined) this.assumptions.push(unit.body);
+    if (unit.kind === 'assume' && to.instance === undefined && !spanText(unit.span).startsWith('AXIOM'))
+      this.assumptions.push(unit.body);
   }
 
   private algorithmUnit(algorithm: Algorithm, to: Elaboration): void {
@@ -393,6 +408,12 @@ export class ModuleElaborator {
     if (slot === undefined) return;
     to.substituted.set(name.text, slot);
     if (!isSymbol(slot.entry)) return;
+    if (
+      slot.entry.span?.source !== name.span.source ||
+      slot.entry.span.start !== name.span.start ||
+      slot.entry.kind === 'operator'
+    )
+      this.outline.rebindings.push({ prefix: instance.prefix, declaration: name.span });
     const at = (instance.substitutions.get(name.text)?.value ?? instance.moduleName).span;
     const instanceParams = instance.params.length;
     this.findings.substitutions.push({ declared, name, symbol: slot.entry, at, instance, instanceParams });
@@ -445,6 +466,12 @@ export class ModuleElaborator {
     const params = to.instance?.privateParams ?? [];
     const members = this.instantiate(unit.module, unit.substitutions, params, to.context.prefix, to);
     if (members === undefined) return;
+    this.outline.import(
+      to.module,
+      unit.module.text,
+      members.keys(),
+      unit.local ? 'local instance' : 'instance',
+    );
     this.merge(members, unit.module, to.scope, unit.local ? new Map<string, Slot>() : to.exports);
   }
 
@@ -476,6 +503,7 @@ export class ModuleElaborator {
     };
     const base = nested?.scope ?? outermostScope();
     const result = this.elaborate(module, base, nested?.home, instance).exports;
+    if (instance.used.size > 0) this.outline.parameterised.add(name.text);
     for (const substitution of substitutions) {
       if (!instance.used.has(substitution.name.text)) this.nothingToSubstitute(substitution, name);
     }

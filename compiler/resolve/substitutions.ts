@@ -61,7 +61,11 @@ export class Substituter {
         scope.incomplete = true;
         return;
       }
-      if (slot.instanceParams === 0 && mayStandFor(declared, slot.entry)) {
+      if (
+        slot.instanceParams === 0 &&
+        mayStandFor(declared, slot.entry) &&
+        !this.isTaken(declared, name, slot, instance)
+      ) {
         scope.import(name.text, slot);
         return;
       }
@@ -70,7 +74,35 @@ export class Substituter {
     const slot = this.slotOf(value, arity, instance);
     if (slot === undefined || !mayStandFor(declared, slot.entry))
       this.define(declared, name, arity, value, instance, scope);
-    else scope.import(name.text, slot);
+    else if (!this.isTaken(declared, name, slot, instance)) scope.import(name.text, slot);
+    else {
+      // An expression is no alias, so ENABLED gives this variable a next value of its own.
+      const { span } = value;
+      const condition: Expression = { kind: 'boolean', value: true, span };
+      const [then, other] = [applyArgument(value, [], span), applyArgument(value, [], span)];
+      this.define(
+        declared,
+        name,
+        arity,
+        { kind: 'ifExpression', condition, then, else: other, span },
+        instance,
+        scope,
+      );
+    }
+  }
+
+  /** True if another variable of the instance has the same substitute, in a module where that matters. */
+  private isTaken(
+    declared: 'constant' | 'variable',
+    name: Name,
+    { entry }: Slot,
+    instance: Instance,
+  ): boolean {
+    return (
+      declared === 'variable' &&
+      this.findings.substitutions.some((other) => other.instance === instance && other.symbol === entry) &&
+      /\b(?:ENABLED\b|[WS]F_)/.test(name.span.source.text)
+    );
   }
 
   private missing(name: Name, instance: Instance): void {
@@ -143,7 +175,7 @@ export class Substituter {
       scope: new Scope(outer.scope),
       prefix: '',
       announced: new Map(),
-      isVariableOfInstance: declared === 'variable',
+      isVariableOfInstance: declared === 'variable' && !namesVariableOfInstance(value, instance),
     });
     scope.define(name.text, symbol, { instanceParams: instance.params.length });
   }
@@ -163,6 +195,12 @@ export class Substituter {
  */
 function mayStandFor(declared: 'constant' | 'variable', entry: Slot['entry']): boolean {
   return declared === 'constant' || (entry.kind !== 'operator' && entry.kind !== 'function');
+}
+
+/** True for `WITH v <- w` inside an instance that substitutes an expression for w. Both are then the same variable. */
+function namesVariableOfInstance(value: Argument, { outer }: Instance): boolean {
+  const entry = value.kind === 'application' ? outer.scope.find(value.name.text)?.entry : undefined;
+  return entry?.kind === 'operator' && entry.isVariableOfInstance === true;
 }
 
 /** True if a value could be an operator of this arity. The arity of a bare name is checked where it is used. */

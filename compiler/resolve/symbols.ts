@@ -9,6 +9,7 @@ import type {
   StateVariable,
 } from '../syntax/index.ts';
 import type { Span } from '../source/index.ts';
+import type { Outline } from './outline.ts';
 
 /**
  * The meaning of a name. Symbols are compared by identity, and every binding creates its own, so later phases never
@@ -144,6 +145,7 @@ export interface ResolvedSpec {
   readonly operators: readonly (OperatorDefinitionSymbol | FunctionDefinitionSymbol)[];
   readonly assumptions: readonly Expression[];
   readonly bindings: Bindings;
+  readonly outline: Outline;
   /**
    * The algorithm with every macro call expanded (it has become a `block` that carries the call's label, and arguments are wrapped in
    * `MacroArgument`); undefined for a module without an algorithm.

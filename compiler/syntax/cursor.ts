@@ -191,9 +191,11 @@ export class Cursor {
     return this.nameOf(this.advance());
   }
 
-  /** The name of a record field. PlusCal keywords are allowed here. */
+  /** The name of a record field. PlusCal keywords are allowed here, and directly after a dot those of TLA+ too. */
   fieldName(): Name {
-    if (!this.atFieldName()) this.fail('Expected the name of a field');
+    const { image, startOffset } = this.peek();
+    const isAfterDot = this.source.text[startOffset - 1] === '.' && /^[A-Za-z]\w*$/.test(image);
+    if (!isAfterDot && !this.atFieldName()) this.fail('Expected the name of a field');
     return this.nameOf(this.advance());
   }
 

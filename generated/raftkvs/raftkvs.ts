@@ -1256,6 +1256,19 @@ export function everybody(iface: ArchetypeInterface, members_2: Value): Value {
 }
 
 /**
+ * Everybody, raftkvs.tla:318
+ * Builds only the parts that are needed.
+ */
+function everybody_2(iface: ArchetypeInterface, members_2: Value): Value {
+  return union(
+    fieldOf(members_2, 'voters', $318_23),
+    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $318_43, true),
+    $318_23b,
+    true
+  );
+}
+
+/**
  * WinsElection, raftkvs.tla:321
  * Votes of learners count only in a unanimous election: its winner has the best log that is left anywhere.
  */
@@ -1628,7 +1641,7 @@ export function initialTerm(_iface: ArchetypeInterface): Value {
 
 /** InitialLogs, raftkvs.tla:442 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $442_19));
+  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $442_19, true));
 }
 
 /** EmptiedServers, raftkvs.tla:443 */
@@ -2439,7 +2452,8 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
       ),
       $2556_9
     ),
-    $2555_5
+    $2555_5,
+    true
   ));
 }
 
@@ -4601,7 +4615,7 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
         srvId,
         notMemberOf(
           srvId,
-          union(fieldOf(config, 'voters', $1508_60), fieldOf(config, 'leaving', $1508_79), $1508_60b),
+          union(fieldOf(config, 'voters', $1508_60), fieldOf(config, 'leaving', $1508_79), $1508_60b, true),
           $1508_47
         )
           ? fieldOf(config, 'voters', $1508_99)
@@ -4667,7 +4681,7 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
     // raftkvs.tla:1530
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1530_21) && memberOf(idx, everybody(iface, members_3), $1530_36)) {
+    if (notEquals(idx, srvId, $1530_21) && memberOf(idx, everybody_2(iface, members_3), $1530_36)) {
       // raftkvs.tla:1531
       if (asBoolean(isPreVote, $1531_25)) {
         // raftkvs.tla:691

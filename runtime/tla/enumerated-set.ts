@@ -1,4 +1,4 @@
-import { ELEMENTWISE_HASH_LIMIT, TlaSet, hashElement } from './set.ts';
+import { TlaSet, hashElement } from './set.ts';
 import type { Site } from './site.ts';
 import {
   checkNeighbours,
@@ -138,7 +138,6 @@ export class EnumeratedSet extends TlaSet {
   }
 
   #passHash(result: EnumeratedSet, x: Value, sign: 1 | -1): void {
-    if (this.#size > ELEMENTWISE_HASH_LIMIT || result.#size > ELEMENTWISE_HASH_LIMIT) return;
     if (this.lane0 !== 0) result.lane0 = this.#changedHash(x, sign, 0);
     if (this.lane1 !== 0) result.lane1 = this.#changedHash(x, sign, 1);
   }

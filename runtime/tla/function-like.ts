@@ -1,5 +1,6 @@
 import { equals } from './equality.ts';
 import { fail } from './errors.ts';
+import { everyField } from './fields.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 import { TlaObject, compare } from './value.ts';
@@ -59,6 +60,9 @@ export function equalFunctions(f: TlaFunctionLike, g: TlaFunctionLike, at: Site 
     return fail('not-enumerable', 'Attempted to compare functions whose domain is infinite', [], at);
   }
   for (let i = 0; i < size; i++) if (!equals(f.keyAt(i), g.keyAt(i), at)) return false;
+  // TLC has its own order of strings and model values.
+  if (size > 0 && typeof f.keyAt(0) !== 'number')
+    return everyField(size, (i) => equals(f.valueAt(i), g.valueAt(i), at));
   for (let i = 0; i < size; i++) if (!equals(f.valueAt(i), g.valueAt(i), at)) return false;
   return true;
 }

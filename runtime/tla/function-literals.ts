@@ -1,5 +1,5 @@
 /** Constructors for tuple, record and function expressions. */
-import { fail } from './errors.ts';
+import { TlaEvaluationError, fail } from './errors.ts';
 import { canonicalFunction, recordOf } from './function.ts';
 import { IntervalSet } from './interval.ts';
 import { LazyFunction } from './lazy-function.ts';
@@ -15,6 +15,9 @@ import { compare, compareStrings } from './value.ts';
 
 /** Functions on larger sets are computed on demand. */
 const EAGER_DOMAIN_LIMIT = 1 << 20;
+
+/** The same limit for a function that is only applied. */
+export const MOST_TABULATED = 256;
 
 /** `<<e1, ..., en>>`. */
 export function makeTuple(...elements: Value[]): TlaTuple {
@@ -55,12 +58,26 @@ export function makeRecordFromObject(fields: Readonly<Record<string, Value>>): V
   );
 }
 
-/** `[x \in S |-> e]`. */
-export function makeFunction(domainSet: Value, body: (x: Value) => Value, at?: Site): Value {
+/** `[x \in S |-> e]`. With `onDemand`, a value that cannot be computed is an error only where it is used. */
+export function makeFunction(
+  domainSet: Value,
+  body: (x: Value) => Value,
+  at?: Site,
+  onDemand = false,
+): Value {
   if (!(domainSet instanceof TlaSet)) {
     return fail('not-a-set', 'Expected a set in [x \\in S |-> e], but found {0}', [domainSet], at);
   }
-  if (domainSet.size > EAGER_DOMAIN_LIMIT) return new LazyFunction(domainSet, () => body, at);
+  if (domainSet.size > (onDemand ? MOST_TABULATED : EAGER_DOMAIN_LIMIT))
+    return new LazyFunction(domainSet, () => body, at);
+  if (onDemand) {
+    try {
+      return makeFunction(domainSet, body, at);
+    } catch (error) {
+      if (!(error instanceof TlaEvaluationError)) throw error;
+      return new LazyFunction(domainSet, () => body, at);
+    }
+  }
   if (domainSet instanceof IntervalSet && domainSet.low === 1) {
     const values: Value[] = [];
     for (let i = 1; i <= domainSet.high; i++) values.push(body(i));
@@ -77,13 +94,14 @@ export function makeFunctionMany(
   domains: readonly Value[],
   body: (...xs: Value[]) => Value,
   at?: Site,
+  onDemand = false,
 ): Value {
   const sets = domains.map((set) =>
     set instanceof TlaSet
       ? set
       : fail('not-a-set', 'Expected a set in [x \\in S, ... |-> e], but found {0}', [set], at),
   );
-  return makeFunction(productOf(sets), (x) => body(...(x as TlaTuple).toArray()), at);
+  return makeFunction(productOf(sets), (x) => body(...(x as TlaTuple).toArray()), at, onDemand);
 }
 
 /** The function with these argument-value pairs; a repeated argument is an error. */

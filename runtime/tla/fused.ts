@@ -37,8 +37,14 @@ export function differenceWith(set: Value, x: Value, at?: Site): TlaSet {
 }
 
 /** `UNION {e : x \in S}`. The sets e may be large or infinite, because they are never compared with each other. */
-export function unionOfMap(set: Value, body: (x: Value) => Value, mapAt?: Site, unionAt?: Site): TlaSet {
-  return unionOfMembers(mappedValues(set, body, mapAt), unionAt);
+export function unionOfMap(
+  set: Value,
+  body: (x: Value) => Value,
+  mapAt?: Site,
+  unionAt?: Site,
+  onDemand = false,
+): TlaSet {
+  return unionOfMembers(mappedValues(set, body, mapAt), unionAt, onDemand);
 }
 
 /** `Cardinality({x \in S : p})`. */

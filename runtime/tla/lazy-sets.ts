@@ -2,6 +2,7 @@ import { isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet } from './enumerated-set.ts';
 import { equals } from './equality.ts';
 import { fail } from './errors.ts';
+import { everyField } from './fields.ts';
 import { canonicalFunction, recordOf } from './function.ts';
 import { TlaFunctionLike } from './function-like.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
@@ -171,7 +172,15 @@ class RecordSet extends TlaSet {
     for (let i = 0; i < f.size; i++) {
       if (!equals(f.keyAt(i), this.#shape.names[i] as string, at)) return false;
     }
-    return this.#sets.every((set, i) => set.has(f.valueAt(i), at));
+    const sets = this.#sets;
+    // A type tag usually decides. Testing it first saves the exceptions of the other fields.
+    for (let i = 0; i < sets.length; i++) {
+      const tags = (sets[i] as TlaSet).listed;
+      const value = f.valueAt(i);
+      if (typeof value === 'string' && typeof tags?.[0] === 'string' && !(sets[i] as TlaSet).has(value, at))
+        return false;
+    }
+    return everyField(sets.length, (i) => (sets[i] as TlaSet).has(f.valueAt(i), at));
   }
 
   override elementAt(position: number): Value {

@@ -1,4 +1,5 @@
 import { equals } from './equality.ts';
+import { everyField } from './fields.ts';
 import { TlaFunctionLike, compareFunctions, equalFunctions } from './function-like.ts';
 import { hashInLane, hashPair, hashString, mix } from './hash.ts';
 import type { Site } from './site.ts';
@@ -201,10 +202,17 @@ export class TlaRecord extends TlaFunctionLike {
     if (!(other instanceof TlaRecord))
       return equalFunctions(this, (other as TlaFunctionLike).evaluated(), at);
     if (!this.shape.equals(other.shape)) return false;
-    for (let i = 0; i < this.fields.length; i++) {
-      if (!equals(this.valueAt(i), other.valueAt(i), at)) return false;
+    const { fields } = this;
+    let areSame = true;
+    // Most unequal records differ in a number or a string, and this loop finds that without any exception.
+    for (let i = 0; i < fields.length; i++) {
+      const a = fields[i];
+      const b = other.fields[i];
+      if (a === b) continue;
+      if (typeof a !== 'object' && typeof a === typeof b) return false;
+      areSame = false;
     }
-    return true;
+    return areSame || everyField(fields.length, (i) => equals(this.valueAt(i), other.valueAt(i), at));
   }
 
   override hash(lane: Lane): number {

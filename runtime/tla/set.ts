@@ -6,9 +6,7 @@ import type { Site } from './site.ts';
 import type { Lane, Value } from './value.ts';
 import { TlaObject, compare, toTlaString } from './value.ts';
 
-/** Sets with more elements are hashed by size, first and last element, so that a lazy one need not be enumerated. */
-export const ELEMENTWISE_HASH_LIMIT = 65_536;
-/** A set with more elements is never turned into an array. */
+/** A set with more elements is never turned into an array, and is hashed by its size, first and last element. */
 const ENUMERATION_LIMIT = 1 << 26;
 /** Size estimates: the minimum for a structured value, and the cost of each component. */
 const BYTES_PER_OBJECT = 100;
@@ -167,11 +165,17 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
       for (const part of this.parts) construction = combine(construction, hashInLane(part, lane), lane);
       return construction;
     }
-    if (size > ELEMENTWISE_HASH_LIMIT) {
+    if (size > ENUMERATION_LIMIT) {
       return combine(hashInLane(this.elementAt(0), lane), hashInLane(this.elementAt(size - 1), lane), lane);
     }
     let h = 0;
-    for (let i = 0; i < size; i++) h = (h + hashElement(this.elementAt(i), lane)) | 0;
+    const { listed } = this;
+    if (listed !== null) for (let i = 0; i < size; i++) h = (h + hashElement(listed[i] as Value, lane)) | 0;
+    else
+      this.some((x) => {
+        h = (h + hashElement(x, lane)) | 0;
+        return false;
+      });
     return h;
   }
 

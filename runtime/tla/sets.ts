@@ -55,24 +55,24 @@ export function subsetOf(a: Value, b: Value, at?: Site): boolean {
   return isSubset(operand(a, 'S \\subseteq T', at), operand(b, 'S \\subseteq T', at), at);
 }
 
-// ---- combination
+// ---- combination. With `onDemand`, the result is enumerated only if more than a membership test needs it.
 
 /** `S \cup T`, in O(log n) per element of a small operand. As in TLC, if one operand is empty the other is not checked. */
-export function union(a: Value, b: Value, at?: Site): Value {
+export function union(a: Value, b: Value, at?: Site, onDemand = false): Value {
   if (
     a instanceof TlaSet ? !(b instanceof TlaSet) && isKnownEmpty(a) : b instanceof TlaSet && isKnownEmpty(b)
   )
     return a instanceof TlaSet ? b : a;
-  return unionOfSets(a, b, at);
+  return unionOfSets(a, b, at, onDemand);
 }
 
-export function unionOfSets(a: Value, b: Value, at?: Site): TlaSet {
+export function unionOfSets(a: Value, b: Value, at?: Site, onDemand = false): TlaSet {
   const s = operand(a, 'S \\cup T', at);
   const t = operand(b, 'S \\cup T', at);
   if (isKnownEmpty(t) || s === t) return s;
   if (isKnownEmpty(s)) return t;
   if (isInfinite(s) || isInfinite(t)) return new CombinedSet('\\cup', s, t);
-  if (!isCostly(s) && !isCostly(t)) return merged(s, t, at);
+  if (!onDemand && !isCostly(s) && !isCostly(t)) return merged(s, t, at);
   return new DeferredSet({
     has: (x, place) => s.has(x, place) || t.has(x, place),
     list: () => merged(enumerated(s, at), enumerated(t, at), at),
@@ -91,7 +91,7 @@ function merged(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
 }
 
 /** `S \cap T`. */
-export function intersection(a: Value, b: Value, at?: Site): TlaSet {
+export function intersection(a: Value, b: Value, at?: Site, onDemand = false): TlaSet {
   const s = operand(a, 'S \\cap T', at);
   const t = operand(b, 'S \\cap T', at);
   if (s === t) return s;
@@ -101,8 +101,9 @@ export function intersection(a: Value, b: Value, at?: Site): TlaSet {
     return low > high ? emptySet : new IntervalSet(low, high);
   }
   if (isInfinite(s) && isInfinite(t)) return new CombinedSet('\\cap', s, t);
-  if (!isCostly(s) && !isInfinite(s)) return isSmaller(t, s) ? common(t, s, at) : common(s, t, at);
-  if (!isCostly(t) && !isInfinite(t)) return common(t, s, at);
+  if (!onDemand && !isCostly(s) && !isInfinite(s))
+    return isSmaller(t, s) ? common(t, s, at) : common(s, t, at);
+  if (!onDemand && !isCostly(t) && !isInfinite(t)) return common(t, s, at);
   return new DeferredSet({
     has: (x, place) => s.has(x, place) && t.has(x, place),
     list: () => (isInfinite(t) || !(isInfinite(s) || isSmaller(t, s)) ? common(s, t, at) : common(t, s, at)),
@@ -120,12 +121,12 @@ function common(s: TlaSet, t: TlaSet, at?: Site): EnumeratedSet {
 }
 
 /** `S \ T`; O(log n) per element of a small T. */
-export function difference(a: Value, b: Value, at?: Site): TlaSet {
+export function difference(a: Value, b: Value, at?: Site, onDemand = false): TlaSet {
   const s = operand(a, 'S \\ T', at);
   const t = operand(b, 'S \\ T', at);
   if (isKnownEmpty(t) || isKnownEmpty(s)) return s;
   if (isInfinite(s)) return new CombinedSet('\\', s, t);
-  if (!isCostly(s)) return without(s, t, at);
+  if (!onDemand && !isCostly(s)) return without(s, t, at);
   return new DeferredSet({
     has: (x, place) => s.has(x, place) && !t.has(x, place),
     list: () => without(enumerated(s, at), t, at),
@@ -147,29 +148,29 @@ function isInfinite(set: TlaSet): boolean {
 }
 
 /** `UNION S`. */
-export function bigUnion(sets: Value, at?: Site): TlaSet {
+export function bigUnion(sets: Value, at?: Site, onDemand = false): TlaSet {
   const outer = operand(sets, 'UNION S', at);
   // UNION SUBSET S is S.
   if (outer instanceof PowerSet) return outer.base;
-  return unionOfMembers(outer.toArray(at), at);
+  return unionOfMembers(outer.toArray(at), at, onDemand);
 }
 
 /** The union of a list of sets, whether or not they can be compared with each other. */
-export function unionOfMembers(members: readonly Value[], at?: Site): TlaSet {
+export function unionOfMembers(members: readonly Value[], at?: Site, onDemand = false): TlaSet {
   for (const member of members) operand(member, 'UNION S as an element of S', at);
   const infinite = members.filter((member) => isInfinite(member as TlaSet)) as TlaSet[];
   const finite = members.filter((member) => !isInfinite(member as TlaSet)) as TlaSet[];
-  const all = finite.length === 1 ? (finite[0] as TlaSet) : unionOfFinite(finite, at);
+  const all = finite.length === 1 ? (finite[0] as TlaSet) : unionOfFinite(finite, at, onDemand);
   return infinite.reduce((result, member) => unionOfSets(result, member, at), all);
 }
 
-function unionOfFinite(members: readonly TlaSet[], at?: Site): TlaSet {
+function unionOfFinite(members: readonly TlaSet[], at: Site | undefined, onDemand: boolean): TlaSet {
   const list = (): EnumeratedSet =>
     makeSet(
       members.flatMap((member) => member.toArray(at)),
       at,
     );
-  if (!members.some(isCostly)) return list();
+  if (!onDemand && !members.some(isCostly)) return list();
   return new DeferredSet({
     has: (x, place) => members.some((member) => member.has(x, place)),
     list,
@@ -191,16 +192,27 @@ export function cardinality(set: Value, at?: Site): number {
 
 /** `IsFiniteSet(S)`. */
 export function isFiniteSet(set: Value, at?: Site): boolean {
-  return operand(set, 'IsFiniteSet(S)', at).size !== Infinity;
+  const tested = operand(set, 'IsFiniteSet(S)', at);
+  if (tested.size !== Infinity) return true;
+  if (!mayBeFinite(tested)) return false;
+  return fail('not-enumerable', 'Attempted to check if the set {0} is finite', [tested], at);
+}
+
+/** A filter, intersection or difference of infinite sets counts as infinite here, although it may not be. */
+function mayBeFinite(set: TlaSet): boolean {
+  const [left, right] = set.parts as readonly [TlaSet, TlaSet];
+  if (set.constructedBy === 'filter' || set.constructedBy === '\\cap') return true;
+  if (set.constructedBy === '\\') return isInfinite(right) || mayBeFinite(left);
+  return set.parts.some((part) => part instanceof TlaSet && mayBeFinite(part));
 }
 
 // ---- construction over elements
 
 /** `{x \in S : p}`; lazy if S is infinite. */
-export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site): TlaSet {
+export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site, onDemand = false): TlaSet {
   const base = operand(set, '{x \\in S : P}', at);
   if (isInfinite(base)) return new FilteredSet(base, (x) => isTrue(predicate(x), FILTER, at));
-  if (!isCostly(base)) return filtered(base, predicate, at);
+  if (!onDemand && !isCostly(base)) return filtered(base, predicate, at);
   return new DeferredSet({
     has: (x, place) => base.has(x, place) && isTrue(predicate(x), FILTER, at),
     list: () => {

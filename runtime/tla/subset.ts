@@ -8,6 +8,8 @@ import { sameValue } from './value.ts';
 /** `a \subseteq b`. Enumerates a unless a shortcut applies. */
 export function isSubset(a: TlaSet, b: TlaSet, at?: Site): boolean {
   if (a === b) return true;
+  if (a.constructedBy === 'SUBSET' && b.constructedBy === 'SUBSET')
+    return isSubset(a.parts[0] as TlaSet, b.parts[0] as TlaSet, at);
   if (a.size === Infinity) {
     if (a === Nat && b === Int) return true;
     if (b.size === Infinity && sameValue(a, b)) return true;

@@ -184,7 +184,7 @@ describe('an impure specification', () => {
     ],
     [
       'a definition that a step uses',
-      { initial: '= 0; define Some == RandomElement(1..3) end define', step: 'x := x + Some;' },
+      { initial: '= 0; define Some == RandomElement(x..3) end define', step: 'x := x + Some;' },
       'Bad.tla:4:51',
     ],
     ['an invariant', { config: 'INVARIANT C', definitions: 'C == RandomElement(1..3) > x' }, 'Bad.tla:12:6'],

@@ -32,14 +32,16 @@ it.each<[string, string, string | RegExp]>([
   ['rejects CASE with only OTHER', 'CASE OTHER -> 1', /MP1\d\d/u],
   ['orders strings by code point', '{"b", "a", "B"}', '{"B", "a", "b"}'],
   ['prints functions as tuples and records', '1 :> ("a" :> 2)', '<<[a |-> 2]>>'],
-  ['keeps a large filter lazy', raw`LET S == {n \in 1..65537 : 1 \div (n - 1) = 1} IN 2 \in S`, /^TRUE/u],
-  ['enumerates a small filter', raw`LET S == {n \in 1..65536 : 1 \div (n - 1) = 1} IN 2 \in S`, 'error'],
+  ['keeps a large filter lazy', raw`2 \in <<{n \in 1..65537 : 1 \div (n - 1) = 1}>>[1]`, /^TRUE/u],
+  ['enumerates a small filter', raw`2 \in <<{n \in 1..65536 : 1 \div (n - 1) = 1}>>[1]`, 'error'],
   ['evaluates unused arguments of built-in operators', 'ReplaceAll(<<>>, 1, Head(<<>>))', 'error'],
   ['does not inspect a union with the empty set', raw`{} \cup 1`, /^1\n/u],
   ['returns TRUE for TLCDefer', 'TLCDefer(1)', /^TRUE/u],
-  ...['Trace', 'CounterExample', 'ToTrace(1)', 'PickSuccessor(1)', 'IOSerialize(1, "f", TRUE)'].map(
-    (use): [string, string, string] => [`rejects ${use}`, use, 'MP801'],
-  ),
+  ...['PickSuccessor(1)', 'IOSerialize(1, "f", TRUE)'].map((use): [string, string, string] => [
+    `rejects ${use}`,
+    use,
+    'MP801',
+  ]),
 ])('eval %s', async (_claim, expression, expected) => {
   const { out, error } = await runIn(folderWith({}), 'eval', expression);
   expect(out + error).toMatch(expected);
@@ -133,8 +135,7 @@ it.each<[string, string, string | RegExp, string?]>([
     'SPECIFICATION S',
   ],
   ['conjoins several box actions', `${counter}Spec == Init /\\ [][Next]_x /\\ [][x' < 2]_x`, ' 2 distinct'],
-  ['rejects an override of one case', `${counter}F(n) == n`, 'MP110', 'CONSTANT F(1) = 2'],
-  ['rejects a value for a definition with arguments', `${counter}F(n) == n`, 'MP110', 'CONSTANT F = 2'],
+  ['compares typed model values', 'CONSTANTS a, b\nASSUME a # b', ok, 'CONSTANTS a = A_1 b = B_1'],
   ['overrides a definition with a value', 'Def == 1\nASSUME Def = 3', ok, 'CONSTANT Def = 3'],
   [
     'applies invariants outside the constraint',

@@ -12,6 +12,7 @@ import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
 import { LOOP_COST, RECURSION_COST, inputsOf } from './inputs.ts';
 import { bindKey, domainOf } from './loops.ts';
+import { MOST_TABULATED } from '../../../runtime/tla/function-literals.ts';
 import { isMember } from './membership.ts';
 import { bail, fromWord, lazy, lazyOf, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
 import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';
@@ -53,6 +54,8 @@ export function enterLet({ definitions, body }: CoreLet, scope: Scope): Scope {
   for (const definition of definitions) {
     if (isRecursive(definition) || (definition.kind === 'operator' && definition.params.length > 0)) continue;
     const value = valueOf(definition);
+    // A set that is only tested is compiled into each test.
+    if (value.onDemand === true && value.kind !== 'function') continue;
     names.set(
       definition.symbol,
       needed.has(definition.symbol) ? inner.compile(value, inner) : delay(value, inner),
@@ -64,7 +67,7 @@ export function enterLet({ definitions, body }: CoreLet, scope: Scope): Scope {
 function valueOf(definition: CoreDefinition): Core {
   if (definition.kind === 'operator') return definition.body;
   const { bounds, body, span } = definition;
-  return { kind: 'function', bounds, body, span };
+  return { kind: 'function', bounds, body, span, onDemand: definition.onDemand === true };
 }
 
 function isRecursive(definition: CoreDefinition): boolean {
@@ -124,9 +127,6 @@ export function closureOf(argument: Exclude<CoreArgument, Core>, scope: Scope): 
     argument.kind === 'operatorReference' ? scope.names.get(argument.operator as object) : undefined;
   return bound?.type === 'closure' ? bound : { type: 'closure', definition: argument, names: scope.names };
 }
-
-/** A recursive function on a larger domain is not built as a whole. The runtime computes only the elements in use. */
-const MOST_TABULATED = 256;
 
 export function invoke({ definition, names }: Closure, args: readonly Binding[], scope: Scope): Operand {
   const outer = { ...scope, names };

@@ -8,8 +8,8 @@ import { cached } from './caching.ts';
 import { application, enterLet, force, recursiveElement } from './calls.ts';
 import { elementOf, except } from './functions.ts';
 import { armsOf, conditional, shortCircuit } from './logic.ts';
-import { choose, functionLiteral, quantifier, setFilter, setMap, unionOfMap } from './loops.ts';
-import { areEqual, isMember } from './membership.ts';
+import { choose, functionLiteral, iterable, quantifier, setFilter, setMap, unionOfMap } from './loops.ts';
+import { areEqual, hasAll, isMember } from './membership.ts';
 import {
   bail,
   bool,
@@ -69,7 +69,7 @@ export function compileExpression(core: Core, scope: Scope): Operand {
     case 'case':
       return conditional(armsOf(core), scope);
     case 'let':
-      return compileExpression(core.body, enterLet(core, scope));
+      return scope.compile(core.body, enterLet(core, scope));
     case 'action': {
       const holds = (): string => boolOf(core.action, scope);
       const stays = (): string => isUnchanged(core.subscript, scope);
@@ -214,7 +214,11 @@ function setOperation({ operator, args }: CoreOf<'primitive'>, scope: Scope): Sc
     case '\\cap':
       return lazy(call('intersection'));
     case '\\subseteq':
-      return bool(call('isSubset'));
+      return bool(
+        right?.onDemand === true
+          ? hasAll(iterable(compileExpression(left, scope), scope), right, scope)
+          : call('isSubset'),
+      );
     case 'SUBSET':
       return callRuntime((set) => tla.powerSet(set), args, scope);
     case 'UNION': {

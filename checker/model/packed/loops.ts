@@ -1,6 +1,7 @@
 /** Expressions that range over sets: quantifiers, CHOOSE, set comprehensions and function literals. */
 import type { Core, CoreBound, CorePattern } from '../../../compiler/internals.ts';
 import { isPatternTuple } from '../../../compiler/internals.ts';
+import { MOST_TABULATED } from '../../../runtime/tla/function-literals.ts';
 import { HEAD, ITEMS, KIND_BITS, SEQUENCE, SET } from '../words/word.ts';
 import { bail, bool, boolOf, int, lazy, lazyOf, toLazy, toWord, word, wordOf } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
@@ -205,7 +206,7 @@ export function functionLiteral(core: CoreOf<'function'>, scope: Scope): Scalar 
   const { code } = scope;
   const domain = scope.compile(domainOf(core), scope);
   const start = code.declare('heap.top');
-  forEach(iterable(domain, scope), scope, (key) =>
+  forEach(iterable(domain, scope, core.onDemand === true ? MOST_TABULATED : MOST_VISITED), scope, (key) =>
     code.add(`heap.push(${wordOf(core.body, bindKey(core.bounds, key, scope))});`),
   );
   if (domain.type === 'interval' && domain.low === '1')

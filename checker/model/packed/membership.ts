@@ -1,9 +1,10 @@
 /** The tests `=` and `\in`, specialised by what is known of their operands. */
-import type { Core } from '../../../compiler/internals.ts';
-import { BASE, HEAD, MODEL_VALUE, STRING } from '../words/word.ts';
-import { bind } from './loops.ts';
-import { boolOf, isLiteral, toLazy, toWord, word } from './operands.ts';
-import type { Operand, Scope } from './scope.ts';
+import type { Core, DefinitionSymbol } from '../../../compiler/internals.ts';
+import { BASE, HEAD, MODEL_VALUE, SEQUENCE, SET, STRING } from '../words/word.ts';
+import { shortCircuit } from './logic.ts';
+import { bind, forAll, forEach, rangesOf } from './loops.ts';
+import { bool, boolOf, isLiteral, toBool, toLazy, toWord, word, wordOf } from './operands.ts';
+import type { Operand, Scalar, Scope } from './scope.ts';
 import { elementAt } from './variables.ts';
 
 /** `a = b`. Values that cannot be compared make it throw, unless it `isTotal`, as UNCHANGED is. */
@@ -43,7 +44,90 @@ export function isMember(element: Operand, set: Core, scope: Scope): string {
     );
     return result;
   }
-  return contains(scope.compile(set, scope), element, scope);
+  const byParts =
+    set.onDemand === true ? isMemberByParts(word(toWord(element, scope)), set, scope) : undefined;
+  return byParts ?? contains(scope.compile(set, scope), element, scope);
+}
+
+/** Tests a set that is marked `onDemand` without building it. Undefined for a kind of set that must be built. */
+function isMemberByParts(element: Scalar, set: Core, scope: Scope): string | undefined {
+  const { code } = scope;
+  const isOfKind = (kind: number): void => code.bailIf(`heap.kindOf(${element.text}) !== ${kind}`);
+  switch (set.kind) {
+    case 'functionSet': {
+      code.bailIf(`!isPackedFunction(heap, ${element.text})`);
+      const hasDomain = (): string =>
+        code.compute(
+          `equal(heap, canonical(heap, domain(heap, ${element.text})), ${wordOf(set.domain, scope)})`,
+        );
+      return shortCircuit([hasDomain, () => hasAll(element, set.range, scope)], false, scope).text;
+    }
+    case 'apply':
+      if (set.operator.kind === 'standard') {
+        isOfKind(SEQUENCE);
+        return hasAll(element, set.args[0] as Core, scope);
+      }
+      return testBody(
+        set,
+        scope.subject.analysis.definitions.get(set.operator as DefinitionSymbol)?.body,
+        element,
+        scope,
+      );
+    case 'let':
+      return testBody(set, set.body, element, scope);
+    case 'primitive': {
+      const [left, right] = set.args as readonly [Core, Core];
+      if (set.operator === 'UNION')
+        return left.kind === 'setMap' ? isInSome(element, left, scope) : undefined;
+      if (set.operator === 'SUBSET') {
+        isOfKind(SET);
+        return hasAll(element, left, scope);
+      }
+      const inRight = (): string => (set.operator === '\\' ? '!' : '') + isMember(element, right, scope);
+      return shortCircuit([() => isMember(element, left, scope), inRight], set.operator === '\\cup', scope)
+        .text;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** Compiles an application or a LET as usual, except that `body` becomes a test of the element. */
+function testBody(set: Core, body: Core | undefined, element: Scalar, scope: Scope): string {
+  const { compile } = scope;
+  const testing: Scope['compile'] = (core, inner) =>
+    core === body
+      ? bool(isMember(element, core, { ...inner, compile }))
+      : compile(core, { ...inner, compile });
+  return toBool(compile(set, { ...scope, compile: testing }), scope);
+}
+
+function isInSome(
+  element: Scalar,
+  { bounds, body }: Extract<Core, { kind: 'setMap' }>,
+  scope: Scope,
+): string {
+  const { code } = scope;
+  const result = code.declare('false');
+  const ranges = rangesOf(bounds, scope);
+  code.labelled((exit) =>
+    forAll(ranges, scope, (inner) =>
+      code.add(`if (${isMember(element, body, inner)}) { ${result} = true; ${exit} }`),
+    ),
+  );
+  return result;
+}
+
+/** True if the set has all elements of a packed set, or all values of a packed function. */
+export function hasAll(collection: Operand, set: Core, scope: Scope): string {
+  const { code } = scope;
+  const result = code.declare('true');
+  code.labelled((exit) =>
+    forEach(collection, scope, (item) =>
+      code.add(`if (!${isMember(item, set, scope)}) { ${result} = false; ${exit} }`),
+    ),
+  );
+  return result;
 }
 
 export function contains(set: Operand, element: Operand, scope: Scope): string {

@@ -20,7 +20,7 @@ export type BoundSpec = BoundSpecOf<Value>;
 export interface FrontEndOptions {
   readonly source: Source;
   readonly findModule: FindModule;
-  readonly config: Pick<Config, 'source' | 'values' | 'replacements'>;
+  readonly config: Pick<Config, 'source' | 'values' | 'replacements' | 'alias'>;
 }
 
 /** The compiler's front end for one spec and its constants. Each module is loaded once. */
@@ -59,6 +59,7 @@ export class FrontEnd {
     return bindConstants(spec, added, config, {
       defaultInitValue,
       askFor: (missing) => (config.source === undefined ? hintWithoutFile(missing) : hintForFile(missing)),
+      namedElsewhere: ['Spec', 'Init', 'Next', config.alias?.text ?? ''],
       // A file may serve several specs, but a command-line setting is meant for this one.
       isStrict: (span) => span.source !== config.source,
     });

@@ -13,6 +13,7 @@ import { levelOf, errorAt } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan } from './formula-plan.ts';
 import { FormulaPlanner } from './formula-planner.ts';
+import type { BoundSpec } from './front-end.ts';
 import { otherThanFormula } from './kinds.ts';
 import type { NamedExpression } from './names.ts';
 import { definitionSpan } from './names.ts';
@@ -45,6 +46,7 @@ export interface PlannedPredicate {
   readonly name: string;
   readonly span: Span;
   readonly place: number;
+  readonly isAction?: boolean;
 }
 export interface PlannedProperty {
   readonly name: string;
@@ -73,14 +75,14 @@ export interface FilledRole extends NamedRole {
 
 /** Plans the evaluation of every entry of the configuration, and adds the code it needs to `expressions`. */
 export function planOf(
-  spec: LoweredSpec,
+  bound: BoundSpec,
   named: readonly FilledRole[],
   expressions: Expressions,
   levels: Levels,
   unfolding: Unfolding,
   layout: ModelLayout,
 ): PhaseResult<Plan | undefined> {
-  const planner = new Planner(spec, named, expressions, levels, unfolding, layout);
+  const planner = new Planner(bound, named, expressions, levels, unfolding, layout);
   const plan = planner.plan();
   return { value: planner.diagnostics.length > 0 ? undefined : plan, diagnostics: planner.diagnostics };
 }
@@ -88,6 +90,7 @@ export function planOf(
 class Planner {
   readonly diagnostics: Diagnostic[] = [];
   private readonly spec: LoweredSpec;
+  private readonly overridden: BoundSpec['overridden'];
   private readonly named: readonly FilledRole[];
   private readonly expressions: Expressions;
   private readonly levels: Levels;
@@ -96,7 +99,7 @@ class Planner {
   private readonly formulas: FormulaPlanner;
 
   constructor(
-    spec: LoweredSpec,
+    bound: BoundSpec,
     named: readonly FilledRole[],
     expressions: Expressions,
     levels: Levels,
@@ -104,7 +107,8 @@ class Planner {
     layout: ModelLayout,
   ) {
     this.layout = layout;
-    this.spec = spec;
+    this.spec = bound.spec;
+    this.overridden = bound.overridden;
     this.named = named;
     this.expressions = expressions;
     this.levels = levels;
@@ -113,6 +117,7 @@ class Planner {
   }
 
   plan(): Plan {
+    if (this.layout.variables.length === 0) this.reportWithoutStates();
     const invariants = this.predicates('invariant', levelOf.state, 'an invariant must be a state predicate');
     const constraints = this.predicates(
       'constraint',
@@ -135,7 +140,11 @@ class Planner {
       levelOf.constant,
       'a postcondition can only use constants and TLCGet',
     );
-    const possible = this.predicates('possible', levelOf.state, '_POSSIBLE needs a state predicate');
+    const possible = this.predicates(
+      'possible',
+      levelOf.action,
+      '_POSSIBLE needs a state predicate or an action',
+    );
     const properties = this.filling('property').flatMap(({ expression, definition }) => {
       const core = bodyOf(definition);
       if (!this.isFormula(expression, core)) return [];
@@ -167,6 +176,25 @@ class Planner {
     };
   }
 
+  /** A module without variables has no states, so nothing would be checked. */
+  private reportWithoutStates(): void {
+    for (const { expression } of [
+      ...this.filling('invariant'),
+      ...this.filling('property'),
+      ...this.filling('possible'),
+    ])
+      this.diagnostics.push(
+        errorAt(
+          'MP110',
+          expression.span,
+          `${expression.name} cannot be checked, because the module has no variables.`,
+          {
+            hint: `Write ASSUME ${expression.name} in the spec.`,
+          },
+        ),
+      );
+  }
+
   private filling(role: Role): readonly FilledRole[] {
     return this.named.filter((filled) => filled.role === role);
   }
@@ -180,7 +208,14 @@ class Planner {
         const unfolded = this.unfolding.actions(core);
         const place =
           role === 'postcondition' ? this.expressions.addOnce(unfolded) : this.expressions.add(unfolded);
-        return [{ name: expression.name, span: definitionSpan(definition), place }];
+        return [
+          {
+            name: expression.name,
+            span: definitionSpan(definition),
+            place,
+            isAction: level === levelOf.action,
+          },
+        ];
       }
       this.reportLevel(role, expression, level, what);
       return [];
@@ -261,7 +296,10 @@ class Planner {
       const found = this.spec.operators.find(
         ({ symbol, params }) => symbol.name === name && params.length === 0,
       );
-      return found && { kind: 'apply', operator: found.symbol, args: [], span: found.definition.body.span };
+      return (
+        this.overridden?.get(name) ??
+        (found && { kind: 'apply', operator: found.symbol, args: [], span: found.definition.body.span })
+      );
     });
     const span = this.spec.variables[0]?.span;
     if (span === undefined) return planner.result();
@@ -297,9 +335,9 @@ function remedyFor(role: Role, name: string, level: FormulaLevel, isOption: bool
         ? `Use it to constrain steps: ACTION_CONSTRAINT ${name}.`
         : 'Remove the temporal operators.';
     case 'actionConstraint':
+    case 'possible':
       return 'Remove the temporal operators.';
     case 'view':
-    case 'possible':
       return isAboutSteps ? 'Remove the primes.' : 'Remove the temporal operators.';
     case 'postcondition':
       return level === levelOf.state ? `Check it on every state: INVARIANT ${name}.` : undefined;

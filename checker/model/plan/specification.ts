@@ -156,15 +156,26 @@ export class SpecificationPlanner {
       };
     }
     if (this.levels.of(core) <= levelOf.state) return { ...noConjuncts, initParts: [core] };
-    if (core.kind === 'primitive' && core.operator === '[]') {
-      const [operand] = core.args;
-      if (operand?.kind === 'action' && operand.box)
-        return { ...noConjuncts, nextParts: [{ action: operand.action, boxed: operand }] };
-    }
+    const boxed =
+      core.kind === 'primitive' && core.operator === '[]' ? this.unfolded(core.args[0] as Core) : undefined;
+    if (boxed?.kind === 'action' && boxed.box)
+      return { ...noConjuncts, nextParts: [{ action: boxed.action, boxed }] };
     const unfolded =
       core.kind === 'let' ? this.unfolding.withoutLet(core, () => true) : this.unfolding.once(core);
     if (unfolded !== undefined && unfolded !== core) return this.split(unfolded);
-    return { ...noConjuncts, assumptions: [this.planner.plan(core)] };
+    const plan = this.planner.plan(core);
+    if (forbidsPrefixes(plan))
+      this.problem(
+        core.span,
+        'A specification cannot restrict its states or steps with this formula.',
+        'Conjoin the condition to Init and Next, or name it under CONSTRAINT or ACTION_CONSTRAINT.',
+      );
+    return { ...noConjuncts, assumptions: [plan] };
+  }
+
+  private unfolded(core: Core): Core {
+    const once = this.unfolding.once(core);
+    return once === undefined ? core : this.unfolded(once);
   }
 
   /** True if the module declares variables outside the algorithm. */
@@ -325,6 +336,23 @@ export class SpecificationPlanner {
 
   private problem(span: Span | undefined, message: string, hint: string): void {
     if (span !== undefined) this.diagnostics.push(errorAt('MP211', span, message, { hint }));
+  }
+}
+
+/** True for `[]P` and `[][A]_v`, also under conjunctions. The search would ignore them, since only liveness checking uses assumptions. */
+function forbidsPrefixes(plan: FormulaPlan, isAlways = false): boolean {
+  switch (plan.kind) {
+    case 'state':
+    case 'action':
+      return isAlways;
+    case 'always':
+      return forbidsPrefixes(plan.operand, true);
+    case 'and':
+      return plan.operands.some((operand) => forbidsPrefixes(operand, isAlways));
+    case 'forAll':
+      return forbidsPrefixes(plan.body, isAlways);
+    default:
+      return false;
   }
 }
 

@@ -21,9 +21,11 @@ import {
   mapChildren,
   mapCore,
   mapDefinition,
+  freshCopy,
+  specialised,
+  substituted,
 } from '../../../compiler/internals.ts';
 import { EnabledVariables } from './enabled-variables.ts';
-import { freshCopy, specialised, substituted } from './substitution.ts';
 import { UnfoldingBudget } from './unfolding-budget.ts';
 
 /** Operators that may take part in determining a next value. */

@@ -1,5 +1,5 @@
 /** Equality and order of words. Both throw the runtime's error for values that TLC cannot compare, such as 1 and "a". */
-import { compare, equals } from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, compare, equals } from '../../../runtime/tla/index.ts';
 import type { Heap } from './heap.ts';
 import { unpack } from './packing.ts';
 import type { Word } from './word.ts';
@@ -39,7 +39,24 @@ function structuralOrder(heap: Heap, a: Word, b: Word): number {
   const { cells } = heap;
   let at = ITEMS;
   while (cells[a + at] === cells[b + at]) at += 1;
-  return order(heap, cells[a + at] as Word, cells[b + at] as Word);
+  const left = cells[a + at] as Word;
+  const right = cells[b + at] as Word;
+  // Fields of different types are no error if another field tells the records apart. The runtime decides that.
+  if (kind === FUNCTION) {
+    if (areOfTwoTypes(heap.kindOf(left), heap.kindOf(right)))
+      return heap.orders.get(a, b) || heap.orders.set(a, b, orderOfValues(heap, a, b));
+    try {
+      return order(heap, left, right);
+    } catch (error) {
+      if (!(error instanceof TlaEvaluationError)) throw error;
+      return orderOfValues(heap, a, b);
+    }
+  }
+  return order(heap, left, right);
+}
+
+function areOfTwoTypes(kind: number, other: number): boolean {
+  return kind !== other && kind !== MODEL_VALUE && other !== MODEL_VALUE && Math.min(kind, other) <= STRING;
 }
 
 function orderOfValues(heap: Heap, a: Word, b: Word): number {

@@ -17,10 +17,10 @@ export async function runSimulate(request: SimulateRequest, terminal: Terminal):
 }
 
 async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Promise<ExitCode> {
-  const prepared = await prepare(request, terminal);
+  const seed = request.seed ?? Math.floor(Math.random() * 2 ** 32);
+  const prepared = await prepare({ ...request, seed }, terminal);
   if (prepared === undefined) return exitCode.inputProblem;
   const { simulateModel } = await import('../../../checker/index.ts');
-  const seed = request.seed ?? Math.floor(Math.random() * 2 ** 32);
   const { checked: report, wasInterrupted } = await whileInterruptible(
     request,
     terminal,

@@ -2,6 +2,7 @@ import type { CoreArgument, LoweredArchetype, LoweredVariable } from '../../lowe
 import { anyCore } from '../../lower/index.ts';
 import { Block } from '../block.ts';
 import type { ExpressionEmitter } from '../expressions.ts';
+import { keptValue } from '../kept-values.ts';
 import type { Doc } from '../layout.ts';
 import { blockOf, callOf, list } from '../layout.ts';
 import type { ModelDeclaration, ModelLayout, ModelVariable } from './layout.ts';
@@ -232,9 +233,9 @@ export class AlgorithmEmitter {
   private initialValue(variable: ModelVariable, initial: LoweredVariable['initial'], block: Block): Doc {
     const { module } = this;
     if (initial === undefined) return module.use('defaultInitValue');
-    if (initial.relation === '=') return this.emitter.value(initial.value, block);
+    if (initial.relation === '=') return keptValue(initial.value, this.emitter, block);
     const set = block.declare(`${variable.name}_set`);
-    block.add([`const ${set} = `, this.emitter.value(initial.value, block), ';']);
+    block.add([`const ${set} = `, keptValue(initial.value, this.emitter, block), ';']);
     const chosen = callOf(`${block.use('iface')}.chooseInitial`, [set, module.site(initial.value.span)]);
     return chosen;
   }

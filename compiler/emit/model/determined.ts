@@ -39,7 +39,8 @@ export class Determination {
       case 'case':
         return some([...core.arms.map(({ value }) => value), core.other]);
       case 'action':
-        return core.box || some([core.action]);
+        // In `ENABLED <<FALSE>>_v`, the action must be tested before v' is read.
+        return true;
       case 'name':
         return core.symbol.kind === 'translation' && levelOfTranslated(core.symbol.name) === levelOf.action;
       case 'apply': {

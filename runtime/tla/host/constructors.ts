@@ -93,8 +93,13 @@ export function makeRecordFromObject(fields: Readonly<Record<string, Value>>): V
 }
 
 /** `[x \in S |-> e]`. On a very large set, `body` runs and is checked when the function is applied. */
-export function makeFunction(domainSet: Value, body: (x: Value) => Value, at?: Site): Value {
-  return tla.makeFunction(domainSet, (x) => admit(body(x), 'makeFunction', x), at);
+export function makeFunction(
+  domainSet: Value,
+  body: (x: Value) => Value,
+  at?: Site,
+  onDemand = false,
+): Value {
+  return tla.makeFunction(domainSet, (x) => admit(body(x), 'makeFunction', x), at, onDemand);
 }
 
 /** `[x \in S, y \in T |-> e]`: the arguments are tuples. */
@@ -102,11 +107,13 @@ export function makeFunctionMany(
   domains: readonly Value[],
   body: (...xs: Value[]) => Value,
   at?: Site,
+  onDemand = false,
 ): Value {
   return tla.makeFunctionMany(
     domains,
     (...xs) => admit(body(...xs), 'makeFunctionMany', tla.makeTupleFrom(xs)),
     at,
+    onDemand,
   );
 }
 

@@ -1,10 +1,12 @@
 /** The operators of the standard modules TLC and TLCExt that make sense outside TLC. */
 import { asSet, asTuple } from '../coerce.ts';
-import { EnumeratedSet } from '../enumerated-set.ts';
+import { EnumeratedSet, emptySet } from '../enumerated-set.ts';
 import { TlaEvaluationError, abbreviate, fail, failAssertion } from '../errors.ts';
 import { equals } from '../equality.ts';
 import { TlaFunctionLike } from '../function-like.ts';
 import { canonicalFunction } from '../function.ts';
+import { makeFunctionFromEntries, makeRecordFromObject } from '../function-literals.ts';
+import { applyFunction, fieldOf } from '../functions.ts';
 import { hashOf } from '../hash.ts';
 import { currentRegisters, printLine, printValue, random, statistic, warn } from '../hooks.ts';
 import { modelValue } from '../model-value.ts';
@@ -130,7 +132,40 @@ export function tlcGet(register: Value, at?: Site): Value {
 
 function registerValue(register: Value, at: Site | undefined): Value | undefined {
   const name = registerName(register, at);
-  return currentRegisters().get(name) ?? (typeof name === 'string' ? statistic(name) : undefined);
+  const registers = currentRegisters();
+  const value = registers.get(name);
+  if (typeof name !== 'string') return value;
+  // TLC's system properties hold text. Action composition, which one of them switches on, is always on here.
+  if (name.startsWith('-D'))
+    return value === undefined ? (name === '-Dtlc2.tool.impl.Tool.cdot' ? 'true' : name) : toTlaString(value);
+  if (name !== 'all' && name !== 'all:named') return value ?? statistic(name);
+  const wanted = [...registers].filter(([key]) =>
+    name === 'all' ? typeof key === 'number' : String(key).startsWith('s:'),
+  );
+  // TLC has one value for each worker.
+  return makeFunctionFromEntries(wanted.map(([key, each]) => [key, TlaTuple.of([each])] as const));
+}
+
+/** `Trace`: the states from an initial state to the current one, as records. */
+export function tlcTrace(at?: Site): Value {
+  return (
+    statistic('Trace') ??
+    fail('unknown-register', 'Trace has a value only in a state that a search or a walk has reached', [], at)
+  );
+}
+
+/** `CounterExample`: the violation as a graph. It is empty outside a postcondition. */
+export function counterExample(): Value {
+  return statistic('CounterExample') ?? makeRecordFromObject({ state: emptySet, action: emptySet });
+}
+
+/** `ToTrace(CounterExample)`: its states in order. */
+export function toTrace(graph: Value, at?: Site): Value {
+  return TlaTuple.of(
+    asSet(fieldOf(graph, 'state', at), at)
+      .toArray(at)
+      .map((numbered) => applyFunction(numbered, 2, at)),
+  );
 }
 
 /** `TLCSet(i, v)`. */

@@ -47,11 +47,11 @@ describe('constants', () => {
     expect(finalValuesOf(model, 'x')).toEqual(['100', '101']);
   });
 
-  test('a replacement can be limited to one module', () => {
+  test('a replacement that names a module applies to every use of its definition', () => {
     const modules = { Deep: '---- MODULE Deep ----\nEXTENDS Naturals\nK == 1\nInner == K\n====' };
     const text = `---- MODULE Spec ----\nEXTENDS Deep\nTen == 10\n(* --algorithm A\nvariable x = 0; begin l: x := K + 100 * Inner;\nend algorithm; *)\n====`;
     const model = modelOf({ spec: text, modules, config: 'CONSTANT K <- [Deep] Ten' });
-    expect(finalValuesOf(model, 'x')).toEqual(['1001']);
+    expect(finalValuesOf(model, 'x')).toEqual(['1010']);
   });
 
   test('a replacement in a module applies to its instances and nested modules', () => {

@@ -80,8 +80,24 @@ describe('packed code avoids work that the runtime does not do', () => {
   );
 
   it.each([
-    ['a filter of a long interval', tla`x \in S`, tla`S == {i \in 1..100000 : i >= x}`],
-    ['a filter of a deferred set', tla`x \in S`, tla`S == {i \in (1..100000) \ {2} : i >= x}`],
+    [tla`x \in S`, tla`S == {i \in 1..100000 : i >= x}`],
+    [tla`<<x, x>> \in [1..2 -> x..200] \cup {<<>>}`, ''],
+    [tla`{x} \subseteq S(x) \ {0}`, tla`S(n) == {i \in 1..50000 : i >= n}`],
+    [tla`<<{x}>> \in Seq(SUBSET {i \in 1..50000 : i >= x})`, ''],
+    [tla`<<x>> \in UNION {[1..n -> x..30] : n \in 0..3}`, ''],
+    [tla`LET S == {s \in SUBSET (1..14) : x \in s} IN {x} \in S`, ''],
+    ['f[{2}] = {x, 2}', tla`f[s \in SUBSET (1..14)] == s \cup {x}`],
+    ['F(x)[2, 3] = 6', tla`F(n) == [a, b \in 1..200 |-> n + a + b]`],
+    [tla`LET f[<<a, b>> \in (1..200) \X (1..200)] == x + a + b IN f[2, 3] = f[<<3, 2>>]`, ''],
+  ])('builds no large set or function for %s', (formula, definitions) => {
+    const { cells, bailouts } = costOf(formula, definitions);
+    expect(cells).toBeLessThan(2000);
+    expect(bailouts).toBe(0);
+  });
+
+  it.each([
+    ['a filter of a long interval', tla`x \in R.a`, tla`R == [a |-> {i \in 1..100000 : i >= x}]`],
+    ['a filter of a deferred set', tla`x \in R.a`, tla`R == [a |-> {i \in (1..100000) \ {2} : i >= x}]`],
     ['a large power set in a record', tla`{} \in R.a`, 'R == [a |-> SUBSET (x..15)]'],
     [
       'a large recursive function as an argument',

@@ -33,12 +33,15 @@ const forms: Readonly<Record<Type, string>> = {
     Cardinality($set); Cardinality({~rec \in $recs : $$bool}); Sum($set); Pick($bool, $int, Head($seq)); Weight[$int % 3]
     CHOOSE ~int \in D : $$bool \/ _ = 2; Len(SelectSeq($seq, LAMBDA ~int : $$bool)); Twice(LAMBDA ~int : $$int, $int)
     FoldSet(+, $int, $set); Fold(LAMBDA ~int : $$int, $seq); Total; 2 ^ ($int % 3); ($int * 900000000) % 3
-    LET g_[~int \in Nat] == IF _ = 0 THEN $int ELSE g_[_ - 1] + $$int IN g_[2]`,
+    LET g_[~int \in Nat] == IF _ = 0 THEN $int ELSE g_[_ - 1] + $$int IN g_[2]
+    LET g_[~int \in D] == $$int IN g_[$int % 3]; Plus[$int % 3, $int % 3]; Shifted($int)[$int % 3]`,
   bool: String.raw`$int < $int; $int = $int; $int \in $set; $set \subseteq $set; $fun = $fun; $seq # $seq; $rec \in $recs
     $bool /\ $bool; $bool \/ $bool; $bool => $bool; $bool <=> $bool; ~ $bool; $rec.k = "a"; $rec.k # nil
     \E ~int \in $set : $$bool; \A ~rec \in $recs : $$bool; \E ~set \in SUBSET $set : $$bool; $int \in DOMAIN $seq
     $fun \in [D -> $set]; $seq \in Seq($set); $recs \in SUBSET [k : STRING, v : Nat]; $int \in {~int \in Nat : $$bool}
-    \A <<~int, j_>> \in $set \X $set : j_ = 0 \/ $$bool; $int \in Nat \ $set; $rec = nil`,
+    \A <<~int, j_>> \in $set \X $set : j_ = 0 \/ $$bool; $int \in Nat \ $set; $rec = nil
+    $int \in Below($int) \cup $set; $set \subseteq Large \ $set; $fun \in [D -> Below($int) \cap D]; $seq \in Seq(Large)
+    $set \in SUBSET Below($int); $int \in UNION {$$set : ~int \in $set}; LET _ == {i_ \in D : i_ # $int} IN $int \notin _`,
   set: String.raw`{$int, $int}; $set \cup $set; $set \cup {$int}; $set \ {$int}; $set \ $set; $set \cap $set; ($int % 3)..($int % 4)
     {~int \in $set : $$bool}; {$$int : ~rec \in $recs}; DOMAIN $seq; DOMAIN $fun; UNION {$$set : ~int \in $set}
     UNION {$set, $set}; Nat \cap $set`,
@@ -62,6 +65,10 @@ RECURSIVE Sum(_), Fold(_, _)
 Sum(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN x + Sum(S \ {x})
 Fold(F(_), t) == IF t = <<>> THEN 0 ELSE F(Head(t)) + Fold(F, Tail(t))
 Weight[i \in D] == IF i = 0 THEN n ELSE f[i] + Weight[i - 1]
+Plus[i, j \in D] == f[i] + j
+Shifted(k) == [i \in D |-> (i + k + n) % 3]
+Below(k) == {i \in D : i < k}
+Large == {i \in D : i >= n}
 Total == Sum(s) + Len(q)`;
 
 /** The bound names and primed variables that an expression may read. */

@@ -43,7 +43,7 @@ afterEach(() => {
 
 describe.each([
   { kind: 'algorithm', make: randomSpec, seeds: [2, 6, 17, 23, 25, 32, 37, 56, 63, 81] },
-  { kind: 'plain spec', make: randomActions, seeds: [2, 3, 4, 7, 8] },
+  { kind: 'plain spec', make: randomActions, seeds: [2, 3, 5, 7, 8] },
 ])('random $kind', ({ make, seeds }) => {
   it.each([...seeds, ...more])(
     'packed, remembered, boxed and interrupted runs match the generated code: seed %i',

@@ -1,12 +1,7 @@
-import type {
-  Core,
-  CoreArgument,
-  CoreBound,
-  CoreDefinition,
-  CorePattern,
-  Replace,
-} from '../../../compiler/internals.ts';
-import { anyCore, isPatternTuple, mapArgument, mapChildren, mapCore } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreBound, CoreDefinition, CorePattern } from './core.ts';
+import { isPatternTuple } from './core.ts';
+import type { Replace } from './map-core.ts';
+import { anyCore, mapArgument, mapChildren, mapCore } from './map-core.ts';
 
 /** Substitutes arguments for the parameters in an operator's body. */
 export function substituted(body: Core, params: readonly object[], given: readonly CoreArgument[]): Core {

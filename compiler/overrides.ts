@@ -1,0 +1,217 @@
+/** Applies a configuration's overrides to a lowered spec, and reports those that cannot work or have no effect. */
+import { errorAt, warningAt } from './diagnostics/index.ts';
+import type { Diagnostic } from './diagnostics/index.ts';
+import { reachableOperators } from './emit/index.ts';
+import {
+  anyCore,
+  definitionChildren,
+  mapArgument,
+  mapDefinition,
+  mapSpec,
+  stateDependencies,
+} from './lower/index.ts';
+import type {
+  Core,
+  CoreArgument,
+  LoweredOperator,
+  LoweredSpec,
+  OperatorSymbol,
+  Replace,
+} from './lower/index.ts';
+import { OverrideRules, isCopyOf, isSamePlace } from './override-rules.ts';
+import type { Overridden } from './override-rules.ts';
+import type { Span } from './source/index.ts';
+
+export interface Override extends Overridden {
+  readonly name: { readonly text: string; readonly span: Span };
+  /** An operator, or the expression for given arguments. */
+  readonly by: OperatorSymbol | ((args: readonly CoreArgument[], span: Span) => Core);
+}
+
+export interface OverriddenSpec {
+  readonly spec: LoweredSpec;
+  readonly added: readonly LoweredOperator[];
+  readonly overridden: ReadonlyMap<string, Core>;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+/** The first override that covers a use applies. See `BindingOptions` for `namedElsewhere`. */
+export function applyOverrides(
+  spec: LoweredSpec,
+  added: readonly LoweredOperator[],
+  overrides: readonly Override[],
+  namedElsewhere: readonly string[] | undefined,
+): OverriddenSpec {
+  const replacer = new Replacer(spec, overrides);
+  const { replace } = replacer;
+  const mapped = mapSpec(spec, replace);
+  const dependencies = stateDependencies(mapped.operators.map(({ definition }) => definition));
+  const operators = mapped.operators.map((operator) => ({
+    ...operator,
+    dependsOn: dependencies.get(operator.symbol),
+  }));
+  const overridden = new Map<string, Core>();
+  for (const { name, target } of overrides)
+    if (namedElsewhere?.includes(name.text) === true && arityOf(target) === 0)
+      overridden.set(name.text, mapArgument(applied(target, [], name.span), replace) as Core);
+  return {
+    spec: { ...mapped, operators },
+    added: added.map((operator) => ({
+      ...operator,
+      definition: mapDefinition(operator.definition, replace),
+    })),
+    overridden,
+    diagnostics: replacer.problems(operators, namedElsewhere !== undefined),
+  };
+}
+
+class Replacer {
+  private readonly spec: LoweredSpec;
+  private readonly overrides: readonly Override[];
+  private readonly rules: OverrideRules;
+  /** The copies of its target that each override has replaced. */
+  private readonly replaced = new Map<Override, Set<OperatorSymbol>>();
+  /** A use of its very target that an override does not cover. */
+  private readonly missed = new Map<Override, Span>();
+  private readonly circular = new Set<Override>();
+
+  constructor(spec: LoweredSpec, overrides: readonly Override[]) {
+    this.spec = spec;
+    this.overrides = overrides;
+    this.rules = new OverrideRules(spec.outline, spec.moduleName);
+  }
+
+  readonly replace: Replace = (core) => {
+    const symbol = operatorOf(core);
+    const override = symbol && this.overrideOf(symbol, core.span);
+    if (symbol === undefined || override === undefined) return undefined;
+    const by = this.last(override, new Set());
+    const { span } = core;
+    if (core.kind === 'operatorReference') {
+      if (typeof by !== 'function') return { ...core, operator: by };
+      const params = Array.from(
+        { length: arityOf(symbol) },
+        () => ({ kind: 'parameter', name: 'a', span, arity: 0 }) as const,
+      );
+      const names = params.map((parameter): Core => ({ kind: 'name', symbol: parameter, span }));
+      return { kind: 'lambda', params, body: by(names, span), span };
+    }
+    const args = core.kind === 'apply' ? core.args : [];
+    // A parameterised instance passes its arguments before a definition's own.
+    const own = args.slice(args.length - arityOf(typeof by === 'function' ? override.target : by));
+    const mapped = own.map((argument) => mapArgument(argument, this.replace));
+    return typeof by === 'function' ? by(mapped, span) : applied(by, mapped, span);
+  };
+
+  private overrideOf(symbol: OperatorSymbol, at: Span): Override | undefined {
+    for (const override of this.overrides) {
+      const { target, module, by } = override;
+      if (!isCopyOf(symbol, target)) continue;
+      // `Nat <- [M] Small` may use the original in Small.
+      if (module !== undefined && typeof by !== 'function' && isInside(at, by)) continue;
+      if (this.rules.covers(override, symbol, at)) {
+        this.replaced.set(override, (this.replaced.get(override) ?? new Set<OperatorSymbol>()).add(symbol));
+        return override;
+      }
+      if (symbol === target && target.kind !== 'constant') this.missed.set(override, at);
+    }
+    return undefined;
+  }
+
+  /** The replacement may get a value in turn: `N <- Limit` and `Limit = 3`. If it is replaced itself, its own definition counts. */
+  private last(override: Override, before: Set<Override>): Override['by'] {
+    const { by, name } = override;
+    const next = typeof by === 'function' ? undefined : this.overrideOf(by, name.span);
+    if (typeof by !== 'function' && by.kind !== 'constant' && typeof next?.by !== 'function') return by;
+    if (next !== undefined && before.add(override).has(next)) this.circular.add(override);
+    return next === undefined || before.has(next) ? by : this.last(next, before);
+  }
+
+  /** `operators` have been mapped. */
+  problems(operators: readonly LoweredOperator[], warnsOfUnused: boolean): readonly Diagnostic[] {
+    return this.overrides.toReversed().flatMap((override) => {
+      const problem =
+        this.failure(override, operators) ?? (warnsOfUnused ? this.lackOfEffect(override) : undefined);
+      return problem === undefined ? [] : [problem];
+    });
+  }
+
+  private failure(override: Override, operators: readonly LoweredOperator[]): Diagnostic | undefined {
+    const { name, by, target } = override;
+    if (typeof by === 'function') return undefined;
+    const body = operators.flatMap(({ symbol, definition }) =>
+      symbol === by ? definitionChildren(definition) : [],
+    );
+    const used = reachableOperators(body, operators);
+    const isRecursive = by.kind === 'function' || (by.kind === 'operator' && by.recursive);
+    if (this.circular.has(override) || (!isRecursive && used.some(({ symbol }) => symbol === by)))
+      return errorAt('MP110', name.span, `${by.name} uses ${name.text}, so it would be defined by itself.`, {
+        hint: `Define ${by.name} without ${name.text}, or reach the original through a named INSTANCE.`,
+      });
+    const copies = [...(this.replaced.get(override) ?? [])].filter((copy) => copy !== target);
+    const rebound = this.spec.outline.rebindings.filter(({ prefix }) =>
+      copies.some((copy) => copy.name.startsWith(prefix)),
+    );
+    let clash: OperatorSymbol | undefined;
+    for (const root of [...body, ...used.flatMap(({ definition }) => definitionChildren(definition))])
+      anyCore(root, (node) => {
+        const symbol = node.kind === 'name' ? node.symbol : undefined;
+        if (rebound.some(({ declaration }) => isSamePlace(symbol?.span, declaration)))
+          clash ??= symbol as OperatorSymbol;
+        return false;
+      });
+    if (clash === undefined) return undefined;
+    return errorAt(
+      'MP801',
+      name.span,
+      `${name.text} is also overridden in an instance that substitutes ${clash.name}, which ${by.name} uses.`,
+      {
+        hint: `Pass ${clash.name} to ${name.text} as an argument, or use --engine tlc.`,
+      },
+    );
+  }
+
+  private lackOfEffect(override: Override): Diagnostic | undefined {
+    const { name, target, module } = override;
+    const missed = this.missed.get(override);
+    if (missed !== undefined && module === undefined) {
+      const there = this.rules.moduleAt(missed);
+      return warningAt(
+        'MP110',
+        name.span,
+        `As in TLC, this does not override the ${name.text} of module ${there}.`,
+        {
+          related: [{ span: missed, message: 'the original is used here' }],
+          hint: `Name the module to override it everywhere: ${name.text} <- [${there}] Other, or ${name.text} = [${there}] 3.`,
+        },
+      );
+    }
+    if (this.replaced.has(override) || target.kind === 'constant') return undefined;
+    return warningAt('MP110', name.span, `This has no effect, because nothing uses this ${name.text}.`, {
+      hint: 'Remove the line, or name the definition that the spec uses.',
+    });
+  }
+}
+
+function isInside({ source, start }: Span, symbol: OperatorSymbol): boolean {
+  const span = symbol.kind === 'operator' ? symbol.definition.span : undefined;
+  return span?.source === source && span.start <= start && start < span.end;
+}
+
+/** The operator or constant that a node applies or passes as an argument. */
+export function operatorOf(core: CoreArgument): OperatorSymbol | undefined {
+  if (core.kind === 'name') return core.symbol.kind === 'constant' ? core.symbol : undefined;
+  if (core.kind !== 'apply' && core.kind !== 'operatorReference') return undefined;
+  return typeof core.operator === 'string' ? undefined : core.operator;
+}
+
+function applied(by: OperatorSymbol, args: readonly CoreArgument[], span: Span): Core {
+  return by.kind === 'constant' && by.arity === 0
+    ? { kind: 'name', symbol: by, span }
+    : { kind: 'apply', operator: by, args, span };
+}
+
+export function arityOf(symbol: OperatorSymbol): number {
+  if (symbol.kind === 'operator') return symbol.params.length;
+  return symbol.kind === 'function' ? 0 : symbol.arity;
+}
