@@ -4,7 +4,10 @@ import { WorkerFailure, parallelSearch } from '../../../checker/parallel/index.t
 import type { SearchOutcome } from '../../../checker/search/index.ts';
 import { search } from '../../../checker/search/index.ts';
 import { referenceSearch } from '../search/reference-search.ts';
-import { namedToyModel, randomGraph, toyRecipe } from '../toy-models.ts';
+import { namedToyModel, randomGraph } from '../toy-models.ts';
+import { useBundledThreads } from './bundled-threads.ts';
+
+const toyRecipe = useBundledThreads();
 
 const supervision = { now: () => performance.now(), pause: () => sleep(2) };
 

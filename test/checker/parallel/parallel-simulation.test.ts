@@ -2,7 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { WorkerFailure, parallelSimulation } from '../../../checker/parallel/index.ts';
 import { simulate } from '../../../checker/simulate/index.ts';
-import { namedToyModel, toyRecipe } from '../toy-models.ts';
+import { namedToyModel } from '../toy-models.ts';
+import { useBundledThreads } from './bundled-threads.ts';
+
+const toyRecipe = useBundledThreads();
 
 const supervision = { now: () => performance.now(), pause: () => sleep(2) };
 
