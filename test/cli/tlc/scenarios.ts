@@ -153,6 +153,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   'error-in-assumption': { files: stairs('ASSUME Head(<<>>) = 1', mayEnd), isDistributed: true },
   'error-in-step': { files: stairs('', '', "x' = x + 2 \\div (2 - x)"), isDistributed: true },
+  'error-unassigned': { files: stairs('', '', "x < 2 => x' = x + 1"), isDistributed: true },
   'error-in-invariant': { files: stairs('Odd == x < 2 \\/ x[1] = 2', 'INVARIANT Odd'), isDistributed: true },
   'error-only-in-tlc': {
     files: {

@@ -188,6 +188,9 @@ function statesIn(messages: readonly TlcMessage[], error: TlcMessage | undefined
   const states = messages
     .filter((message) => message.code === code.state)
     .map(({ text }) => text.replace(/^\d+: /, ''));
+  // TLC also prints the successor in which a variable has no value.
+  if (error?.text.includes('Successor state is not completely specified') === true)
+    return states.slice(0, -1);
   if (states.length > 0 || error === undefined) return states;
   const first = messages.find((message) => message.code === code.firstState) ?? error;
   const [, state] = / initial state:\s*\n((?:\/\\ )?\w+ = [^]*)$/.exec(first.text) ?? [];
