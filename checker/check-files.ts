@@ -4,7 +4,7 @@ import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions, SpecTexts } from './check.ts';
 import { SpecProblem, checkModel, prepareModel } from './check.ts';
-import { Crew, hasSpareProcessors } from './parallel/index.ts';
+import { Crew, MemoryGuard, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
 import type { CheckReport } from './report.ts';
 
 /**
@@ -39,11 +39,14 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
     options.order === 'depth-first' || !hasSpareProcessors()
       ? undefined
       : startCrew(texts, options.workers ?? 1);
+  const workerSpill = spillPlanFor();
+  const spill = new MemoryGuard(workerSpill);
   try {
     const { value, diagnostics } = prepareModel(texts);
     if (value === undefined) throw new SpecProblem(diagnostics);
-    return (await checkModel(value, { ...options, crew })).report;
+    return (await checkModel(value, { spill, workerSpill, ...options, crew })).report;
   } finally {
+    spill.close();
     await crew?.end();
   }
 }

@@ -34,6 +34,7 @@ export interface Finding {
   readonly message: string;
   readonly place: Place | undefined;
   readonly path: Path | undefined;
+  readonly ranOutOfRoom?: boolean;
 }
 
 /** Coverage of one label of one process. */
@@ -54,6 +55,8 @@ export interface CheckReport {
   readonly violated: string | undefined;
   readonly isLiveness: boolean;
   readonly message: string;
+  /** True if the search is incomplete because memory or disk ran out. */
+  readonly ranOutOfRoom?: boolean;
   /** The source position of the violated assumption. */
   readonly place: Place | undefined;
   /** Undefined if there is no violation, or if evaluation failed before the first state. */
@@ -146,7 +149,12 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
       return { ...base, result: 'ok', message: 'Nothing wrong was found' };
     case 'incomplete':
       if (verdict.reason === 'no-initial-state') return { ...base, ...withoutInitialState(model) };
-      return { ...base, result: 'incomplete', message: incompleteness[verdict.reason] };
+      return {
+        ...base,
+        result: 'incomplete',
+        message: [incompleteness[verdict.reason], ...(verdict.shortage?.split('\n') ?? [])].join('\n  '),
+        ...(verdict.shortage === undefined ? {} : { ranOutOfRoom: true }),
+      };
     case 'assumption': {
       const place = placeOf(verdict.span);
       const { failure } = verdict;

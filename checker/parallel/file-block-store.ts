@@ -1,8 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { getHeapStatistics } from 'node:v8';
-import type { BlockStore, Spill } from '../search/index.ts';
-import type { SpillPlan } from './messages.ts';
+import type { BlockStore } from '../search/index.ts';
 
 /** States could not be spilled, because the disk is full or not writable. */
 export class BlockStoreFailure extends Error {
@@ -17,8 +16,11 @@ export class BlockStoreFailure extends Error {
   }
 }
 
-interface Place {
-  readonly offset: number;
+/** A block takes whole pages, so that any freed page fits any later block. */
+const PAGE_BYTES = 1 << 13;
+
+interface StoredBlock {
+  readonly pages: readonly number[];
   readonly length: number;
 }
 
@@ -29,50 +31,52 @@ interface Place {
 export class FileBlockStore implements BlockStore {
   readonly #path: string;
   readonly #file: number;
-  readonly #places = new Map<number, Place>();
-  readonly #gaps: Place[] = [];
-  #end = 0;
+  readonly #blocks = new Map<number, StoredBlock>();
+  readonly #freePages: number[] = [];
+  #pageCount = 0;
   #last = 0;
 
   /** @throws BlockStoreFailure */
   constructor(directory: string, name: string) {
-    this.#path = join(directory, `${name}-${process.pid}.states`);
+    this.#path = join(directory, `${name}-${randomUUID()}.states`);
     try {
       mkdirSync(directory, { recursive: true });
-      this.#file = openSync(this.#path, 'w+');
+      this.#file = openSync(this.#path, 'wx+');
     } catch (error) {
       throw new BlockStoreFailure(this.#path, error);
     }
     try {
       unlinkSync(this.#path);
     } catch {
-      // Some systems cannot unlink an open file. A later run with the same name overwrites it.
+      // Some systems cannot unlink an open file. It then stays in the temporary folder.
     }
   }
 
+  /** True if a block of this length would not make the file longer. */
+  canReuse(length: number): boolean {
+    return length <= this.#freePages.length * PAGE_BYTES;
+  }
+
+  /** @throws BlockStoreFailure */
   write(bytes: Uint8Array): number {
-    const place = this.#placeFor(bytes.byteLength);
-    try {
-      for (let done = 0; done < bytes.byteLength;)
-        done += writeSync(this.#file, bytes, done, bytes.byteLength - done, place.offset + done);
-    } catch (error) {
-      throw new BlockStoreFailure(this.#path, error);
-    }
-    this.#places.set(++this.#last, place);
+    const length = bytes.byteLength;
+    const pages = Array.from(
+      { length: Math.ceil(length / PAGE_BYTES) },
+      () => this.#freePages.pop() ?? this.#pageCount++,
+    );
+    this.#transfer(writeSync, bytes, pages);
+    this.#blocks.set(++this.#last, { pages, length });
     return this.#last;
   }
 
+  /** @throws BlockStoreFailure */
   take(handle: number): Uint8Array {
-    const place = this.#places.get(handle);
-    if (place === undefined) throw new Error(`there is no block ${handle}`);
-    const bytes = new Uint8Array(place.length);
-    for (let done = 0; done < place.length;) {
-      const count = readSync(this.#file, bytes, done, place.length - done, place.offset + done);
-      if (count === 0) throw new BlockStoreFailure(this.#path, new Error('the file was cut off'));
-      done += count;
-    }
-    this.#places.delete(handle);
-    this.#gaps.push(place);
+    const block = this.#blocks.get(handle);
+    if (block === undefined) throw new Error(`there is no block ${handle}`);
+    const bytes = new Uint8Array(block.length);
+    this.#transfer(readSync, bytes, block.pages);
+    this.#blocks.delete(handle);
+    for (const page of block.pages.toReversed()) this.#freePages.push(page);
     return bytes;
   }
 
@@ -80,27 +84,27 @@ export class FileBlockStore implements BlockStore {
     closeSync(this.#file);
   }
 
-  #placeFor(length: number): Place {
-    for (let tries = 0; tries < Math.min(8, this.#gaps.length); tries++) {
-      const gap = this.#gaps[tries] as Place;
-      if (gap.length < length) continue;
-      this.#gaps.splice(tries, 1);
-      if (gap.length > length) this.#gaps.push({ offset: gap.offset + length, length: gap.length - length });
-      return { offset: gap.offset, length };
+  #transfer(
+    move: (file: number, bytes: Uint8Array, start: number, length: number, position: number) => number,
+    bytes: Uint8Array,
+    pages: readonly number[],
+  ): void {
+    try {
+      for (let done = 0; done < bytes.byteLength;) {
+        const inPage = done % PAGE_BYTES;
+        const position = (pages[Math.floor(done / PAGE_BYTES)] as number) * PAGE_BYTES + inPage;
+        const count = move(
+          this.#file,
+          bytes,
+          done,
+          Math.min(PAGE_BYTES - inPage, bytes.byteLength - done),
+          position,
+        );
+        if (count === 0) throw new Error('the file was cut off');
+        done += count;
+      }
+    } catch (error) {
+      throw new BlockStoreFailure(this.#path, error);
     }
-    const offset = this.#end;
-    this.#end += length;
-    return { offset, length };
   }
-}
-
-/** Spills a worker's frontier to its own file, which is created on first use. */
-export function spillOf(plan: SpillPlan, worker: number): Spill & { close(): void } {
-  let made: FileBlockStore | undefined;
-  const store = (): FileBlockStore => (made ??= new FileBlockStore(plan.directory, `worker-${worker}`));
-  return {
-    store: { write: (bytes) => store().write(bytes), take: (handle) => store().take(handle) },
-    memoryIsShort: () => getHeapStatistics().used_heap_size > plan.heapBytesPerWorker,
-    close: () => made?.close(),
-  };
 }

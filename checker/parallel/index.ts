@@ -9,6 +9,7 @@ export type { ParallelOptions } from './parallel-search.ts';
 export type { SpillPlan } from './messages.ts';
 export { Crew } from './crew.ts';
 export { BlockStoreFailure, FileBlockStore } from './file-block-store.ts';
+export { MemoryGuard, spillPlanFor } from './memory-guard.ts';
 export { parallelSearch } from './parallel-search.ts';
 export { automaticWorkers, hasSpareProcessors } from './starting.ts';
 export { parallelSimulation } from './parallel-simulation.ts';

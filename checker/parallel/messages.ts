@@ -23,6 +23,13 @@ export interface WorkerTask {
 export interface SpillPlan {
   readonly directory: string;
   readonly heapBytesPerWorker: number;
+  /**
+   * It also spills once the whole process uses more than this, and stops if the disk is full. By default, it spills
+   * once the frontier takes a quarter of the memory, and continues in memory if the disk is full.
+   */
+  readonly processBytes?: number | undefined;
+  /** The disk counts as full when less than this is free. */
+  readonly leavesDiskBytes?: number;
 }
 
 /** States that one worker donates to another. */
@@ -48,6 +55,8 @@ export interface DoneMessage {
   readonly wasCut: boolean;
   /** The id of the state whose expansion found a violation, or NO_PARENT for a violation in an initial state. */
   readonly findingAt: number | undefined;
+  /** Set if this worker stopped the search because memory or disk ran out. */
+  readonly shortage: string | undefined;
 }
 
 /** The id of a state's parent, and the state's index among the parent's successors. */

@@ -6,6 +6,7 @@ import {
   FingerprintSet,
   NO_PARENT,
   NondeterministicModel,
+  isShortage,
   modeOf,
   newFingerprintMemory,
   pathOfFinding,
@@ -18,7 +19,7 @@ import {
 import type { Checkpoint, CheckpointHead, SearchOutcome, Supervision, Verdict } from '../search/index.ts';
 import { Control, newControlMemory } from './control.ts';
 import type { Crew } from './crew.ts';
-import { spillOf } from './file-block-store.ts';
+import { MemoryGuard } from './memory-guard.ts';
 import type { DoneMessage, SpillPlan } from './messages.ts';
 import { joinedGraph } from './graph-share.ts';
 import { Numbering } from './numbering.ts';
@@ -97,7 +98,7 @@ export async function parallelSearch(
     heapMegabytesPerWorker: options.heapMegabytesPerWorker,
     hands,
   });
-  const spill = options.spill && spillOf(options.spill, 0);
+  const spill = options.spill && new MemoryGuard(options.spill);
   try {
     const searcher = new Searcher(model, team.taskOf(0), spill);
     const begin = (): void => {
@@ -107,12 +108,12 @@ export async function parallelSearch(
     control.join();
     if (hands !== undefined || options.waitsForAll === true) team.start();
     if (options.waitsForAll === true) await assemble(team, control, supervision);
-    await searchHere(
+    const others = await searchHere(
       { searcher, begin, team, control, visited },
       options.aloneMilliseconds ?? aloneMillisecondsFor(recipe),
       supervision,
     );
-    const results = [searcher.result(), ...(await team.results(control))];
+    const results = [searcher.result(), ...others];
     const done = results.filter((result) => result !== undefined);
     visited.refresh();
     const numbering = new Numbering(earlier.size, options.workers);
@@ -138,7 +139,10 @@ export async function parallelSearch(
         savedByMany({ identity, mode, level, numbering, visited, ancestry: earlier, members }),
       );
     }
-    const graph = recordsGraph ? await joinedGraph(model, searcher.graph, members, numbering) : undefined;
+    const graph =
+      recordsGraph && !isShortage(verdict)
+        ? await joinedGraph(model, searcher.graph, members, numbering)
+        : undefined;
     return { verdict, statistics, graph };
   } finally {
     control.stop();
@@ -169,7 +173,7 @@ async function assemble(team: Team, control: Control, supervision: Supervision):
 
 /**
  * Runs the main thread's share of the search in slices. Between slices it starts workers, reports progress and forwards
- * a stop request.
+ * a stop request. Returns the results of the other workers.
  */
 async function searchHere(
   search: {
@@ -181,7 +185,7 @@ async function searchHere(
   },
   aloneMilliseconds: number,
   supervision: Supervision,
-): Promise<void> {
+): Promise<readonly (DoneMessage | undefined)[]> {
   const { searcher, begin, team, control, visited } = search;
   const interval = supervision.progressIntervalMilliseconds ?? 1000;
   const needsHelp = startPolicy(aloneMilliseconds);
@@ -189,35 +193,34 @@ async function searchHere(
   // The first slice ends with a pause, so that a search stops even if it was interrupted before it began.
   let pausedAt = Number.NEGATIVE_INFINITY;
   let reportedAt = start;
-  begin();
-  searcher.publish();
-  let generatedBefore = control.published().generated;
-  while (!searcher.advance(SLICE_STATES, SLICE_GENERATED, PATIENCE_MILLISECONDS)) {
-    const now = supervision.now();
-    if (now - pausedAt < SLICE_MILLISECONDS) continue;
-    if (!team.isStarted && needsHelp(now - start, control.published().queued)) team.start();
-    if (now - reportedAt >= interval) {
-      searcher.publish();
-      const { generated, queued } = control.published();
-      const generatedPerSecond = ((generated - generatedBefore) * 1000) / (now - reportedAt);
-      const { size: distinct } = visited;
-      const elapsedMilliseconds = now - start;
-      const { level: depth } = control;
-      supervision.onProgress?.({
-        distinct,
-        generated,
-        depth,
-        queued,
-        generatedPerSecond,
-        elapsedMilliseconds,
-      });
-      reportedAt = now;
-      generatedBefore = generated;
+  let generatedBefore = 0;
+  const report = (now: number): void => {
+    searcher.publish();
+    const { generated, queued } = control.published();
+    const generatedPerSecond = ((generated - generatedBefore) * 1000) / (now - reportedAt);
+    const figures = { distinct: visited.size, generated, depth: control.level, queued };
+    supervision.onProgress?.({ ...figures, generatedPerSecond, elapsedMilliseconds: now - start });
+    reportedAt = now;
+    generatedBefore = generated;
+  };
+  try {
+    begin();
+    searcher.publish();
+    generatedBefore = control.published().generated;
+    while (!searcher.advance(SLICE_STATES, SLICE_GENERATED, PATIENCE_MILLISECONDS)) {
+      const now = supervision.now();
+      if (now - pausedAt < SLICE_MILLISECONDS) continue;
+      if (!team.isStarted && needsHelp(now - start, control.published().queued)) team.start();
+      if (now - reportedAt >= interval) report(now);
+      await supervision.pause();
+      team.throwIfFailed();
+      if (supervision.stopIsRequested?.() === true) control.stop();
+      pausedAt = supervision.now();
     }
-    await supervision.pause();
-    team.throwIfFailed();
-    if (supervision.stopIsRequested?.() === true) control.stop();
-    pausedAt = supervision.now();
+    return await team.results(control);
+  } catch (error) {
+    report(supervision.now());
+    throw error;
   }
 }
 
@@ -289,6 +292,7 @@ async function verdictOf(
     const hasInitial = done.some((message) => message.hasInitial);
     return { kind: 'incomplete', reason: hasInitial ? 'constrained-away' : 'no-initial-state' };
   }
-  if (wasStopped) return { kind: 'incomplete', reason: 'stopped' };
+  const shortage = done.find((message) => message.shortage !== undefined)?.shortage;
+  if (wasStopped) return { kind: 'incomplete', reason: 'stopped', shortage };
   return done.some(({ wasCut }) => wasCut) ? { kind: 'incomplete', reason: 'depth-bound' } : { kind: 'ok' };
 }

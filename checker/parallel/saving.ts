@@ -1,5 +1,5 @@
 import type { Ancestry, CheckpointHead, CounterData, FingerprintSet } from '../search/index.ts';
-import { Counters, NO_PARENT, foundPieces, lastPiece } from '../search/index.ts';
+import { Counters, NO_PARENT, NumberList, foundPieces, lastPiece } from '../search/index.ts';
 import type { Numbering } from './numbering.ts';
 
 /** The parts of a worker's share of a search: its ancestry, its frontier on two levels, and its piece of the graph. */
@@ -24,7 +24,7 @@ export interface StoppedSearch {
   readonly level: number;
   readonly numbering: Numbering;
   readonly visited: FingerprintSet;
-  /** The ancestry from the resumed checkpoint. Saving appends the workers' entries to it. */
+  /** The ancestry from the resumed checkpoint. The workers' entries follow it. */
   readonly ancestry: Ancestry;
   /** One entry per worker, undefined if the worker never joined. */
   readonly members: readonly (Member | undefined)[];
@@ -40,13 +40,19 @@ export async function* savedByMany(search: StoppedSearch): AsyncGenerator<Uint8A
   const { ancestry, members, numbering, visited } = search;
   const renumber = numbering.withoutGaps(members.map((member) => member?.numbered ?? 0));
   const present = members.filter((member) => member !== undefined);
-  for (const member of present) {
-    for await (const piece of member.part('parents'))
-      for (const id of numbersOf(piece)) ancestry.parents.push(id === NO_PARENT ? id : renumber(id));
-    for await (const piece of member.part('ordinals'))
-      for (const ordinal of numbersOf(piece)) ancestry.ordinals.push(ordinal);
-  }
-  yield* foundPieces(headOf(search, present), { visited, ancestry });
+  yield* foundPieces(headOf(search, present), { visited });
+  // The lists are joined on their way to the file, because memory may be short.
+  const length = present.reduce((sum, { numbered }) => sum + numbered, ancestry.size);
+  const joined = async function* (part: 'parents' | 'ordinals'): AsyncGenerator<Uint32Array> {
+    for (const piece of ancestry[part].parts()) yield numbersOf(piece);
+    for (const member of present)
+      for await (const piece of member.part(part))
+        yield numbersOf(piece).map((each) =>
+          part === 'parents' && each !== NO_PARENT ? renumber(each) : each,
+        );
+  };
+  yield* NumberList.piecesOf(length, joined('parents'));
+  yield* NumberList.piecesOf(length, joined('ordinals'));
   for (const level of ['level', 'nextLevel'] as const)
     for (const member of present) {
       let areNumbers = true;

@@ -9,6 +9,7 @@ import {
   StateDeque,
   restoreWaiting,
   safetyChecksOf,
+  shortageOf,
   waitingPieces,
 } from '../search/index.ts';
 import type { CheckpointHead, Spill } from '../search/index.ts';
@@ -33,6 +34,7 @@ export class Searcher {
   readonly graph: GraphShare;
   readonly #model: Model;
   readonly #task: WorkerTask;
+  readonly #spill: Spill | undefined;
   readonly #control: Control;
   readonly #visited: FingerprintSet;
   readonly #explorer: Explorer;
@@ -47,10 +49,12 @@ export class Searcher {
   #findingAt: number | undefined;
   #hasInitial = false;
   #wasCut = false;
+  #shortage: string | undefined;
 
   constructor(model: Model, task: WorkerTask, spill: Spill | undefined) {
     this.#model = model;
     this.#task = task;
+    this.#spill = spill;
     this.#control = new Control(task.control, task.worker);
     this.#visited = new FingerprintSet({
       memory: task.visited,
@@ -85,7 +89,7 @@ export class Searcher {
   /** Restores the counters and frontier of a checkpoint. Exactly one worker calls this, instead of `begin`. */
   resume(head: CheckpointHead, pieces: Iterator<Uint8Array>): void {
     let leftInLevel = head.leftInLevel;
-    restoreWaiting(pieces, this.#model, {
+    restoreWaiting(pieces, this.#model, this.#collecting, {
       push: (state, id) => {
         (leftInLevel > 0 ? this.#level : this.#nextLevel).push(state, id);
         leftInLevel--;
@@ -108,9 +112,9 @@ export class Searcher {
       case 'edges':
         return this.graph.edges.parts();
       case 'level':
-        return waitingPieces(this.#model, this.#level);
+        return waitingPieces(this.#model, this.#level, this.#collecting);
       case 'nextLevel':
-        return waitingPieces(this.#model, this.#nextLevel);
+        return waitingPieces(this.#model, this.#nextLevel, this.#collecting);
     }
   }
 
@@ -146,6 +150,7 @@ export class Searcher {
       hasInitial: this.#hasInitial,
       wasCut: this.#wasCut,
       findingAt: this.#findingAt,
+      shortage: this.#shortage,
     };
   }
 
@@ -221,6 +226,8 @@ export class Searcher {
   /** Serves the other workers and the visited set. Returns true if this worker can then expand a state. */
   #prepare(): boolean {
     const control = this.#control;
+    this.#shortage ??= shortageOf(this.#spill, this.#visited, this.graph.edges.bytes * control.workers);
+    if (this.#shortage !== undefined) control.stop();
     if (control.isStopped) this.#end();
     else if (control.isSetWanted) this.#awaited = control.standingAside();
     else if (this.#visited.isCrowded) this.#awaited = control.haveSetAlone(() => this.#visited.relieve());

@@ -5,7 +5,8 @@ import type { Model } from '../model/index.ts';
 import { listenToWarnings } from '../model/index.ts';
 import { OutOfMemory, isAllocationFailure } from '../search/index.ts';
 import { Control } from './control.ts';
-import { BlockStoreFailure, spillOf } from './file-block-store.ts';
+import { BlockStoreFailure } from './file-block-store.ts';
+import { MemoryGuard } from './memory-guard.ts';
 import type { TaskMessage, WorkerMessage, WorkerQuestion, WorkerTask } from './messages.ts';
 import { modelOf } from './recipe-bytes.ts';
 import type { SharePart } from './saving.ts';
@@ -51,7 +52,7 @@ function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'e
 
 /** Runs this worker's share of the search, then serves the main thread's requests. */
 function work(model: Model, task: WorkerTask, control: Control): void {
-  const searcher = new Searcher(model, task, task.spill && spillOf(task.spill, task.worker));
+  const searcher = new Searcher(model, task, task.spill && new MemoryGuard(task.spill, task.worker));
   parentPort?.on('message', (question: WorkerQuestion) => {
     if (question.kind === 'end') {
       parentPort?.close();

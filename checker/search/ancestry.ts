@@ -58,6 +58,22 @@ export class NumberList {
     for (const chunk of this.#chunks) yield new Uint8Array(chunk.buffer).slice();
   }
 
+  /** The `pieces` of a list that arrives in parts of any size, and is never whole in memory. */
+  static async *piecesOf(length: number, parts: AsyncIterable<Uint32Array>): AsyncGenerator<Uint8Array> {
+    yield new Uint8Array(Float64Array.of(length).buffer);
+    const chunk = new Uint32Array(CHUNK_LENGTH);
+    let used = 0;
+    for await (const part of parts)
+      for (let start = 0; start < part.length;) {
+        const taken = part.subarray(start, start + CHUNK_LENGTH - used);
+        chunk.set(taken, used);
+        start += taken.length;
+        used = (used + taken.length) % CHUNK_LENGTH;
+        if (used === 0) yield new Uint8Array(chunk.buffer).slice();
+      }
+    if (used > 0) yield new Uint8Array(chunk.fill(0, used).buffer);
+  }
+
   /** Replaces the contents with the output of `pieces`. */
   restore(pieces: Iterator<Uint8Array>): void {
     const [length = 0] = numbersOf(nextPiece(pieces));

@@ -1,4 +1,4 @@
-import type { Model } from '../model/index.ts';
+import type { Model, StateCollector } from '../model/index.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { Frontier } from './explorer.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
@@ -58,20 +58,39 @@ export interface FoundParts {
 type Translator = Pick<Model, 'stateOf' | 'valuesOf'>;
 
 /** Serialises the header and the visited states. A checkpoint continues with `waitingPieces` and ends with `lastPiece`. */
-export function* foundPieces(head: CheckpointHead, parts: FoundParts): Generator<Uint8Array> {
+export function* foundPieces(
+  head: CheckpointHead,
+  parts: Pick<FoundParts, 'visited'> & Partial<FoundParts>,
+): Generator<Uint8Array> {
   yield new TextEncoder().encode(JSON.stringify({ version: VERSION, ...head }));
   yield* parts.visited.pieces();
-  yield* parts.ancestry.parents.pieces();
-  yield* parts.ancestry.ordinals.pieces();
-  if (parts.depths !== undefined) yield* parts.depths.pieces();
+  for (const list of [parts.ancestry?.parents, parts.ancestry?.ordinals, parts.depths])
+    if (list !== undefined) yield* list.pieces();
 }
 
-/** Serialises the frontier, oldest first. Each block gives two pieces: its 32-bit ids, then its states. */
-export function* waitingPieces(model: Translator, queue: StateDeque): Generator<Uint8Array<ArrayBuffer>> {
-  for (const { states, ids } of queue.blocks()) {
-    if (states.length === 0) continue;
-    yield new Uint8Array(Uint32Array.from(ids).buffer);
-    yield encodeStates(states.map((state) => model.valuesOf(state))).slice();
+/**
+ * Serialises the frontier, oldest first. Each block gives two pieces: its 32-bit ids, then its states. A spilled
+ * frontier may not fit in memory, so garbage is collected between blocks.
+ */
+export function* waitingPieces(
+  model: Translator,
+  queue: StateDeque,
+  collecting: StateCollector,
+): Generator<Uint8Array<ArrayBuffer>> {
+  const blocks = queue.blocks();
+  for (;;) {
+    const pieces = collecting(() => {
+      const { done, value } = blocks.next();
+      if (done === true) return undefined;
+      const { states, ids } = value;
+      if (states.length === 0) return [];
+      return [
+        new Uint8Array(Uint32Array.from(ids).buffer),
+        encodeStates(states.map((state) => model.valuesOf(state))).slice(),
+      ];
+    });
+    if (pieces === undefined) return;
+    yield* pieces;
   }
 }
 
@@ -113,13 +132,19 @@ export function restoreFound(pieces: Iterator<Uint8Array>, parts: FoundParts): v
  * Reads the rest of a checkpoint into the frontier, oldest state first.
  * @throws DamagedCheckpoint if pieces are missing
  */
-export function restoreWaiting(pieces: Iterator<Uint8Array>, model: Translator, frontier: Frontier): void {
+export function restoreWaiting(
+  pieces: Iterator<Uint8Array>,
+  model: Translator,
+  collecting: StateCollector,
+  frontier: Frontier,
+): void {
   for (;;) {
     const idBytes = nextPiece(pieces);
     if (idBytes.byteLength === 0) return;
     const ids = new Uint32Array(idBytes.slice().buffer);
     const states = decodeStates(nextPiece(pieces), ids.length);
-    for (const [place, values] of states.entries())
-      frontier.push(model.stateOf(values), ids[place] as number);
+    collecting(() =>
+      states.forEach((values, place) => frontier.push(model.stateOf(values), ids[place] as number)),
+    );
   }
 }

@@ -53,6 +53,7 @@ const FIRST_HOMES = 1 << 14;
 /** Extra slots after the last home, for probes that run past it. */
 const OVERFLOW_PLACES = 1 << 10;
 const HIGHEST_LOAD = 0.75;
+const LOAD_BEFORE_GROWTH = 0.73;
 /** The hard limit for a shared set. Workers normally grow it earlier, between two expansions, once it `isCrowded`. */
 const HIGHEST_SHARED_LOAD = 0.9;
 /** Most duplicates were seen a moment ago. A cache of this size stays in the CPU's, unlike the table. */
@@ -174,6 +175,17 @@ export class FingerprintSet {
   /** The current memory use. */
   get bytes(): number {
     return this.#table.byteLength;
+  }
+
+  /** The memory that the set is about to need, or 0 if it will not grow soon. Infinity if it cannot grow. */
+  get growthBytes(): number {
+    if (this.#count < this.#homes * LOAD_BEFORE_GROWTH) return 0;
+    const bytes = this.#words.byteLength;
+    return bytes * this.#growth > this.#table.maxByteLength ? Infinity : bytes * (this.#growth - 1);
+  }
+
+  get #growth(): number {
+    return this.#exclusion === undefined ? GROWTH : sharedGrowth(this.#homes);
   }
 
   /** Must be called whenever another thread may have grown the set. */
@@ -330,9 +342,7 @@ export class FingerprintSet {
     const stride = this.#stride;
     const oldEnd = this.#words.length;
     const overflowPlaces = oldEnd / stride - this.#homes;
-    const homes = Math.ceil(
-      this.#homes * (this.#exclusion === undefined ? GROWTH : sharedGrowth(this.#homes)),
-    );
+    const homes = Math.ceil(this.#homes * this.#growth);
     const bytes = (homes + overflowPlaces) * stride * WORD_BYTES;
     let words = this.#extend(bytes - this.#table.byteLength);
     // A page that is read before it is written faults twice.

@@ -56,6 +56,10 @@ export class GraphBuilder {
     this.#steps = new Growing((length) => new Uint16Array(length), mostEdges);
   }
 
+  get edgeBytes(): number {
+    return this.#targets.length * 6;
+  }
+
   /** Stores a copy of the state. States are numbered consecutively from 0. */
   addState(state: State, isInitial: boolean): void {
     if (isInitial) this.#initial.push(this.#stateCount);

@@ -1,3 +1,6 @@
+import type { Verdict } from './outcome.ts';
+import type { Spill } from './state-deque.ts';
+
 /** The search needs more memory than the process can get. This is not a bug. */
 export class OutOfMemory extends Error {
   constructor(what: string, options?: ErrorOptions) {
@@ -25,4 +28,19 @@ export async function tellingMemory<T>(what: () => string, action: () => T | Pro
 export function lengthAfter(length: number, most: number, what: string): number {
   if (length >= most) throw new OutOfMemory(`there are more than ${most} ${what}`);
   return Math.min(length * 2, most);
+}
+
+/** Asks the host whether a search must stop. The edges of its graph, if it keeps one, will be copied when they grow. */
+export function shortageOf(
+  spill: Spill | undefined,
+  visited: Readonly<Record<'size' | 'bytes' | 'growthBytes', number>>,
+  edgeBytes: number,
+): string | undefined {
+  // The ancestry takes eight bytes per state.
+  return spill?.shortage?.(visited.bytes + 8 * visited.size, visited.growthBytes + edgeBytes);
+}
+
+/** True if the search stopped because memory or disk ran out. Nothing large may be built afterwards. */
+export function isShortage(verdict: Verdict): boolean {
+  return verdict.kind === 'incomplete' && verdict.shortage !== undefined;
 }

@@ -34,7 +34,12 @@ export type Verdict =
       readonly evaluating: string | undefined;
       readonly path: StatePath;
     }
-  | { readonly kind: 'incomplete'; readonly reason: IncompleteReason };
+  /** `shortage` has the cause and the remedy if the search stopped because memory or disk ran out. */
+  | {
+      readonly kind: 'incomplete';
+      readonly reason: IncompleteReason;
+      readonly shortage?: string | undefined;
+    };
 
 /** The number of times a step was taken, and the number of states that it discovered. */
 export interface StepCoverage {

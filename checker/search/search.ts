@@ -18,6 +18,7 @@ import { pathOfFinding } from './counterexample.ts';
 import { Explorer } from './explorer.ts';
 import { FingerprintSet } from './fingerprint-set.ts';
 import { GraphBuilder } from './graph-builder.ts';
+import { isShortage, shortageOf } from './memory.ts';
 import type { IncompleteReason, SearchOutcome, SearchProgress, Verdict } from './outcome.ts';
 import { Remaining } from './remaining.ts';
 import type { SafetyChecks } from './safety.ts';
@@ -48,6 +49,7 @@ export class Search {
   readonly #visited: FingerprintSet;
   readonly #ancestry = new Ancestry();
   readonly #queue: StateDeque;
+  readonly #spill: Spill | undefined;
   readonly #graph: GraphBuilder | undefined;
   /** Depth-first search only. */
   readonly #depths: NumberList | undefined;
@@ -85,6 +87,7 @@ export class Search {
     this.#remaining =
       isDepthFirst || this.#graph !== undefined ? undefined : new Remaining(this.#maximumDepth);
     this.#visited = new FingerprintSet({ numbered: this.#graph !== undefined || revisits });
+    this.#spill = options.spill;
     this.#queue = new StateDeque(model, options.spill);
     this.#collecting = collectorOf(model, (visit) => {
       this.#queue.forEachInMemory(visit);
@@ -143,13 +146,15 @@ export class Search {
     const { counters } = this.#explorer;
     const most = counters.generated + generated;
     for (let i = 0; i < count && !this.#isFinished && counters.generated < most; i++) this.#expandNext();
+    const shortage = shortageOf(this.#spill, this.#visited, this.#graph?.edgeBytes ?? 0);
+    if (shortage !== undefined) this.stop(shortage);
     return this.#isFinished;
   }
 
   /** Stops the search with an incomplete outcome. */
-  stop(): void {
+  stop(shortage?: string): void {
     if (this.#isFinished) return;
-    this.#verdict = { kind: 'incomplete', reason: 'stopped' };
+    this.#verdict = { kind: 'incomplete', reason: 'stopped', shortage };
     this.#isFinished = true;
   }
 
@@ -168,7 +173,7 @@ export class Search {
       counters: this.#explorer.counters.toData(),
     };
     yield* foundPieces(head, this.#found());
-    yield* waitingPieces(this.model, this.#queue);
+    yield* waitingPieces(this.model, this.#queue, this.#collecting);
     yield lastPiece();
   }
 
@@ -180,7 +185,7 @@ export class Search {
     if (this.#begun) throw new Error('the search has begun');
     const head = readHead(pieces, identity, this.#mode);
     restoreFound(pieces, this.#found());
-    restoreWaiting(pieces, this.model, this.#queue);
+    restoreWaiting(pieces, this.model, this.#collecting, this.#queue);
     this.#begun = true;
     this.#depth = head.depth;
     this.#leftInLevel = head.leftInLevel;
@@ -205,7 +210,7 @@ export class Search {
     return {
       verdict,
       statistics: statisticsOf(counters, this.#visited, this.#deepest, bytes, measured),
-      graph: this.#graph?.build(this.#ancestry.parents.toArray()),
+      graph: isShortage(verdict) ? undefined : this.#graph?.build(this.#ancestry.parents.toArray()),
     };
   }
 

@@ -19,6 +19,11 @@ export interface Spill {
   readonly store: BlockStore;
   /** Called whenever a block fills up. */
   memoryIsShort(): boolean;
+  /**
+   * Called between slices of a search, which cannot spill `visitedBytes` and may soon need `growthBytes` at once. Returns the cause and the remedy if
+   * the search must stop now, while it can still be saved.
+   */
+  shortage?(visitedBytes: number, growthBytes: number): string | undefined;
   /** The number of states in a block. Default: 1024. */
   readonly blockLength?: number;
 }
@@ -118,15 +123,11 @@ export class StateDeque {
     }
   }
 
-  /** Yields all states in blocks, oldest first, without removing them. */
-  *blocks(): Generator<{ readonly states: readonly State[]; readonly ids: readonly number[] }> {
-    for (let place = this.#head; place < this.#blocks.length; place++) {
-      const block = this.#blocks[place] as Block;
-      const wasStored = block.states === undefined;
-      const states = block.states ?? this.#load(block);
-      const ids = [...block.ids.subarray(block.first, states.length)];
-      yield { states: allFrom(states, block.first), ids };
-      if (wasStored && this.#spill !== undefined) this.#store(block, this.#spill.store);
+  /** Yields all states in blocks, oldest first, without removing them. Garbage may be collected between blocks. */
+  *blocks(): Generator<{ readonly states: readonly State[]; readonly ids: readonly number[] }, undefined> {
+    for (const block of this.#blocks.slice(this.#head)) {
+      const states = block.states === undefined ? this.#peek(block) : allFrom(block.states, block.first);
+      yield { states, ids: [...block.ids.subarray(block.first, block.first + states.length)] };
     }
   }
 
@@ -146,9 +147,18 @@ export class StateDeque {
     this.#spare = states;
   }
 
+  /** Reads a spilled block and leaves it spilled. */
+  #peek(block: Block): readonly State[] {
+    const { store } = this.#spill as Spill;
+    const bytes = store.take(block.handle);
+    block.handle = store.write(bytes);
+    const states: State[] = [];
+    this.#codec.decode(bytes, (state) => states.push(state.slice()));
+    return states;
+  }
+
   #load(block: Block): PackedStates {
-    const store = this.#spill?.store;
-    if (store === undefined) throw new Error('a block was stored without a store');
+    const { store } = this.#spill as Spill;
     const states = new PackedStates(this.#blockLength, 'sequential');
     this.#codec.decode(store.take(block.handle), (state) => states.push(state));
     block.states = states;
@@ -164,7 +174,10 @@ export class StateDeque {
 
   /** Spills the blocks that will not be needed soon: all except the two oldest and the two newest. */
   #relieve(store: BlockStore): void {
-    for (let place = this.#head + 2; place < this.#blocks.length - 2; place++)
+    // Blocks before a spilled one were spilled earlier.
+    let place = this.#blocks.length - 3;
+    while (place > this.#head + 2 && this.#blocks[place - 1]?.states !== undefined) place--;
+    for (place = Math.max(place, this.#head + 2); place < this.#blocks.length - 2; place++)
       this.#store(this.#blocks[place] as Block, store);
   }
 }

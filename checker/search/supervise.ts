@@ -18,6 +18,7 @@ export interface Supervision {
   pause(): Promise<void>;
   /** Called after each pause. Return true to stop the search. */
   stopIsRequested?(): boolean;
+  /** Called regularly, and once more if the search fails. */
   onProgress?(progress: TimedProgress): void;
   /** The interval between progress reports. Default: 1000. */
   readonly progressIntervalMilliseconds?: number;
@@ -55,21 +56,27 @@ export async function supervise(search: Search, supervision: Supervision): Promi
   let reportedAt = start;
   let generatedBefore = search.progress.generated;
   const pace = new Pace();
-  while (!search.advance(SLICE_STATES, SLICE_GENERATED)) {
-    const now = supervision.now();
-    if (now - pausedAt < SLICE_MILLISECONDS) continue;
-    if (now - reportedAt >= interval) {
-      const { progress } = search;
-      const generatedPerSecond = ((progress.generated - generatedBefore) * 1000) / (now - reportedAt);
-      const elapsedMilliseconds = now - start;
-      const secondsLeft = pace.secondsFor(progress, elapsedMilliseconds);
-      supervision.onProgress?.({ ...progress, generatedPerSecond, elapsedMilliseconds, secondsLeft });
-      reportedAt = now;
-      generatedBefore = progress.generated;
+  const report = (now: number): void => {
+    const { progress } = search;
+    const generatedPerSecond = ((progress.generated - generatedBefore) * 1000) / (now - reportedAt);
+    const elapsedMilliseconds = now - start;
+    const secondsLeft = pace.secondsFor(progress, elapsedMilliseconds);
+    supervision.onProgress?.({ ...progress, generatedPerSecond, elapsedMilliseconds, secondsLeft });
+    reportedAt = now;
+    generatedBefore = progress.generated;
+  };
+  try {
+    while (!search.advance(SLICE_STATES, SLICE_GENERATED)) {
+      const now = supervision.now();
+      if (now - pausedAt < SLICE_MILLISECONDS) continue;
+      if (now - reportedAt >= interval) report(now);
+      await supervision.pause();
+      if (supervision.stopIsRequested?.() === true) search.stop();
+      pausedAt = supervision.now();
     }
-    await supervision.pause();
-    if (supervision.stopIsRequested?.() === true) search.stop();
-    pausedAt = supervision.now();
+  } catch (error) {
+    report(supervision.now());
+    throw error;
   }
   return search.outcome();
 }

@@ -3,11 +3,15 @@ import { exitCode } from '../terminal.ts';
 import type { ExitCode } from '../terminal.ts';
 
 /** Maps a result to TLC's exit code. */
-export function exitCodeOf({ result, isLiveness }: Pick<CheckReport, 'result' | 'isLiveness'>): ExitCode {
+export function exitCodeOf({
+  result,
+  isLiveness,
+  ranOutOfRoom,
+}: Pick<CheckReport, 'result' | 'isLiveness' | 'ranOutOfRoom'>): ExitCode {
   switch (result) {
     case 'ok':
     case 'incomplete':
-      return exitCode.ok;
+      return ranOutOfRoom === true ? exitCode.inputProblem : exitCode.ok;
     case 'assumption':
       return exitCode.assumption;
     case 'deadlock':

@@ -54,7 +54,8 @@ export const checkCommand: Command<CheckArguments> = {
         .option('memory', {
           type: 'string',
           requiresArg: true,
-          describe: 'Spill queued states to disk above this limit, such as 4GB or 500MB',
+          describe:
+            'Spill queued states to disk above this limit, such as 4GB; by default when they take a quarter of the memory',
         })
         .option('checkpoint', {
           type: 'string',

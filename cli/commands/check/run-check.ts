@@ -1,5 +1,12 @@
-import { basename, resolve } from 'node:path';
-import type { CheckOptions, Checked, PreparedModel, SpecTexts } from '../../../checker/index.ts';
+import { basename, dirname, resolve } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
+import type {
+  CheckOptions,
+  Checked,
+  PreparedModel,
+  SpecTexts,
+  TimedProgress,
+} from '../../../checker/index.ts';
 import { grouped } from '../../checking/amounts.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
 import {
@@ -18,7 +25,6 @@ import { pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readCheckpoint, refuseCheckpointFile, writeCheckpoint } from './checkpoint-file.ts';
-import { stateMemory } from './memory.ts';
 import type { DistributedRequest } from './tlc/distributed.ts';
 
 export interface CheckRequest extends ModelRequest {
@@ -100,9 +106,18 @@ async function search(
     WorkerFailure,
     checkModel,
   } = await import('../../../checker/index.ts');
-  const foreseen = [BlockStoreFailure, CheckpointMismatch, DamagedCheckpoint, NotSaveable, OutOfMemory];
+  const [{ MemoryGuard, spillPlanFor }, { setHeapLimit }] = await Promise.all([
+    import('../../../checker/parallel/index.ts'),
+    import('../../../runtime/tla/index.ts'),
+  ]);
+  setHeapLimit(getHeapStatistics().heap_size_limit);
   const { depth } = request;
-  const memory = await stateMemory(request.memory, request.workers);
+  const workerSpill = spillPlanFor(
+    request.memory,
+    request.checkpoint && dirname(pathOf(request.checkpoint, terminal)),
+  );
+  const spill = new MemoryGuard(workerSpill);
+  let latest: TimedProgress | undefined;
   try {
     return await whileInterruptible(request, terminal, async (signal, progress) =>
       checkModel(prepared, {
@@ -111,22 +126,38 @@ async function search(
         ...checkpoint,
         workers: request.workers,
         crew: request.crew,
-        ...memory,
+        spill,
+        workerSpill,
         traceExpressions: request.traceExpr,
         minimize: request.minimize,
         keepGraph: request.dump !== undefined,
         signal,
         onProgress: (state) => {
+          latest = state;
           progress.show(state);
         },
       }),
     );
   } catch (error) {
-    const isForeseen = error instanceof WorkerFailure && error.isForeseen;
-    if (isForeseen || foreseen.some((kind) => error instanceof kind))
+    if ([CheckpointMismatch, DamagedCheckpoint, NotSaveable].some((kind) => error instanceof kind))
       throw new InputProblem(causeOf(error), { cause: error });
+    const isForeseen = error instanceof WorkerFailure && error.isForeseen;
+    if (isForeseen || error instanceof OutOfMemory || error instanceof BlockStoreFailure)
+      throw new InputProblem(causeOf(error) + lossOf(latest, request), { cause: error });
     throw error;
+  } finally {
+    spill.close();
   }
+}
+
+/** Describes a search that failed in the middle of a step. */
+function lossOf(progress: TimedProgress | undefined, { checkpoint }: CheckRequest): string {
+  if (progress === undefined) return '';
+  const { generated, distinct, depth } = progress;
+  return (
+    `\nSo far: ${grouped(generated)} states generated, ${grouped(distinct)} distinct, depth ${grouped(depth)}` +
+    (checkpoint === undefined ? '' : '\nThe search failed in the middle of a step, so it could not be saved.')
+  );
 }
 
 function checkpointOf(

@@ -29,6 +29,17 @@ describe('FileBlockStore', () => {
     store.close();
   });
 
+  it('a long block fits into the space of several short ones', () => {
+    const store = new FileBlockStore(directory, 'test');
+    const handles = Array.from({ length: 20 }, (_, fill) => store.write(new Uint8Array(5000).fill(fill)));
+    for (const handle of handles.filter((_, index) => index % 2 === 0)) store.take(handle);
+    const long = Uint8Array.from({ length: 50_000 }, (_, index) => index % 251);
+    expect(store.canReuse(long.length)).toBe(true);
+    expect(Buffer.compare(store.take(store.write(long)), long)).toBe(0);
+    expect(new Set(store.take(handles[3] as number))).toEqual(new Set([3]));
+    store.close();
+  });
+
   it('the store leaves no file behind', () => {
     const store = new FileBlockStore(directory, 'test');
     store.write(new Uint8Array(10));

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
@@ -12,6 +13,7 @@ import {
   CheckpointMismatch,
   DamagedCheckpoint,
   FingerprintSet,
+  NumberList,
   Search,
   modeOf,
   newFingerprintMemory,
@@ -21,7 +23,10 @@ import {
 } from '../../../checker/search/index.ts';
 import type { BlockStore, SearchOutcome } from '../../../checker/search/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
-import { namedToyModel, toyRecipe } from '../toy-models.ts';
+import { namedToyModel } from '../toy-models.ts';
+import { useBundledThreads } from './bundled-threads.ts';
+
+const toyRecipe = useBundledThreads();
 
 type ToyName = readonly [string, ...number[]];
 type Pieces = readonly Uint8Array[];
@@ -293,4 +298,15 @@ describe('checkpoints with real threads', () => {
     const last = await inThreads({ resumed: saved[Symbol.iterator]() }, () => false);
     expect(figuresOf(last)).toEqual(figuresOf(search(model)));
   });
+});
+
+it('a list that is saved in parts of any size has the pieces of the whole list', async () => {
+  const whole = new NumberList();
+  for (let number = 0; number < 140_000; number++) whole.push(number);
+  const cuts = [0, 0, 1, 65_536, 65_540, 135_000, whole.length];
+  const parts = cuts.slice(1).map((end, index) => whole.toArray().subarray(cuts[index], end));
+  const pieces: Uint8Array[] = [];
+  for await (const piece of NumberList.piecesOf(whole.length, Readable.from(parts))) pieces.push(piece);
+  expect(pieces).toHaveLength(4);
+  expect(Buffer.concat(pieces).equals(Buffer.concat([...whole.pieces()]))).toBe(true);
 });
