@@ -1,5 +1,5 @@
 import { checkProperties } from './liveness/index.ts';
-import type { CheckedModel } from './liveness/index.ts';
+import type { CheckedModel, LivenessResult } from './liveness/index.ts';
 import type { Figures, Model, TemporalProperty } from './model/index.ts';
 import { asksFigures, figureOf, prints, setsRegisters } from './model/index.ts';
 import type { Crew, ModelRecipe, ParallelOptions } from './parallel/index.ts';
@@ -14,7 +14,7 @@ import type {
   Supervision,
   TimedProgress,
 } from './search/index.ts';
-import { Search, safetyChecksOf, supervise, tellingMemory } from './search/index.ts';
+import { OutOfMemory, Search, safetyChecksOf, supervise, tellingMemory } from './search/index.ts';
 
 export interface ExploreOptions {
   readonly order: 'breadth-first' | 'depth-first';
@@ -75,7 +75,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   supplyFigures(model, () => figuresAfter(outcome, options.order, workers, undefined));
   const checked = await tellingMemory(
     () => `the liveness check of ${graph.stateCount} states`,
-    () => checkTemporal(model, temporal, graph, finding),
+    () => checkTemporal(model, temporal, graph, finding, options.spill),
   );
   return { outcome, graph, workers, finding: checked.finding, notes: [...ownNotes, ...checked.notes] };
 }
@@ -197,11 +197,24 @@ function checkTemporal(
   temporal: readonly TemporalProperty[],
   graph: StateGraph,
   finding: Finding,
+  spill: ExploreOptions['spill'],
 ): { readonly finding: Finding; readonly notes: readonly string[] } {
   const isIncomplete = finding.result === 'incomplete';
   // Skip liveness after a safety violation, or if there are no states.
   if ((finding.result !== 'ok' && !isIncomplete) || graph.stateCount === 0) return { finding, notes: [] };
-  const result = checkProperties(checkedFor(model, temporal), graph, { isIncomplete });
+  let shortage: string | undefined;
+  const watchMemory = (growthBytes: number): void => {
+    shortage = spill?.shortage?.(0, growthBytes);
+    if (shortage !== undefined) throw new OutOfMemory(shortage);
+  };
+  let result: LivenessResult;
+  try {
+    result = checkProperties(checkedFor(model, temporal), graph, { isIncomplete, watchMemory });
+  } catch (error) {
+    if (shortage === undefined) throw error;
+    const stopped = findingOf(model, { kind: 'incomplete', reason: 'stopped', shortage });
+    return { finding: stopped, notes: ['The search for cycles did not finish, so liveness was not checked'] };
+  }
   const notes = livenessNotes(result);
   const violation = livenessFinding(graph, result);
   if (violation !== undefined) return { finding: violation, notes };

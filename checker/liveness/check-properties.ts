@@ -6,6 +6,7 @@ import type { CheckedModel } from './checked-model.ts';
 import type { Counterexample } from './counterexample.ts';
 import { finiteBehaviour } from './counterexample.ts';
 import { Emptiness } from './emptiness.ts';
+import type { MemoryWatch } from './product.ts';
 import { LeafFailure, STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
 import { termOf } from './term-of.ts';
@@ -54,6 +55,7 @@ export interface LivenessOptions {
   readonly checkAll?: boolean;
   /** Do not look for implications that are never triggered. */
   readonly skipVacuity?: boolean;
+  readonly watchMemory?: MemoryWatch;
 }
 
 /**
@@ -69,7 +71,7 @@ export function checkProperties(
 ): LivenessResult {
   if (model.properties.length === 0) return { verdicts: [], warnings: [] };
   const table = new TermTable();
-  const emptiness = new Emptiness(graph, table, model, options.isIncomplete === true);
+  const emptiness = new Emptiness(graph, table, model, options.isIncomplete === true, options.watchMemory);
   const assumed = table.and(model.assumedFormulas.map((each) => termOf(table, each)));
   const verdicts: PropertyVerdict[] = [];
   for (const property of model.properties) {

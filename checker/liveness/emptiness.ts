@@ -10,6 +10,7 @@ import type { Counterexample } from './counterexample.ts';
 import { infiniteBehaviour } from './counterexample.ts';
 import { shortLasso } from './lasso.ts';
 import { buildProduct } from './product.ts';
+import type { MemoryWatch } from './product.ts';
 import { Propositions } from './propositions.ts';
 import { ShortestPaths } from './shortest-paths.ts';
 import type { Term, TermTable } from './terms.ts';
@@ -21,9 +22,17 @@ export class Emptiness {
   readonly propositions: Propositions;
   readonly paths: ShortestPaths;
   private readonly fairness: FairnessTable;
+  private readonly watch: MemoryWatch | undefined;
 
   /** With `isIncomplete`, a state without edges may simply not have been expanded. */
-  constructor(graph: StateGraph, table: TermTable, model: CheckedModel, isIncomplete: boolean) {
+  constructor(
+    graph: StateGraph,
+    table: TermTable,
+    model: CheckedModel,
+    isIncomplete: boolean,
+    watch?: MemoryWatch,
+  ) {
+    this.watch = watch;
     this.graph = graph;
     this.table = table;
     this.propositions = new Propositions(graph, model);
@@ -54,7 +63,7 @@ export class Emptiness {
     const { graph, paths, propositions } = this;
     const automaton = new Automaton(this.table, branch.obligations);
     const starts = branch.startsAnywhere ? paths.order : graph.initialStates;
-    const product = buildProduct(graph, automaton, propositions, starts);
+    const product = buildProduct(graph, automaton, propositions, starts, this.watch);
     const conditions = [
       ...conditionsOfBranch(branch, automaton.eventualityCount, product, propositions),
       ...this.fairness.conditionsOn(product),

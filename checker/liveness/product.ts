@@ -29,12 +29,16 @@ export interface Product {
   readonly transitions: readonly Transition[];
 }
 
+/** Learns how many more bytes the check is about to need. It may throw to end the check. */
+export type MemoryWatch = (growthBytes: number) => void;
+
 /** Builds the part of the product that is reachable from `starts`, paired with the automaton's initial state. */
 export function buildProduct(
   graph: StateGraph,
   automaton: Automaton,
   propositions: Propositions,
   starts: Iterable<number>,
+  watch?: MemoryWatch,
 ): Product {
   const nodes = new PairIndex(graph.stateCount);
   const parentEdges = new IntList();
@@ -48,6 +52,8 @@ export function buildProduct(
     if (nodes.numberOf(state, automaton.initial) === before) parentEdges.push(ROOT);
   }
   for (let node = 0; node < nodes.size; node += 1) {
+    // A list of edges is copied when it grows, and the search for cycles keeps seven numbers per node.
+    if (node % 1024 === 0) watch?.(4 * (edgeSources.length + 7 * nodes.size));
     edgeStart.push(edgeSources.length);
     const state = nodes.firsts.at(node);
     const automatonState = nodes.seconds.at(node);

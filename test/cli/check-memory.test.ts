@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { MemoryGuard } from '../../checker/parallel/index.ts';
 import { folderWith, jsonOf } from './check-spec.ts';
 import { runIn } from './harness.ts';
 
@@ -50,6 +51,15 @@ describe('a search that runs out of memory', () => {
     inContainer(0.9 * gigabyte);
     const { code, report } = await jsonOf(folderWith(tree), ...check, '--prop', 'Ends');
     expect([code, report['result'], report['notes']]).toEqual([1, 'incomplete', []]);
+  });
+
+  it('stops while it looks for cycles', async () => {
+    const watch = vi.spyOn(MemoryGuard.prototype, 'shortage');
+    // Only the liveness check has no visited set.
+    watch.mockImplementation((visitedBytes) => (visitedBytes === 0 ? 'It is full.' : undefined));
+    const { code, report } = await jsonOf(folderWith(tree), ...check, '--prop', 'Ends');
+    expect([code, report['result'], report['distinct']]).toEqual([1, 'incomplete', 55_987]);
+    expect(report['notes']).toEqual([expect.stringContaining('liveness was not checked')]);
   });
 
   it('prints its figures if the initial states do not fit', async () => {
