@@ -108,6 +108,12 @@ describe('mpcal-ts check --engine tlc --tlc-distributed', () => {
       joinAndWait,
       'needs a JDK',
     ],
+    [
+      'the port is in use',
+      'echo "Port already in use: 42149; nested"; exit 1',
+      joinAndWait,
+      'with --tlc-port',
+    ],
     ['the coordinator fails', 'echo its words; exit 1', joinAndWait, 'code 1 without a verdict:\nits words'],
     [
       'the last set of fingerprints is lost',

@@ -83,6 +83,9 @@ export async function runDistributed(javas: Javas, run: Run): Promise<JavaEnd> {
       throw new InputProblem(
         '--tlc-distributed needs a JDK on this machine. This Java cannot compile programs.',
       );
+    const port = /Port already in use: (\d+)/.exec(end.out)?.[1];
+    if (port !== undefined)
+      throw new InputProblem(`port ${port} is in use. Choose another one with --tlc-port.`);
     if (end.out.includes(`@!@!@STARTMSG ${code.propertyIgnored}:`))
       refuse([
         [
