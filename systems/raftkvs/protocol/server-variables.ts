@@ -50,6 +50,11 @@ export function lastIndexOf(log: Value): number {
   return (fieldOf(log, 'index') as number) + asTuple(fieldOf(log, 'entries')).length;
 }
 
+/** The term of the last entry of a log, also if a snapshot has replaced that entry. */
+export function lastTermOf(log: Value): number {
+  return fieldOf(asTuple(fieldOf(log, 'entries')).at(-1) ?? log, 'term') as number;
+}
+
 /** Creates a server's variables from its recovered log and snapshot, both in the spec's representation. */
 export function newServerVariables(
   log: Value,

@@ -12,12 +12,21 @@ import { NodeIds } from '../protocol/node-ids.ts';
 export class AddressBook {
   private readonly config: RaftkvsConfig;
   private readonly self: number;
+  private readonly cluster: () => string;
   private readonly onChange: (server: number) => void;
   private readonly inquirer: Inquirer;
   private readonly learned = new Map<number, ServerAddresses>();
   private readonly chosen: Map<number, ServerAddresses>;
 
-  constructor(config: RaftkvsConfig, self: number, hub: Hub, onChange: (server: number) => void) {
+  /** `cluster` returns the name of this server's cluster, which is empty at first. */
+  constructor(
+    config: RaftkvsConfig,
+    self: number,
+    hub: Hub,
+    cluster: () => string,
+    onChange: (server: number) => void,
+  ) {
+    this.cluster = cluster;
     this.config = config;
     this.self = self;
     this.onChange = onChange;
@@ -64,9 +73,11 @@ export class AddressBook {
     }
   }
 
-  /** Undefined unless server `id` answers there. */
+  /** Undefined unless server `id` answers there, and not as a member of another cluster. */
   private incarnationAt({ mailboxAddr }: ServerAddresses, id: number): string | undefined {
     const { description, isCurrent } = this.inquirer.at(mailboxAddr);
-    return isCurrent && description?.id === id ? description.incarnation : undefined;
+    if (!isCurrent || description?.id !== id) return undefined;
+    const names = [this.cluster(), description.cluster];
+    return names.includes('') || names[0] === names[1] ? description.incarnation : undefined;
   }
 }

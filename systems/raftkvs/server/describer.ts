@@ -26,6 +26,9 @@ export class Describer {
   private readonly registration: Registration;
   /** In the order in which their leases end. */
   private readonly inquirers = new Map<string, Inquiry & { readonly endMilliseconds: number }>();
+  /** The inquirers that await a reply. At most one batch waits for the disk, so a disk that hangs costs no memory. */
+  private readonly unanswered = new Map<string, Inquiry>();
+  private awaitsDisk = false;
 
   constructor(options: DescriberOptions) {
     this.options = options;
@@ -33,19 +36,22 @@ export class Describer {
       const key = `${inquiry.node} ${inquiry.address}`;
       this.inquirers.delete(key);
       this.inquirers.set(key, { ...inquiry, endMilliseconds: this.now() + leaseMilliseconds });
+      this.unanswered.set(key, inquiry);
       this.endLeases();
-      this.tell([inquiry]);
+      this.reply();
     });
   }
 
   /** Call when the membership or the leader has changed. */
   announce(): void {
     this.endLeases();
-    if (this.inquirers.size > 0) this.tell([...this.inquirers.values()]);
+    for (const [key, inquiry] of this.inquirers) this.unanswered.set(key, inquiry);
+    this.reply();
   }
 
   close(): void {
     this.inquirers.clear();
+    this.unanswered.clear();
     this.registration.end();
   }
 
@@ -57,10 +63,15 @@ export class Describer {
     for (const [key, { endMilliseconds }] of this.inquirers) {
       if (endMilliseconds > this.now() && this.inquirers.size <= mostInquirers) return;
       this.inquirers.delete(key);
+      this.unanswered.delete(key);
     }
   }
 
-  private tell(inquirers: readonly Inquiry[]): void {
+  private reply(): void {
+    if (this.awaitsDisk || this.unanswered.size === 0) return;
+    const inquirers = [...this.unanswered.values()];
+    this.unanswered.clear();
+    this.awaitsDisk = true;
     const { hub, link, store, addressOf, describe } = this.options;
     const description = describe();
     // Clients keep the name of a cluster for good, so a crash must not undo it.
@@ -71,6 +82,8 @@ export class Describer {
           route === undefined ? hub.openRouted(mailbox, link) : hub.openRelaxed(route, mailbox, link);
         sendJson(channel, { address, description });
       }
+      this.awaitsDisk = false;
+      this.reply();
     });
   }
 }

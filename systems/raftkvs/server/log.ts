@@ -92,7 +92,7 @@ export class ServerLog {
     this.warnOnce(
       'trusted',
       `trusts its data. Unless another server with data answers within ${showDuration(milliseconds)}, it continues ` +
-        'as the only voter of a new cluster. If several survive without a majority, stop all but the one with the longest log',
+        'as the only voter of a new cluster. If several survive without a majority, stop all but the one with the largest lastTerm, then logLength, in its status',
     );
   }
 

@@ -39,7 +39,8 @@ export class ServerNetwork {
     { hub, environment, storage, budget, onMessage, describe }: NetworkParts,
   ) {
     const isMessage = serverMessageCheck(config, id);
-    this.addresses = new AddressBook(config, id, hub, (server) => {
+    const cluster = (): string => storage.cluster.value as string;
+    this.addresses = new AddressBook(config, id, hub, cluster, (server) => {
       this.net.readdress(server);
       this.fd.readdress(server);
     });

@@ -17,7 +17,7 @@ import { clusterConstants } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
-import { lastIndexOf, newServerVariables, nil } from '../protocol/server-variables.ts';
+import { lastIndexOf, lastTermOf, newServerVariables, nil } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { CompactionPolicy } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
@@ -137,6 +137,7 @@ export class Server implements RunningServer {
       leader: leader === nil ? null : leader,
       commitIndex: Number(this.variables.commitIndex.value),
       logLength: lastIndexOf(this.variables.log.value),
+      lastTerm: lastTermOf(this.variables.log.value),
       keys: cardinality(this.variables.smDomain.value),
       usedBytes: this.quota.measure(),
       quotaBytes: this.quota.limitBytes,

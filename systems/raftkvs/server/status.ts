@@ -14,6 +14,8 @@ export interface ServerStatus {
   readonly commitIndex: number;
   /** The index of the last entry, including those that a snapshot has replaced. */
   readonly logLength: number;
+  /** The term of that entry. Of two logs, the one with the later last term is more recent, and else the longer one. */
+  readonly lastTerm: number;
   /** Keys in the state machine. */
   readonly keys: number;
   /** The memory that the pairs take, and the size at which this server refuses writes when it leads. */

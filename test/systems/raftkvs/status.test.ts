@@ -14,6 +14,7 @@ const status: ServerStatus = {
   leader: 2,
   commitIndex: 5,
   logLength: 6,
+  lastTerm: 7,
   usedBytes: 900,
   quotaBytes: 4_096,
   snapshotIndex: 0,
