@@ -1,6 +1,6 @@
+import { printed } from './printed.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
-import { toTlaString } from './value.ts';
 
 /** The host's files, environment and clock, for the modules Json, IOUtils, CSV and TLC. The message of an error that a method throws is shown to the user. */
 export interface Surroundings {
@@ -135,7 +135,7 @@ export function printLine(line: string): void {
 
 /** The PlusCal `print` statement. */
 export function printValue(v: Value): void {
-  printLine(toTlaString(v));
+  printLine(printed(v));
 }
 
 export function random(): number {

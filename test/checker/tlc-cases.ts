@@ -215,6 +215,11 @@ Next == \E i \in {1, 2} : Move[i]`,
     counter(tla`Valid == {i \in 0..9 : 12 \div (i - n) # 0}
 Inv == n + 1 \in Valid \cup {20} /\ <<n + 2>> \in [1..1 -> Valid]`),
 
+  'a filter of a large set is shown by its elements': holds(tla`EXTENDS Integers, TLC
+Few == {n \in 1..100000 : n % 50000 = 0}
+ASSUME ToString(Few) = "{50000, 100000}"
+ASSUME ToString(<<1, {n \in 1..100000 : n < 2}>>) = "<<1, {1}>>"`),
+
   'a random constant has one value': counter('Drawn == RandomElement(1..1000)\nInv == Drawn = Drawn'),
   'TLCGet knows registers and system properties': counter(tla`ASSUME TLCSet(2, 5) /\ TLCSet("s:a", 6)
 ASSUME TLCGet("all") = 2 :> <<5>> /\ TLCGet("all:named")["s:a"] = <<6>> /\ TLCGet("-Dunset") = "-Dunset"

@@ -10,6 +10,7 @@ import { applyFunction, fieldOf } from '../functions.ts';
 import { hashOf } from '../hash.ts';
 import { currentRegisters, printLine, printValue, random, statistic, warn } from '../hooks.ts';
 import { modelValue } from '../model-value.ts';
+import { printed } from '../printed.ts';
 import type { TlaSet } from '../set.ts';
 import { elementAt, elementCount } from '../sets.ts';
 import type { Site } from '../site.ts';
@@ -20,7 +21,7 @@ import type { Operator2 } from './folds.ts';
 
 /** `Print(out, v)` prints both arguments and returns v. */
 export function print(out: Value, v: Value): Value {
-  printLine(`${toTlaString(out)}  ${toTlaString(v)}`);
+  printLine(`${printed(out)}  ${printed(v)}`);
   return v;
 }
 
@@ -100,7 +101,7 @@ function sorted(items: readonly Value[], isBefore: (x: Value, y: Value) => boole
 
 /** `ToString(v)`. */
 export function toStringOf(v: Value): string {
-  return toTlaString(v);
+  return printed(v);
 }
 
 /** `RandomElement(S)`. */
