@@ -106,8 +106,8 @@ export class LocalCluster {
   }
 
   /** The server must not be running. */
-  startServer(id: number): void {
-    const flags = ['-srvId', String(id), '-c', this.configPath, '--status', this.statusAddress(id), '--json'];
+  startServer(id: number, configPath = this.configPath): void {
+    const flags = ['-srvId', String(id), '-c', configPath, '--status', this.statusAddress(id), '--json'];
     const child = spawn(process.execPath, [...this.serverCommand, ...flags], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });

@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
-import { seededRandom } from '../../seeded-random.ts';
 import { TestCluster } from './cluster.ts';
-import { ask, isLinearizable } from './linearizability.ts';
-import type { Operation, Plan } from './linearizability.ts';
+import { isLinearizable, randomRequests } from './linearizability.ts';
+import type { Operation } from './linearizability.ts';
 
 const clients = 5;
 let cluster: TestCluster;
@@ -19,28 +18,10 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-function planFrom(random: () => number, serial: string): Plan {
-  const pick = <T>(choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
-  const key = `linear/${pick(['a', 'b'])}`;
-  const kind = pick(['get', 'put', 'delete', 'cas', 'cas', 'list'] as const);
-  if (kind === 'list') return { kind, key: 'linear/', value: '' };
-  // Few values, so that a comparison may succeed.
-  return { kind, key, value: pick(['1', '2', serial]), expected: pick([undefined, '1', '2']) };
-}
-
 describe('a client of three servers', () => {
   it('gets linearizable results for all commands', async () => {
-    const run = async (client: number): Promise<Operation[]> => {
-      const random = seededRandom(client);
-      const operations: Operation[] = [];
-      for (let index = 0; index < 60; index += 1) {
-        const plan = planFrom(random, `${client}.${index}`);
-        const began = performance.now();
-        const answer = await ask(store, plan);
-        operations.push({ ...plan, began, ended: performance.now(), answer });
-      }
-      return operations;
-    };
+    const run = (client: number): Promise<Operation[]> =>
+      randomRequests(store, client, (count) => count < 60);
     const history = await Promise.all(Array.from({ length: clients }, (_, client) => run(client)));
     expect(history.flat().filter(({ kind, answer }) => kind === 'cas' && answer === true)).not.toHaveLength(
       0,

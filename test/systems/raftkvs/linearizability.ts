@@ -1,4 +1,6 @@
 import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
+import { seededRandom } from '../../seeded-random.ts';
+import type { Random } from '../../seeded-random.ts';
 
 /** A request as its caller observed it. */
 export interface Operation {
@@ -13,14 +15,40 @@ export interface Operation {
 }
 
 /** A request that has not been sent yet. */
-export type Plan = Pick<Operation, 'kind' | 'key' | 'value' | 'expected'>;
+type Plan = Pick<Operation, 'kind' | 'key' | 'value' | 'expected'>;
 
-export function ask(store: KeyValueStore, { kind, key, value, expected }: Plan): Promise<unknown> {
+function ask(store: KeyValueStore, { kind, key, value, expected }: Plan): Promise<unknown> {
   if (kind === 'get') return store.get(key);
   if (kind === 'put') return store.put(key, value);
   if (kind === 'delete') return store.delete(key);
   if (kind === 'cas') return store.compareAndSet(key, expected, value);
   return store.list({ prefix: key });
+}
+
+function planFrom(random: Random, serial: string): Plan {
+  const pick = <T>(choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
+  const key = `linear/${pick(['a', 'b'])}`;
+  const kind = pick(['get', 'put', 'delete', 'cas', 'cas', 'list'] as const);
+  if (kind === 'list') return { kind, key: 'linear/', value: '' };
+  // Few values, so that a comparison may succeed.
+  return { kind, key, value: pick(['1', '2', serial]), expected: pick([undefined, '1', '2']) };
+}
+
+/** Sends random requests one after another, as long as `continues` holds for the number of those answered. */
+export async function randomRequests(
+  store: KeyValueStore,
+  seed: number,
+  continues: (count: number) => boolean | Promise<boolean>,
+): Promise<Operation[]> {
+  const random = seededRandom(seed);
+  const operations: Operation[] = [];
+  while (await continues(operations.length)) {
+    const plan = planFrom(random, `${seed}.${operations.length}`);
+    const began = performance.now();
+    const answer = await ask(store, plan);
+    operations.push({ ...plan, began, ended: performance.now(), answer });
+  }
+  return operations;
 }
 
 /** Keys with their values, in order. */
