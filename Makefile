@@ -11,7 +11,7 @@ DIST := dist/.built-$(shell node --version)
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 
-.PHONY: playground bench-tla help install build run test test-browser test-tlc test-package fuzz racetest oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test test-long test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -37,6 +37,8 @@ run: $(DIST) ## Compile the raftkvs spec, start three servers, put, get, kill th
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
 
+test-long: oracle oracle-orders racetest check-mutants mc ## Run the long tests: oracle, oracle-orders, racetest, check-mutants and mc
+
 test-browser: $(MODULES) ## Test the playground and the diagrams in Chromium (CHROMIUM=path if it is not on the PATH)
 	npx vitest run --config vitest.browser.config.ts
 
@@ -49,8 +51,11 @@ test-package: $(DIST) ## Test only the build, the installed package and the prom
 fuzz: $(MODULES) ## Try a million mutated and combined specs, expressions, configurations and traces (COUNT=n, SEED=n): never an exception, a hang or more than 512 MB
 	npx tsx test/fuzz/run.ts
 
-oracle: $(DIST) ## Compare the checker with TLC on every spec of the oracle, also with two workers (minutes)
-	ORACLE=all npx vitest run test/checker/oracle.test.ts test/checker/plain-oracle.test.ts --testTimeout 900000
+oracle: $(DIST) ## Compare the built checker with TLC on the whole oracle, with and without optimisations
+	npx vitest run --config vitest.long.config.ts oracle.long.ts
+
+oracle-orders: $(MODULES) ## Compare depth-first and parallel searches with TLC on every algorithm of the oracle
+	ORACLE=all npx vitest run test/checker/oracle.test.ts --testTimeout 900000
 
 random-specs: $(MODULES) ## Compare packed code with the generated code on 500 random specs of each kind (COUNT=n, SEED=n)
 	RANDOM_SPECS=$(or $(COUNT),500) RANDOM_SEED=$(or $(SEED),100) npx vitest run test/checker/model/packed/random-specs.test.ts
@@ -58,8 +63,8 @@ random-specs: $(MODULES) ## Compare packed code with the generated code on 500 r
 mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mailboxes (COUNT=n, SEED=n)
 	MPCAL_MAILBOX_SCHEDULES=$(or $(COUNT),5000) MPCAL_MAILBOX_SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts
 
-racetest: $(DIST) ## Run raftkvs under seeded random delays around every read, write and commit (SEED=n to replay)
-	npx vitest run --config vitest.race.config.ts
+racetest: $(DIST) ## Run raftkvs under seeded delays, kills, partitions and losses of data (SEED=n to replay)
+	npx vitest run --config vitest.long.config.ts .race.ts
 
 generate: $(DIST) ## Regenerate generated/ from specs/
 	@for system in $(SYSTEMS); do \

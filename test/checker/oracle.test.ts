@@ -14,7 +14,7 @@ import {
   reported,
 } from './oracle-entries.ts';
 
-/** `make oracle` adds the large specs, two workers on every spec, and full checks in every order. */
+/** `make oracle-orders` adds the large specs, two workers on every spec, and full checks in every order. */
 const isLong = process.env['ORACLE'] === 'all';
 const named = oracleEntries
   .filter((entry) => isLong || !isLarge(entry))

@@ -3,8 +3,8 @@ import base from './vitest.config.ts';
 
 const { projects: _, ...common } = base.test ?? {};
 
-/** The long runs under disruption: `make racetest`. */
+/** The long tests of `make oracle` and `make racetest`. */
 export default defineConfig({
   ...base,
-  test: { ...common, include: ['test/**/*.race.ts'], testTimeout: 300_000 },
+  test: { ...common, include: ['test/**/*.{long,race}.ts'], testTimeout: 900_000, maxConcurrency: 2 },
 });
