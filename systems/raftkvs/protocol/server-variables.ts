@@ -52,7 +52,8 @@ export function lastIndexOf(log: Value): number {
 
 /** The term of the last entry of a log, also if a snapshot has replaced that entry. */
 export function lastTermOf(log: Value): number {
-  return fieldOf(asTuple(fieldOf(log, 'entries')).at(-1) ?? log, 'term') as number;
+  const entries = asTuple(fieldOf(log, 'entries'));
+  return fieldOf(entries.length === 0 ? log : entries.valueAt(entries.length - 1), 'term') as number;
 }
 
 /** Creates a server's variables from its recovered log and snapshot, both in the spec's representation. */

@@ -74,8 +74,8 @@ describe.concurrent('a cluster', () => {
     await putAndGet(store, 5, 5);
     const server = await running.startServer(id);
     expect(server.status().logLength).toBeGreaterThan(0);
-    expect(server.status().lastTerm).toBeGreaterThan(0);
     await untilLevel(running);
+    expect(server.status().lastTerm).toBeGreaterThan(0);
     expect(server.status().keys).toBe(3);
   });
 
