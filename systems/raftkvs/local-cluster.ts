@@ -217,12 +217,23 @@ function keepTail(stream: NodeJS.ReadableStream, tail: string[]): void {
   });
 }
 
-/** Returns distinct local ports that were free a moment ago. */
+/**
+ * Returns distinct free ports on loopback. Each is left with a closed connection. For as long as that lingers, a minute
+ * on Linux, the system gives the port only to a listener that names it.
+ */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const refuse = (connection: { destroy(): void }): void => connection.destroy();
   const listeners = await Promise.all(
     Array.from({ length: count }, () => tcpTransport.listen({ host: '127.0.0.1', port: 0 }, refuse)),
   );
-  await Promise.all(listeners.map((listener) => listener.close()));
+  const ignore = (): void => undefined;
+  for (const listener of listeners) {
+    await new Promise((onClose) =>
+      tcpTransport
+        .connect(listener.address)
+        .start({ onOpen: ignore, onData: ignore, onDrain: ignore, onClose }),
+    );
+    await listener.close();
+  }
   return listeners.map((listener) => listener.address.port);
 }
