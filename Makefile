@@ -85,7 +85,7 @@ bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the through
 bench-ycsb: $(DIST) ## Measure raftkvs under the workloads A to F of YCSB
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
 
-bench-checker: $(DIST) ## Measure the checker beside TLC, and update docs/performance.md (ARGS='--profile --only Bakery')
+bench-checker: $(DIST) ## Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/performance.md (ARGS='--profile --only Bakery')
 	npx tsx bench/checker.ts $(ARGS)
 
 bench-tla: $(DIST) ## Measure a trace specification on Raft logs

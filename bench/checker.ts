@@ -1,7 +1,6 @@
 /**
- * `make bench-checker` times the built `mpcal-ts check` on every large model of the oracle, beside TLC, and on raftkvs.
- * Without options it also rewrites the table in docs/performance.md. If TLA2TOOLS_JAR is set, TLC runs too. Otherwise
- * its recorded seconds are used.
+ * `make bench-checker` times the built `mpcal-ts check` on every large model of the oracle, and on raftkvs. If
+ * TLA2TOOLS_JAR is set, TLC runs too, and a run without options rewrites the table in docs/performance.md.
  *
  *     --only TEXT     the models whose configuration contains the text
  *     --workers 1,2   the numbers of workers, which take turns
@@ -31,8 +30,8 @@ const { values } = parseArgs({
 });
 const workerCounts = values.workers.split(',').map(Number);
 const rounds = Number(values.runs ?? (values.large || values.profile ? 1 : 3));
-const hasPeer = !values.long && !values.large;
 const jar = process.env['TLA2TOOLS_JAR'] ?? '';
+const hasPeer = jar !== '' && !values.long && !values.large;
 
 function median(numbers: readonly number[]): number {
   return numbers.toSorted((a, b) => a - b)[(numbers.length - 1) >> 1] ?? NaN;
@@ -80,7 +79,7 @@ for (const search of (values.large ? hugeSearches : values.long ? longSearches :
   );
   const { distinct, megabytes } = runs[0]?.[0] as Run;
   if (runs.flat().some((run) => run.distinct !== distinct)) throw new Error(`${config}: the runs disagree`);
-  const peer = tlc && (jar === '' ? tlc.seconds : runTlc(search, jar));
+  const peer = hasPeer && tlc !== undefined ? runTlc(search, jar) : undefined;
   const ratio = peer && peer / (seconds[0] as number);
   if (ratio !== undefined) ratios.push(ratio);
   printRow([
@@ -97,14 +96,9 @@ if (ratios.length > 0) {
   print(
     `\nThe median ratio is ${median(ratios).toFixed(1)}, and the lowest is ${Math.min(...ratios).toFixed(1)}.`,
   );
-  print(
-    jar === ''
-      ? "TLC's times were recorded earlier, on another shared two-core machine."
-      : 'TLC ran in the same run.',
-  );
 }
 
-if (process.argv.length === 2) {
+if (hasPeer && process.argv.length === 2) {
   const page = 'docs/performance.md';
   const table = /(?<=<!-- make bench-checker -->\n)[^]*?(?=<!-- end -->)/u;
   writeFileSync(page, readFileSync(page, 'utf8').replace(table, `\n${lines.join('\n')}\n\n`));

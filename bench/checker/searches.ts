@@ -7,14 +7,13 @@ export interface Search {
   readonly config: string;
   readonly depth?: number;
   /** TLC's recorded result. */
-  readonly tlc?: { readonly distinct: number; readonly seconds: number };
+  readonly tlc?: { readonly distinct: number };
 }
 
 interface OracleEntry {
   readonly spec: string;
   readonly cfg: string;
   readonly distinct: number;
-  readonly seconds: number;
   readonly large?: boolean;
 }
 
@@ -31,7 +30,6 @@ const raftkvs = 'specs/raftkvs/raftkvs.tla';
 export const searches: readonly Search[] = [
   ...largeIn('test/oracle/tla'),
   ...largeIn('test/oracle'),
-  { spec: raftkvs, config: 'specs/raftkvs/models/MC.cfg', depth: 24 },
   { spec: raftkvs, config: 'specs/raftkvs/models/MC_small.cfg' },
 ];
 
