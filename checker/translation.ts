@@ -32,7 +32,7 @@ export function withTranslationHints(
       return diagnostic;
     return {
       ...diagnostic,
-      hint: `Only the translation defines ${name}. Pass --translation to check it instead of the algorithm.`,
+      hint: `Pass --translation to check the translation instead of the algorithm. Only the translation defines ${name}.`,
     };
   });
 }

@@ -63,7 +63,8 @@ const seeds = Array.from(
   (_, index) => Number(process.env['SEED'] ?? 0) + index,
 );
 
-// The recorded results are those of TLC from 2026. Version 1.7.4 lacks TLCExt and some statements.
+// The recorded results are those of TLC from 2026. Version 1.7.4 lacks TLCExt and some statements, and it differs from
+// later versions on the random models.
 describe('TLC', () => {
   it.each(
     isRecent
@@ -74,10 +75,12 @@ describe('TLC', () => {
     expect(outcome, output).toEqual(expected);
   });
 
-  describe.each([
+  const generators = [
     ['instances, overrides and fairness', (seed: number): ModelFiles => randomModel(drawFrom(seed))],
     ['expressions', withRandomExpressions],
-  ])('on random %s', (_, make) => {
+  ] as const;
+
+  describe.each(isRecent ? generators : [])('on random %s', (_, make) => {
     it.each(seeds)('agrees with the checker: seed %i', async (seed) => {
       const files = make(seed);
       const { output, ...outcome } = askTlc(files);

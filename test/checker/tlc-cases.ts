@@ -212,8 +212,8 @@ Next == \E i \in {1, 2} : Move[i]`,
     distinct: 3,
   },
   'a filter is evaluated only for the element that is tested':
-    counter(tla`Valid == {i \in 0..9 : 12 \div (i - n) # 0}
-Inv == n + 1 \in Valid \cup {20} /\ <<n + 2>> \in [1..1 -> Valid]`),
+    counter(tla`Valid == {p \in (0..9) \X {0} : 12 \div (p[1] - n) # 0}
+Inv == <<n + 1, 0>> \in Valid /\ <<(<<n + 2, 0>>)>> \in [1..1 -> Valid]`),
 
   'a filter of a large set is shown by its elements': holds(tla`EXTENDS Integers, TLC
 Few == {n \in 1..100000 : n % 50000 = 0}
