@@ -102,6 +102,7 @@ class ModelBuilder {
     return assemble({ source, ...draw(bound), roles, checksDeadlock, bigIntegers, tuning }, this.problems, {
       context,
       front: {
+        expression: (source) => front.expression(source),
         bound: (units) => {
           const { value, diagnostics } = front.bound(units);
           return { value: value && draw(value).bound, diagnostics };

@@ -7,7 +7,6 @@ import type {
   ModelProgram,
   ModelProgramRequest,
   ModelSection,
-  OperatorDefinition,
   PhaseResult,
 } from '../../compiler/internals.ts';
 import {
@@ -34,7 +33,6 @@ import { SectionRunner } from './machine/section-runner.ts';
 import { StepOracle } from './machine/step-oracle.ts';
 import type { SlotValues } from './model.ts';
 import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
-import { writtenExpression } from './plan/names.ts';
 import { bodyOf } from './plan/plan.ts';
 import { tlcIntegers } from './plan/tlc-integers.ts';
 import { Unfolding } from './plan/unfold.ts';
@@ -57,7 +55,7 @@ export interface SpecSettings {
   /** Default: a new context. */
   readonly context?: EvaluationContext | undefined;
   /** Compiles further expressions. Worker threads have none. */
-  readonly front?: Pick<FrontEnd, 'bound'> | undefined;
+  readonly front?: Pick<FrontEnd, 'bound' | 'expression'> | undefined;
 }
 
 /** The code to generate, and its instrumentation. The default is the algorithm alone. */
@@ -145,8 +143,7 @@ export class CompiledSpec implements MachineSpec {
   withExpression(text: string): { readonly spec: CompiledSpec; readonly core: Core } {
     const { front } = this.settings;
     if (front === undefined) throw new Error('model: a worker cannot compile expressions');
-    const { expression, diagnostics } = writtenExpression(new Source('--trace-expr', text), 0);
-    const unit: OperatorDefinition = taken(text, { value: expression?.unit, diagnostics });
+    const unit = taken(text, front.expression(new Source('--trace-expr', text)));
     const bound = taken(text, front.bound([unit]));
     const spec = new CompiledSpec(bound, { ...this.settings, context: this.context });
     return { spec, core: bodyOf(bound.added[0] as LoweredOperator) };

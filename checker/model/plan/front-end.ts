@@ -14,6 +14,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { defaultInitValue } from '../../../runtime/tla/index.ts';
 import type { Config } from '../../config/index.ts';
 import { misspeltKeyword } from '../../config/index.ts';
+import { writtenExpression } from './names.ts';
 
 export type BoundSpec = BoundSpecOf<Value>;
 
@@ -37,6 +38,12 @@ export class FrontEnd {
       if (!found.has(name)) found.set(name, findModule(name));
       return found.get(name);
     };
+  }
+
+  /** Parses an expression as a definition for `bound`. Only the front end parses, so that workers load no parser. */
+  expression(source: Source): PhaseResult<OperatorDefinition | undefined> {
+    const { expression, diagnostics } = writtenExpression(source, 0);
+    return { value: expression?.unit, diagnostics };
   }
 
   /** Appends definitions to the spec, and binds its constants. */
