@@ -17,7 +17,6 @@ it.each([
   ['F <- Missing', 'MP201'],
   ['M = [Missing] 3', 'MP201'],
   ['F <- H', 'MP202'],
-  ['F = 3', 'MP110'],
   ['M = 3', 'MP201'],
   ['defaultInitValue = 3', 'MP110'],
 ])('check and eval report CONSTANT %s alike, as %s', async (setting, code) => {

@@ -63,11 +63,8 @@ describe('a name that is given a value', () => {
     expect(codesFor('other')).toEqual(['MP110']);
   });
 
-  it('an operator with parameters cannot be given a value', () => {
-    expect(problems(['Op', 'Two'])).toEqual([
-      'MP110 Op takes 1 argument, so it cannot have a value.',
-      'MP110 Two takes 2 arguments, so it cannot have a value.',
-    ]);
+  it('a definition with parameters can be given a value, as in TLC, but a constant with parameters cannot', () => {
+    expect(problems(['Op', 'Two'])).toEqual(['MP110 Op takes 1 argument, so it cannot have a value.']);
   });
 
   it('a function definition can be given a value', () => {
