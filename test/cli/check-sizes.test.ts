@@ -68,6 +68,12 @@ describe('oversized input is refused with its size and place', () => {
       /Permutations of 12 values[^]*Big.tla:5:8/,
     ],
     [
+      'nested equivalences of temporal formulas',
+      plain(`P == ${'('.repeat(30)}<>(x = 0)${times(30, (i) => ` <=> <>(x = ${i}))`, '')}`),
+      'PROPERTY P',
+      /Big.tla:4:\d+: error MP109: .* more than 6 levels of <=>/,
+    ],
+    [
       'the instances of a temporal formula',
       plain('P == \\A i \\in 1..300000 : <>(x = i)'),
       'PROPERTY P',

@@ -22,6 +22,9 @@ import { guardsFirst } from './guards-first.ts';
 import type { Unfolding } from './unfold.ts';
 import { translation } from './translation.ts';
 
+/** Each level doubles the formula, and the automaton is exponential in that. Six levels already take seconds. */
+const mostNestedEquivalences = 6;
+
 /** Turns temporal formulas into plans, and adds their leaves to the model's expressions. */
 export class FormulaPlanner {
   readonly diagnostics: Diagnostic[] = [];
@@ -31,6 +34,7 @@ export class FormulaPlanner {
   private readonly layout: ModelLayout;
   private bound: readonly BoundNameSymbol[] = [];
   private lets: readonly CoreDefinition[] = [];
+  private openEquivalences = 0;
 
   constructor(expressions: Expressions, levels: Levels, unfolding: Unfolding, layout: ModelLayout) {
     this.layout = layout;
@@ -106,7 +110,7 @@ export class FormulaPlanner {
         return { kind: 'implies', left: this.plan(left, boxed), right: this.plan(right, boxed) };
       case '<=>':
       case '\\equiv':
-        return { kind: 'equivalent', left: this.plan(left, boxed), right: this.plan(right, boxed) };
+        return this.equivalence(core, left, right, boxed);
       case '[]':
         return { kind: 'always', operand: this.plan(left, true) };
       case '<>':
@@ -116,6 +120,23 @@ export class FormulaPlanner {
       default:
         return this.problem(core, `The operator ${operator} cannot be checked.`);
     }
+  }
+
+  private equivalence(core: Core, left: Core, right: Core, boxed: boolean): FormulaPlan {
+    if (this.openEquivalences === mostNestedEquivalences) {
+      const message = `Temporal formulas are nested in more than ${mostNestedEquivalences} levels of <=>.`;
+      const hint = 'Check each equivalence as a property of its own.';
+      this.diagnostics.push(errorAt('MP109', core.span, message, { hint }));
+      return { kind: 'constant', value: true };
+    }
+    this.openEquivalences += 1;
+    const plan: FormulaPlan = {
+      kind: 'equivalent',
+      left: this.plan(left, boxed),
+      right: this.plan(right, boxed),
+    };
+    this.openEquivalences -= 1;
+    return plan;
   }
 
   /** Plans a formula that pcal.trans defines. */
