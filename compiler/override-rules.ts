@@ -26,6 +26,10 @@ export function isSamePlace(one: Span | undefined, other: Span | undefined): boo
   return one !== undefined && one.source === other?.source && one.start === other.start;
 }
 
+export function startsIn({ source, start }: Span, outer: Span): boolean {
+  return outer.source === source && outer.start <= start && start < outer.end;
+}
+
 /** True for the target and for its copies in instances. */
 export function isCopyOf(symbol: OperatorSymbol, target: OperatorSymbol): boolean {
   if (symbol.kind === 'standard' && target.kind === 'standard') return symbol.name === target.name;
@@ -48,10 +52,8 @@ export class OverrideRules {
   }
 
   /** The innermost module that contains a span. Text from a configuration or the command line belongs to the root. */
-  moduleAt({ source, start }: Span): string {
-    const around = [...this.outline.modules].filter(
-      ([, { span }]) => span.source === source && span.start <= start && start < span.end,
-    );
+  moduleAt(place: Span): string {
+    const around = [...this.outline.modules].filter(([, { span }]) => startsIn(place, span));
     return around.sort(([, a], [, b]) => b.span.start - a.span.start)[0]?.[0] ?? this.root;
   }
 

@@ -18,7 +18,7 @@ import type {
   OperatorSymbol,
   Replace,
 } from './lower/index.ts';
-import { OverrideRules, isCopyOf, isSamePlace } from './override-rules.ts';
+import { OverrideRules, isCopyOf, isSamePlace, startsIn } from './override-rules.ts';
 import type { Overridden } from './override-rules.ts';
 import type { Span } from './source/index.ts';
 
@@ -193,9 +193,8 @@ class Replacer {
   }
 }
 
-function isInside({ source, start }: Span, symbol: OperatorSymbol): boolean {
-  const span = symbol.kind === 'operator' ? symbol.definition.span : undefined;
-  return span?.source === source && span.start <= start && start < span.end;
+function isInside(place: Span, symbol: OperatorSymbol): boolean {
+  return symbol.kind === 'operator' && startsIn(place, symbol.definition.span);
 }
 
 /** The operator or constant that a node applies or passes as an argument. */

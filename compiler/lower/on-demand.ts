@@ -240,12 +240,9 @@ class Rewriter {
 
   /** True for a set that the runtime represents without its elements, or a definition that may be one. */
   private readonly isConstructed = (core: CoreArgument): boolean => {
-    if (core.kind === 'primitive') return core.operator === 'SUBSET';
-    const body = this.knownBy(core)?.definition.body;
-    return (
-      ['functionSet', 'recordSet', 'product'].includes((body ?? core).kind) ||
-      (body?.kind === 'primitive' && body.operator === 'SUBSET')
-    );
+    const set = this.knownBy(core)?.definition.body ?? core;
+    if (set.kind === 'primitive') return set.operator === 'SUBSET';
+    return ['functionSet', 'recordSet', 'product'].includes(set.kind);
   };
 
   private isConstant(core: Core): boolean {
