@@ -108,7 +108,7 @@ function urlPath(path: string): string {
 
 /** Without `force`, only generated files may be overwritten. The spec is never overwritten. */
 async function refuseToOverwrite(output: string, specPath: string, force: boolean): Promise<void> {
-  const { generatedMarker } = await import('../../compiler/emit/module.ts');
+  const { generatedMarker } = await import('../../compiler/emit/program/module.ts');
   const old = readTextIfThere(output);
   if (old !== undefined && realpathSync(output) === realpathSync(specPath))
     throw new InputProblem(`will not overwrite the spec ${specPath}`);

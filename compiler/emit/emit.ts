@@ -3,15 +3,15 @@ import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import { anyCore } from '../lower/index.ts';
 import type { LoweredAlgorithm, LoweredArchetype, LoweredSpec } from '../lower/index.ts';
 import type { Source } from '../source/index.ts';
-import { unavailableOperators, unsupportedInBody } from './availability.ts';
-import type { Unavailable } from './availability.ts';
-import { withoutProceduresOfProcesses } from './called-procedures.ts';
+import { unavailableOperators, unsupportedInBody } from './program/availability.ts';
+import type { Unavailable } from './program/availability.ts';
+import { withoutProceduresOfProcesses } from './program/called-procedures.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
-import { render } from './layout.ts';
-import { moduleDocument } from './module.ts';
-import { MarkingWriter, assertSyntax } from './morph.ts';
-import { fileNameOf } from './site-table.ts';
-import { SourceMapBuilder } from './source-map.ts';
+import { render } from './text/layout.ts';
+import { moduleDocument } from './program/module.ts';
+import { MarkingWriter, assertSyntax } from './text/morph.ts';
+import { fileNameOf } from './program/site-table.ts';
+import { SourceMapBuilder } from './text/source-map.ts';
 
 export interface EmitOptions {
   /** Pass false if you parse the module yourself. By default the compiler does, to catch its own bugs. */

@@ -4,7 +4,7 @@ import { anyCore, definitionChildren } from '../lower/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Definitions } from './definitions.ts';
 import { reachableOperators } from './reachable-operators.ts';
-import { standardOperator } from './standard-operators.ts';
+import { standardOperator } from './expressions/standard-operators.ts';
 
 /** A use of an operator whose value is not a function of its arguments, or that has effects. */
 export interface ImpureUse {

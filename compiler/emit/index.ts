@@ -3,7 +3,7 @@ export { emitTypeScript } from './emit.ts';
 export type { EmitOptions, EmittedModule } from './emit.ts';
 export { emitExpression } from './standalone.ts';
 export type { ExpressionSurroundings, StandaloneExpression, UsedConstant } from './standalone.ts';
-export { generatedMarker } from './module.ts';
+export { generatedMarker } from './program/module.ts';
 export { emitModelProgram } from './model/program.ts';
 export type { ImpureUse } from './impurity.ts';
 export type { ModelExpression, ModelImpurities, ModelProgram, ModelProgramRequest } from './model/program.ts';
@@ -22,7 +22,7 @@ export type {
   ModelSection,
   ModelVariable,
 } from './model/layout.ts';
-export type { NotedChoice } from './section-context.ts';
+export type { NotedChoice } from './program/section-context.ts';
 export { stepExpressions, stepsWithin } from './definitions.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions } from './impurity.ts';

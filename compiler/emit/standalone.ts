@@ -10,14 +10,14 @@ import type {
 } from '../lower/index.ts';
 import { coreChildren, definitionChildren } from '../lower/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
-import { unavailableOperators, unsupportedInExpression } from './availability.ts';
-import { Block } from './block.ts';
+import { unavailableOperators, unsupportedInExpression } from './program/availability.ts';
+import { Block } from './expressions/block.ts';
 import { collectDefinitions } from './definitions.ts';
-import { ExpressionEmitter } from './expressions.ts';
-import type { Doc, LayoutSink } from './layout.ts';
-import { blockOf, hardLine, join, list, render } from './layout.ts';
-import { ModuleContext } from './module-context.ts';
-import { OperatorEmitter } from './operators.ts';
+import { ExpressionEmitter } from './expressions/expressions.ts';
+import type { Doc, LayoutSink } from './text/layout.ts';
+import { blockOf, hardLine, join, list, render } from './text/layout.ts';
+import { ModuleContext } from './program/module-context.ts';
+import { OperatorEmitter } from './expressions/operators.ts';
 
 /** The definitions and constants of a spec that an expression may use. */
 export interface ExpressionSurroundings {

@@ -1,17 +1,17 @@
 import type { CoreArgument, LoweredArchetype, LoweredVariable } from '../../lower/index.ts';
 import { anyCore } from '../../lower/index.ts';
-import { Block } from '../block.ts';
-import type { ExpressionEmitter } from '../expressions.ts';
-import { keptValue } from '../kept-values.ts';
-import type { Doc } from '../layout.ts';
-import { blockOf, callOf, list } from '../layout.ts';
+import { Block } from '../expressions/block.ts';
+import type { ExpressionEmitter } from '../expressions/expressions.ts';
+import { keptValue } from '../expressions/kept-values.ts';
+import type { Doc } from '../text/layout.ts';
+import { blockOf, callOf, list } from '../text/layout.ts';
 import type { ModelDeclaration, ModelLayout, ModelVariable } from './layout.ts';
 import { modelSections, ownVariable, parameterVariables } from './layout.ts';
 import type { StateEmitter } from './state.ts';
-import type { ModuleContext } from '../module-context.ts';
-import { quote } from '../names.ts';
-import { emitMappingBody, emitSection } from '../sections.ts';
-import type { BodyContext, SectionPlaces } from '../section-context.ts';
+import type { ModuleContext } from '../program/module-context.ts';
+import { quote } from '../text/names.ts';
+import { emitMappingBody, emitSection } from '../program/sections.ts';
+import type { BodyContext, SectionPlaces } from '../program/section-context.ts';
 import { expressionFunction, lines } from './fragments.ts';
 
 /** Callbacks that number the choices, waits and refusals that sections report. */

@@ -7,7 +7,7 @@ import type {
 } from '../../lower/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Definitions } from '../definitions.ts';
-import type { Strictness } from '../strictness.ts';
+import type { Strictness } from '../expressions/strictness.ts';
 import type { Determination } from './determined.ts';
 
 /** The emitter's findings about a model. The checker's packed code follows them, so that both evaluate the same things. */

@@ -1,10 +1,10 @@
 // Pieces of JavaScript shared by the emitters of a model's program and of its algorithm.
 import type { Core } from '../../lower/index.ts';
-import { Block } from '../block.ts';
-import type { ExpressionEmitter } from '../expressions.ts';
-import type { Doc } from '../layout.ts';
-import { blockOf, hardLine } from '../layout.ts';
-import { quote } from '../names.ts';
+import { Block } from '../expressions/block.ts';
+import type { ExpressionEmitter } from '../expressions/expressions.ts';
+import type { Doc } from '../text/layout.ts';
+import { blockOf, hardLine } from '../text/layout.ts';
+import { quote } from '../text/names.ts';
 
 /** `(iface) => value` */
 export function expressionFunction(

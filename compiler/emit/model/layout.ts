@@ -12,7 +12,7 @@ import type {
   LoweredVariable,
   Section,
 } from '../../lower/index.ts';
-import { withCalled } from '../called-procedures.ts';
+import { withCalled } from '../program/called-procedures.ts';
 import type { LocalName } from './names.ts';
 import { distinctNames } from './names.ts';
 

@@ -3,12 +3,12 @@ import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { CoreArgument, LoweredOperator } from '../../lower/index.ts';
 import { coreChildren, definitionChildren, ownLevel } from '../../lower/index.ts';
 import { levelOf } from '../../resolve/index.ts';
-import { missingFromRuntime } from '../availability.ts';
+import { missingFromRuntime } from '../program/availability.ts';
 import { stepsWithin } from '../definitions.ts';
 import type { ModelLayout } from './layout.ts';
 import { modelSections, ownVariable } from './layout.ts';
 import { reachableOperators } from '../reachable-operators.ts';
-import { shortText } from '../site-table.ts';
+import { shortText } from '../program/site-table.ts';
 
 /** Reports the constructs that cannot be evaluated in a state or a step. */
 export function modelObstacles(

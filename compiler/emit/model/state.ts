@@ -1,15 +1,15 @@
 import type { ArchetypeParameterSymbol, TranslationSymbol, VariableSymbol } from '../../resolve/index.ts';
 import type { Core, CoreAction, CoreFunctionApplication, CorePrimitive } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';
-import { Block } from '../block.ts';
-import { atLeast, atom, level } from '../emitted.ts';
-import type { Emitted, ExpressionEmitting } from '../emitted.ts';
-import type { Doc } from '../layout.ts';
-import { callOf } from '../layout.ts';
+import { Block } from '../expressions/block.ts';
+import { atLeast, atom, level } from '../expressions/emitted.ts';
+import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
+import type { Doc } from '../text/layout.ts';
+import { callOf } from '../text/layout.ts';
 import type { ModelLayout, ModelVariable } from './layout.ts';
-import { quote } from '../names.ts';
+import { quote } from '../text/names.ts';
 import type { ActionVariables } from './determined.ts';
-import type { StateEmitting } from '../state-emitting.ts';
+import type { StateEmitting } from '../expressions/state-emitting.ts';
 import type { ChoiceRecording, Transition } from './transitions.ts';
 import { TransitionEmitter, next } from './transitions.ts';
 

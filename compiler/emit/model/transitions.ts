@@ -12,17 +12,17 @@ import type {
 } from '../../lower/index.ts';
 import { anyCore, isPatternTuple, patternSymbols } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';
-import { Block } from '../block.ts';
-import { CallEmitter } from '../calls.ts';
+import { Block } from '../expressions/block.ts';
+import { CallEmitter } from '../expressions/calls.ts';
 import type { ActionVariables } from './determined.ts';
 import { Determination, isVariable } from './determined.ts';
-import { atLeast, level } from '../emitted.ts';
-import type { ExpressionEmitting } from '../emitted.ts';
-import type { Doc } from '../layout.ts';
-import { blockOf, callOf } from '../layout.ts';
-import { LetEmitter } from '../lets.ts';
-import { quote } from '../names.ts';
-import type { NotedChoice } from '../section-context.ts';
+import { atLeast, level } from '../expressions/emitted.ts';
+import type { ExpressionEmitting } from '../expressions/emitted.ts';
+import type { Doc } from '../text/layout.ts';
+import { blockOf, callOf } from '../text/layout.ts';
+import { LetEmitter } from '../expressions/lets.ts';
+import { quote } from '../text/names.ts';
+import type { NotedChoice } from '../program/section-context.ts';
 
 /** An action under `\E` over constant ranges. The caller may restrict each range to some of its elements. */
 export interface Transition {

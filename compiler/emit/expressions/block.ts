@@ -1,0 +1,118 @@
+import type { Temporary } from '../../lower/index.ts';
+import type { Doc } from '../text/layout.ts';
+import { identifierFor, uniqueName } from '../text/names.ts';
+import type { StaticType } from './types.ts';
+
+/** The keys under which `$variable` and `$value` are bound. */
+export const specialNames = { variable: { name: '$variable' }, value: { name: '$value' } } as const;
+
+/** A name of the spec that has a value in the generated code. */
+export interface ValueBinding {
+  readonly kind: 'value';
+  readonly text: string;
+  /** True if the value is a thunk, evaluated on first use. */
+  readonly lazy: boolean;
+  readonly type: StaticType;
+  uses: number;
+}
+/** An operator defined in a LET, or an operator parameter: a function without `iface`. */
+export interface FunctionBinding {
+  readonly kind: 'function';
+  readonly text: string;
+  /** The variant that takes functions for parameters it may not evaluate. */
+  readonly lazyText: string;
+  uses: number;
+  lazyUses: number;
+}
+export type Binding = ValueBinding | FunctionBinding;
+
+/** The keys of bindings: symbols and temporaries, compared by identity. */
+export type Bindable = object | Temporary;
+
+/**
+ * A block of generated code, with its statements, declared names and bindings. An expression that needs statements adds
+ * them here, before the statement that contains it.
+ */
+export class Block {
+  readonly parent: Block | undefined;
+  statements: Doc[] = [];
+  /** The binding of `@`. */
+  atSign: ValueBinding | undefined;
+  private readonly names = new Set<string>();
+  private readonly nextNumbers = new Map<string, number>();
+  private readonly used: Set<string>;
+  private readonly bindings = new Map<Bindable, Binding>();
+  private readonly isTaken: (name: string) => boolean;
+
+  /** `isTaken` identifies module-level names that must not be shadowed. */
+  constructor(parent: Block | undefined, isTaken?: (name: string) => boolean) {
+    this.parent = parent;
+    this.isTaken = isTaken ?? parent?.isTaken ?? (() => false);
+    this.atSign = parent?.atSign;
+    this.used = parent?.used ?? new Set();
+  }
+
+  /** Declares a fresh name based on `hint`. */
+  declare(hint: string): string {
+    const name = uniqueName(identifierFor(hint), (candidate) => this.isUsed(candidate), this.nextNumbers);
+    this.names.add(name);
+    return name;
+  }
+
+  private isUsed(name: string): boolean {
+    if (this.isTaken(name)) return true;
+    for (let block: Block | undefined = this; block !== undefined; block = block.parent)
+      if (block.names.has(name)) return true;
+    return false;
+  }
+
+  bind(symbol: Bindable, text: string, type: StaticType = 'value', lazy = false): ValueBinding {
+    const binding: ValueBinding = { kind: 'value', text, lazy, type, uses: 0 };
+    this.bindings.set(symbol, binding);
+    return binding;
+  }
+
+  bindFunction(symbol: Bindable, text: string, lazyText: string): FunctionBinding {
+    const binding: FunctionBinding = { kind: 'function', text, lazyText, uses: 0, lazyUses: 0 };
+    this.bindings.set(symbol, binding);
+    return binding;
+  }
+
+  /** Gives a symbol an existing binding. */
+  alias(symbol: Bindable, binding: Binding): void {
+    this.bindings.set(symbol, binding);
+  }
+
+  lookup(symbol: Bindable): Binding | undefined {
+    for (let block: Block | undefined = this; block !== undefined; block = block.parent) {
+      const binding = block.bindings.get(symbol);
+      if (binding !== undefined) return binding;
+    }
+    return undefined;
+  }
+
+  /** Records that the enclosing function uses its parameter `iface` or `frame`. */
+  use(parameter: 'iface' | 'frame'): string {
+    this.used.add(parameter);
+    return parameter;
+  }
+
+  /** `iface`, or `_iface` if the enclosing function does not use it. Call this after emitting the body. */
+  parameterName(parameter: 'iface' | 'frame'): string {
+    return this.used.has(parameter) ? parameter : `_${parameter}`;
+  }
+
+  add(statement: Doc): void {
+    this.statements.push(statement);
+  }
+
+  /** Collects what `emit` adds to the block, instead of adding it. */
+  capture<T>(emit: () => T): { readonly result: T; readonly statements: Doc[] } {
+    const before = this.statements;
+    this.statements = [];
+    const result = emit();
+    const statements = this.statements;
+    this.statements = before;
+    return { result, statements };
+  }
+}

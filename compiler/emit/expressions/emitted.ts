@@ -1,0 +1,65 @@
+import type { Core, CorePattern } from '../../lower/index.ts';
+import type { Block } from './block.ts';
+import type { Doc } from '../text/layout.ts';
+import type { ModuleContext } from '../program/module-context.ts';
+import type { StaticType } from './types.ts';
+
+/** JavaScript precedence levels. An expression needs brackets where a higher level is required. */
+export const level = { arrow: 1, conditional: 2, or: 3, and: 4, unary: 8, atom: 9 } as const;
+export type Level = (typeof level)[keyof typeof level];
+
+/** A JavaScript expression. */
+export interface Emitted {
+  readonly doc: Doc;
+  readonly type: StaticType;
+  readonly level: Level;
+}
+
+export function atom(doc: Doc, type: StaticType = 'value'): Emitted {
+  return { doc, type, level: level.atom };
+}
+
+/** The expression, in brackets if it binds less tightly than `least`. */
+export function atLeast(emitted: Emitted, least: Level): Doc {
+  return emitted.level >= least ? emitted.doc : ['(', emitted.doc, ')'];
+}
+
+/** The interface through which the parts of the expression emitter call each other. */
+export interface ExpressionEmitting {
+  readonly module: ModuleContext;
+  /** Emits an expression that is always evaluated here. Any statements it needs go to `block`. */
+  emit(core: Core, block: Block): Emitted;
+  /** Emits an expression that may not be evaluated. The result contains its own statements. */
+  emitApart(core: Core, block: Block): Emitted;
+  /** Emits an expression as the argument of a call. */
+  value(core: Core, block: Block): Doc;
+  /** Emits an expression that is always evaluated here, as a JavaScript boolean. */
+  condition(core: Core, block: Block): Emitted;
+  /** A function of `params` that returns `body`. `result` controls the annotation of its result type. */
+  closure(params: readonly ClosureParameter[], body: Core, block: Block, result?: Doc): Doc;
+  /** A function of one key that matches the patterns, with the value of `body`. */
+  keyClosure(patterns: readonly CorePattern[], body: Core, block: Block): Doc;
+  /**
+   * Emits `core` in statement position: its LETs, and those IFs and CASEs that the options ask for, become statements; `leaf` is called
+   * for each expression the value may come from.
+   */
+  emitTo(core: Core, block: Block, leaf: (core: Core, block: Block) => void, options?: EmitToOptions): void;
+  /** True if evaluating the expression is cheap and cannot fail. */
+  isSafe(core: Core, block: Block): boolean;
+}
+
+export interface EmitToOptions {
+  /** Selects the IFs and CASEs that become statements. The default selects those with a definition in a branch. */
+  readonly structured?: (core: Core) => boolean;
+  /** True if every leaf returns, so that the code after an IF needs no else. */
+  readonly leaves?: boolean;
+}
+
+/** A parameter of a closure: its symbol, its name and, if needed, its type. */
+export interface ClosureParameter {
+  readonly symbol: object;
+  readonly hint: string;
+  readonly type?: Doc;
+  /** True if the argument is a thunk. */
+  readonly lazy?: boolean;
+}

@@ -1,0 +1,156 @@
+import type { Core, CoreApply } from '../../lower/index.ts';
+import type { Block } from './block.ts';
+import { atom, level } from './emitted.ts';
+import type { Emitted, ExpressionEmitting } from './emitted.ts';
+import type { Doc } from '../text/layout.ts';
+import { callOf } from '../text/layout.ts';
+import type { RuntimeValue } from '../program/module-context.ts';
+import { standardOperator } from './standard-operators.ts';
+
+type Primitive = Extract<Core, { kind: 'primitive' }>;
+type Filter = Extract<Core, { kind: 'setFilter' }>;
+type SetMap = Extract<Core, { kind: 'setMap' }>;
+
+/** The emitter methods needed to fuse two operators. */
+export interface FusingEmitter extends ExpressionEmitting {
+  /** The predicate of a set filter, as a function of an element. */
+  predicate(filter: Filter, block: Block): Doc;
+  /** The element function of `{e : x \in S}`; undefined for several bounds. */
+  mapped(map: SetMap, block: Block): { readonly set: Doc; readonly closure: Doc } | undefined;
+}
+
+/**
+ * Fuses two operators into one runtime call that avoids building the inner set: `S \cup {x}`, `S \ {x}`, `UNION {e : x
+ * \in S}`, `x \in {y \in S : P}`, `x \in DOMAIN f` and `x \in a..b`. Undefined for everything else.
+ */
+export function fusedPrimitive(core: Primitive, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  const [left, right] = core.args;
+  if (core.operator === 'UNION' && left?.kind === 'setMap') return unionOfMap(left, core, emitter, block);
+  if (left === undefined || right === undefined) return undefined;
+  switch (core.operator) {
+    case '=':
+      return equalPrefixes(core, emitter, block);
+    case '\\cup':
+    case '\\': {
+      const element = right.kind === 'set' && right.elements.length === 1 ? right.elements[0] : undefined;
+      if (element === undefined || core.onDemand === true) return undefined;
+      const name = core.operator === '\\' ? 'differenceWith' : 'unionWith';
+      return atom(fusedCall(name, [left, element], [core], emitter, block));
+    }
+    case '\\in':
+    case '\\notin': {
+      const call = membership(left, right, core, emitter, block);
+      if (call === undefined) return undefined;
+      return core.operator === '\\in'
+        ? atom(call, 'boolean')
+        : { doc: ['!', call], type: 'boolean', level: level.unary };
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** `SubSeq(s, 1, m) = SubSeq(t, 1, n)` in a model, whose machine compares them without making them. */
+function equalPrefixes(core: Primitive, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  const operands = core.args.flatMap((side) => {
+    if (side.kind !== 'apply' || !isStandard(side, 'subSeq')) return [];
+    const [sequence, from, to] = side.args as readonly [Core, Core, Core];
+    return from.kind === 'integer' && from.value === 1n ? [sequence, to] : [];
+  });
+  if (operands.length < 4 || emitter.module.state === undefined) return undefined;
+  const values = operands.map((operand) => emitter.value(operand, block));
+  const sites = [...core.args, core].map(({ span }) => emitter.module.site(span));
+  return atom(callOf(`${block.use('iface')}.prefixes.areEqual`, [...values, ...sites]), 'boolean');
+}
+
+function unionOfMap(
+  map: SetMap,
+  whole: Primitive,
+  emitter: FusingEmitter,
+  block: Block,
+): Emitted | undefined {
+  const parts = emitter.mapped(map, block);
+  if (parts === undefined) return undefined;
+  const { module } = emitter;
+  const sites = [
+    module.site(map.span),
+    module.site(whole.span),
+    ...(whole.onDemand === true ? ['true'] : []),
+  ];
+  return atom(callOf(module.use('unionOfMap'), [parts.set, parts.closure, ...sites]), module.types.of(whole));
+}
+
+function membership(
+  element: Core,
+  set: Core,
+  whole: Primitive,
+  emitter: FusingEmitter,
+  block: Block,
+): Doc | undefined {
+  if (set.kind === 'primitive' && set.operator === 'DOMAIN')
+    return fusedCall('inDomain', [element, ...set.args], [set, whole], emitter, block);
+  if (set.kind === 'setFilter') {
+    const { module } = emitter;
+    return callOf(module.use('inFiltered'), [
+      emitter.value(element, block),
+      emitter.value(set.set, block),
+      emitter.predicate(set, block),
+      module.site(set.span),
+      module.site(whole.span),
+    ]);
+  }
+  if (set.kind === 'apply' && isStandard(set, 'interval') && set.args.every(isExpression))
+    return fusedCall('inInterval', [element, ...set.args], [set, whole], emitter, block);
+  return undefined;
+}
+
+/** `Cardinality({x \in S : P})`: the elements are counted. Undefined for everything else. */
+export function fusedApplication(core: CoreApply, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  const [filter] = core.args;
+  if (filter?.kind !== 'setFilter' || !isStandard(core, 'cardinality')) return undefined;
+  const { module } = emitter;
+  const set = emitter.value(filter.set, block);
+  return atom(
+    callOf(module.use('countWhere'), [
+      set,
+      emitter.predicate(filter, block),
+      module.site(filter.span),
+      module.site(core.span),
+    ]),
+  );
+}
+
+/** `IOEnv.NAME` and `IOEnv[name]`. Undefined for everything else. */
+export function fusedEnvironment(core: Core, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  if (core.kind !== 'field' && core.kind !== 'functionApplication') return undefined;
+  const record = core.kind === 'field' ? core.record : core.function;
+  if (record.kind !== 'apply' || !isStandard(record, 'ioEnv')) return undefined;
+  const names: readonly Core[] =
+    core.kind === 'field' ? [{ kind: 'string', value: core.name, span: core.span }] : core.args;
+  return names.length === 1
+    ? atom(fusedCall('environmentVariable', names, [core], emitter, block))
+    : undefined;
+}
+
+function fusedCall(
+  name: RuntimeValue,
+  operands: readonly Core[],
+  places: readonly Core[],
+  emitter: FusingEmitter,
+  block: Block,
+): Doc {
+  const { module } = emitter;
+  return callOf(module.use(name), [
+    ...operands.map((operand) => emitter.value(operand, block)),
+    ...places.map(({ span }) => module.site(span)),
+  ]);
+}
+
+/** True if this applies the standard operator with the given runtime name. */
+function isStandard({ operator }: CoreApply, name: string): boolean {
+  return operator.kind === 'standard' && standardOperator(operator)?.function === name;
+}
+
+function isExpression(argument: CoreApply['args'][number]): argument is Core {
+  return argument.kind !== 'lambda' && argument.kind !== 'operatorReference';
+}

@@ -1,0 +1,162 @@
+import type { Diagnostic } from '../../diagnostics/index.ts';
+import { errorAt } from '../../diagnostics/index.ts';
+import type {
+  Core,
+  CoreArgument,
+  DefinitionSymbol,
+  LoweredArchetype,
+  LoweredOperator,
+  NameSymbol,
+} from '../../lower/index.ts';
+import {
+  coreChildren,
+  definitionChildren,
+  definitionUsedBy,
+  ownDependency,
+  stateDependency,
+} from '../../lower/index.ts';
+import { bodyExpressions } from '../definitions.ts';
+import { shortText } from './site-table.ts';
+import { standardOperator } from '../expressions/standard-operators.ts';
+
+/** The definitions that cannot be compiled, each with the reason. */
+export type Unavailable = ReadonlyMap<DefinitionSymbol, string>;
+
+/** Finds the operators that depend, directly or indirectly, on states, behaviours or features that the runtime lacks. */
+export function unavailableOperators(operators: readonly LoweredOperator[]): Unavailable {
+  const found = new Map<DefinitionSymbol, string>();
+  for (const { symbol, dependsOn } of operators) if (dependsOn !== undefined) found.set(symbol, dependsOn);
+  for (let before = -1; before !== found.size;) {
+    before = found.size;
+    for (const { symbol, definition } of operators) {
+      if (found.has(symbol)) continue;
+      for (const child of definitionChildren(definition)) {
+        const obstacle = firstObstacle(child, found);
+        if (obstacle === undefined) continue;
+        found.set(symbol, obstacle.what);
+        break;
+      }
+    }
+  }
+  return found;
+}
+
+interface Obstacle {
+  readonly what: string;
+  readonly core: CoreArgument;
+  readonly hint: string;
+}
+
+/** The first part of an expression that cannot be compiled in any context. */
+function firstObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
+  const own = ownObstacle(core, unavailable);
+  if (own !== undefined) return own;
+  for (const child of coreChildren(core)) {
+    const inside = firstObstacle(child, unavailable);
+    if (inside !== undefined) return inside;
+  }
+  return undefined;
+}
+
+function ownObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
+  const used = definitionUsedBy(core);
+  if (used === undefined) return missingFromRuntime(core);
+  const because = unavailable.get(used);
+  if (because === undefined) return undefined;
+  const hint = 'Use operators that depend only on their arguments and on constants.';
+  return { what: `${used.name}, which depends on ${because}`, core, hint };
+}
+
+/** Describes a number or standard operator that the runtime lacks. Neither a program nor a model can use it. */
+export function missingFromRuntime(core: CoreArgument): Obstacle | undefined {
+  switch (core.kind) {
+    case 'apply':
+    case 'operatorReference': {
+      const { operator } = core;
+      if (typeof operator === 'string' || operator.kind !== 'standard') return undefined;
+      if (standardOperator(operator) !== undefined) return undefined;
+      const hint = `Define your own version of ${operator.name}.`;
+      return { what: `${operator.name} of module ${operator.module}`, core, hint };
+    }
+    case 'decimal':
+      return { what: 'decimal numbers', core, hint: 'Use integers.' };
+    case 'integer':
+      return core.value > BigInt(Number.MAX_SAFE_INTEGER)
+        ? { what: 'integers beyond 2^53 - 1', core, hint: 'Use a smaller number.' }
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Reports the constructs in an archetype or procedure that cannot run. */
+export function unsupportedInBody(body: LoweredArchetype, unavailable: Unavailable): readonly Diagnostic[] {
+  const diagnostics = bodyExpressions(body.variables, body.sections).flatMap((core) =>
+    unsupported(core, unavailable),
+  );
+  if (body.kind === 'archetype') return diagnostics;
+  const choosing = body.variables.filter(({ initial }) => initial?.relation === '\\in');
+  return [
+    ...diagnostics,
+    ...choosing.map(({ symbol }) =>
+      errorAt(
+        'MP801',
+        symbol.span ?? body.span,
+        `The variable ${symbol.name} of procedure ${body.name} is initialised with \\in.`,
+        { hint: 'Initialise it with =, and choose the value in a `with` statement.' },
+      ),
+    ),
+  ];
+}
+
+/** Reports why a constant expression cannot be compiled. Unbounded quantifiers fail only when evaluated, as in TLC. */
+export function unsupportedInExpression(
+  core: Core,
+  unavailable: Unavailable = new Map(),
+): readonly Diagnostic[] {
+  const own = firstObstacle(core, unavailable);
+  const what = own?.what ?? stateDependency(core, new Map());
+  if (what === undefined) return [];
+  const hint = own?.hint ?? 'Use an expression that depends only on constants.';
+  return [
+    errorAt('MP801', own?.core.span ?? core.span, `A constant expression cannot use ${what}.`, { hint }),
+  ];
+}
+
+function unsupported(core: CoreArgument, unavailable: Unavailable): readonly Diagnostic[] {
+  const own = bodyObstacle(core, unavailable);
+  if (own !== undefined)
+    return [
+      errorAt(
+        'MP801',
+        core.span,
+        `An archetype or procedure cannot use ${own.what}: \`${shortText(core.span)}\`.`,
+        {
+          hint: own.hint,
+        },
+      ),
+    ];
+  return coreChildren(core).flatMap((child) => unsupported(child, unavailable));
+}
+
+function bodyObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
+  const general = ownObstacle(core, unavailable);
+  if (general !== undefined) return general;
+  if (core.kind === 'unbounded')
+    return {
+      what: `an unbounded ${core.construct}`,
+      core,
+      hint: `Add a bounding set: \`${core.construct} x \\in S : ...\`.`,
+    };
+  if (core.kind === 'name' && isOwn(core.symbol)) return undefined;
+  const what = ownDependency(core, new Map());
+  return what === undefined
+    ? undefined
+    : { what, core, hint: 'Move primes, temporal operators and translation variables to a property.' };
+}
+
+/** True for the locals, parameters and `self` of an archetype or procedure. */
+function isOwn(symbol: NameSymbol): boolean {
+  if (symbol.kind === 'variable') return symbol.scope === 'archetype' || symbol.scope === 'procedure';
+  return symbol.kind === 'archetypeParameter' || symbol.kind === 'self';
+}
