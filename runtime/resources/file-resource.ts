@@ -2,7 +2,7 @@ import { FailureSignal } from '../kernel/failure-signal.ts';
 import type { Outlet } from '../kernel/outlet.ts';
 import { Resource } from '../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict } from '../kernel/resource.ts';
-import { LONE_SURROGATE } from '../tla/codec-format.ts';
+import { LONE_SURROGATE } from '../tla/codec/format.ts';
 import { isString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { closedError, ResourceError } from './errors.ts';

@@ -1,6 +1,6 @@
 import { resolve, sep } from 'node:path';
 import type { Attempt, Resource } from '../kernel/resource.ts';
-import { LONE_SURROGATE } from '../tla/codec-format.ts';
+import { LONE_SURROGATE } from '../tla/codec/format.ts';
 import { isString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { closedError, ResourceError } from './errors.ts';

@@ -1,7 +1,7 @@
 import { emptyTuple, isFunctionLike, isSet, sameValue } from '../tla/index.ts';
 import type { TlaFunctionLike, Value } from '../tla/index.ts';
-import { changesBetween } from '../tla/function-changes.ts';
-import type { NextChange } from '../tla/function-changes.ts';
+import { changesBetween } from '../tla/functions/function-changes.ts';
+import type { NextChange } from '../tla/functions/function-changes.ts';
 
 /** A function or record larger than this is stored element by element. Everything else is stored whole. */
 const largestWholeBytes = 1024;

@@ -1,6 +1,6 @@
 import { compare, isFunctionLike, TlaFunction, ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
-import { ARRAY_LIMIT, canonicalFunction } from '../tla/function.ts';
+import { ARRAY_LIMIT, canonicalFunction } from '../tla/functions/function.ts';
 import { rootKey } from './structure-changes.ts';
 import type { Path } from './structure-changes.ts';
 

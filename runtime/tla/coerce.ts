@@ -1,10 +1,10 @@
 import { fail } from './errors.ts';
-import { TlaFunctionLike } from './function-like.ts';
+import { TlaFunctionLike } from './functions/function-like.ts';
 import { ModelValue } from './model-value.ts';
-import { TlaRecord } from './record.ts';
-import { TlaSet } from './set.ts';
+import { TlaRecord } from './functions/record.ts';
+import { TlaSet } from './sets/set.ts';
 import type { Site } from './site.ts';
-import { TlaTuple } from './tuple.ts';
+import { TlaTuple } from './functions/tuple.ts';
 import type { Value } from './value.ts';
 
 export function asBoolean(v: Value, at?: Site): boolean {

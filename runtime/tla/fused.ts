@@ -2,11 +2,11 @@
  * Common pairs of operators, fused to avoid building the intermediate value. Results and errors match the unfused pair.
  * Each function takes the sites of both expressions, the outer one last.
  */
-import { EnumeratedSet, makeSet } from './enumerated-set.ts';
-import { TlaFunction } from './function.ts';
-import { domain } from './functions.ts';
+import { EnumeratedSet, makeSet } from './sets/enumerated-set.ts';
+import { TlaFunction } from './functions/function.ts';
+import { domain } from './functions/operators.ts';
 import { interval } from './integers.ts';
-import { TlaRecord } from './record.ts';
+import { TlaRecord } from './functions/record.ts';
 import {
   FILTER,
   cardinality,
@@ -18,10 +18,10 @@ import {
   setFilter,
   union,
   unionOfMembers,
-} from './sets.ts';
-import type { TlaSet } from './set.ts';
+} from './sets/operators.ts';
+import type { TlaSet } from './sets/set.ts';
 import type { Site } from './site.ts';
-import { TlaTuple } from './tuple.ts';
+import { TlaTuple } from './functions/tuple.ts';
 import type { Value } from './value.ts';
 
 /** `S \cup {x}`. */

@@ -10,12 +10,12 @@
 export type { Value } from './value.ts';
 export { TlaObject, compare, sameValue, toTlaString } from './value.ts';
 export { ModelValue, defaultInitValue, modelValue } from './model-value.ts';
-export { TlaFunctionLike } from './function-like.ts';
-export { LazyFunction } from './lazy-function.ts';
-export { TlaTuple, emptyTuple } from './tuple.ts';
-export { RecordShape, TlaRecord, recordShape } from './record.ts';
-export { TlaFunction, canonicalFunction } from './function.ts';
-export { TlaSet } from './set.ts';
+export { TlaFunctionLike } from './functions/function-like.ts';
+export { LazyFunction } from './functions/lazy-function.ts';
+export { TlaTuple, emptyTuple } from './functions/tuple.ts';
+export { RecordShape, TlaRecord, recordShape } from './functions/record.ts';
+export { TlaFunction, canonicalFunction } from './functions/function.ts';
+export { TlaSet } from './sets/set.ts';
 export { hashOf, secondHashOf } from './hash.ts';
 export { ValueMap } from './value-map.ts';
 
@@ -25,8 +25,8 @@ export { site } from './site.ts';
 export { TlaAssertionError, TlaEvaluationError, asEvaluationError, fail, failAssertion } from './errors.ts';
 
 // ---- literals and constructors
-export { Bool, emptySet, makeSet } from './enumerated-set.ts';
-export { Any, Int, Nat, Real, Str } from './infinite-sets.ts';
+export { Bool, emptySet, makeSet } from './sets/enumerated-set.ts';
+export { Any, Int, Nat, Real, Str } from './sets/infinite-sets.ts';
 export {
   makeFunction,
   makeFunctionFromEntries,
@@ -37,8 +37,8 @@ export {
   makeTuple,
   makeTupleFrom,
   recordMaker,
-} from './function-literals.ts';
-export { cartesianProduct, functionSet, makeRecordSet, powerSet, seqSet } from './sets.ts';
+} from './functions/function-literals.ts';
+export { cartesianProduct, functionSet, makeRecordSet, powerSet, seqSet } from './sets/operators.ts';
 export { interval } from './integers.ts';
 
 // ---- values from host programs
@@ -100,7 +100,7 @@ export {
   setMapMany,
   subsetOf,
   union,
-} from './sets.ts';
+} from './sets/operators.ts';
 export { setHeapLimit } from './memory.ts';
 export {
   countWhere,
@@ -111,10 +111,10 @@ export {
   unionOfMap,
   unionWith,
 } from './fused.ts';
-export { singletonFunction } from './function-literals.ts';
-export { mergeFunctions, withoutKey } from './function-merge.ts';
-export { applyFunction, domain, except, exceptPath, fieldOf } from './functions.ts';
-export { append, concat, head, len, selectSeq, subSeq, tail } from './sequences.ts';
+export { singletonFunction } from './functions/function-literals.ts';
+export { mergeFunctions, withoutKey } from './functions/function-merge.ts';
+export { applyFunction, domain, except, exceptPath, fieldOf } from './functions/operators.ts';
+export { append, concat, head, len, selectSeq, subSeq, tail } from './functions/sequences.ts';
 export { lazy } from './lazy.ts';
 
 // ---- surroundings
@@ -133,8 +133,8 @@ export type { Surroundings } from './hooks.ts';
 
 // ---- text and bytes
 export { TlaParseError, parseTlaValue } from './parse.ts';
-export { changesBetween } from './function-changes.ts';
-export { TlaCodecError, decodeValue, encodeValue } from './codec.ts';
+export { changesBetween } from './functions/function-changes.ts';
+export { TlaCodecError, decodeValue, encodeValue } from './codec/index.ts';
 
 // ---- modules
 export type { CatalogueEntry, ModuleCatalogue, ParameterKind } from './modules/catalogue.ts';

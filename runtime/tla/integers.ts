@@ -1,6 +1,6 @@
 import { fail } from './errors.ts';
-import type { TlaSet } from './set.ts';
-import { intervalOf } from './interval.ts';
+import type { TlaSet } from './sets/set.ts';
+import { intervalOf } from './sets/interval.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
 

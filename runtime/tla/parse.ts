@@ -1,10 +1,10 @@
-import { cartesianProduct, functionSet, makeRecordSet, powerSet, seqSet } from './sets.ts';
-import { Bool, makeSet } from './enumerated-set.ts';
+import { cartesianProduct, functionSet, makeRecordSet, powerSet, seqSet } from './sets/operators.ts';
+import { Bool, makeSet } from './sets/enumerated-set.ts';
 import { TlaEvaluationError } from './errors.ts';
-import { makeTupleFrom, recordMaker, singletonFunction } from './function-literals.ts';
-import { mergeFunctions } from './function-merge.ts';
-import { namedSets } from './infinite-sets.ts';
-import { intervalOf } from './interval.ts';
+import { makeTupleFrom, recordMaker, singletonFunction } from './functions/function-literals.ts';
+import { mergeFunctions } from './functions/function-merge.ts';
+import { namedSets } from './sets/infinite-sets.ts';
+import { intervalOf } from './sets/interval.ts';
 import { modelValue } from './model-value.ts';
 import type { Value } from './value.ts';
 

@@ -1,7 +1,7 @@
-import { DeferredSet } from './deferred-set.ts';
+import { DeferredSet } from './sets/deferred-set.ts';
 import { TlaEvaluationError } from './errors.ts';
-import { TlaFunctionLike } from './function-like.ts';
-import { TlaSet } from './set.ts';
+import { TlaFunctionLike } from './functions/function-like.ts';
+import { TlaSet } from './sets/set.ts';
 import type { Value } from './value.ts';
 import { toTlaString } from './value.ts';
 

@@ -1,5 +1,5 @@
 /** The functions of catalogue/constructors.ts, without the checks that host/ adds. Generated code calls these. */
-export { makeSet } from './enumerated-set.ts';
+export { makeSet } from './sets/enumerated-set.ts';
 export {
   makeFunction,
   makeFunctionMany,
@@ -8,13 +8,13 @@ export {
   makeTuple,
   recordMaker,
   singletonFunction,
-} from './function-literals.ts';
-export { except, exceptPath } from './functions.ts';
+} from './functions/function-literals.ts';
+export { except, exceptPath } from './functions/operators.ts';
 export { unionWith } from './fused.ts';
 export { interval } from './integers.ts';
 export { bagOfAll } from './modules/bags.ts';
 export { bagAdd } from './modules/bags-ext.ts';
 export { pointwise, pointwiseWith } from './modules/functions.ts';
 export { appendTo, cons, insertAt, replaceAll, replaceAt, snoc } from './modules/sequences-ext.ts';
-export { append } from './sequences.ts';
-export { setMap, setMapMany } from './sets.ts';
+export { append } from './functions/sequences.ts';
+export { setMap, setMapMany } from './sets/operators.ts';

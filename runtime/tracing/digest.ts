@@ -1,4 +1,4 @@
-import { TlaFunction } from '../tla/function.ts';
+import { TlaFunction } from '../tla/functions/function.ts';
 import { TlaFunctionLike, TlaRecord, TlaSet, hashOf } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 

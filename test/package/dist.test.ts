@@ -115,7 +115,7 @@ describe('the build', () => {
     const modules = built
       .filter((file) => ![...programs, 'dist/checker/browser.js'].includes(file))
       .flatMap(modulesIn);
-    expect(modules).toContain('runtime/tla/tuple.ts');
+    expect(modules).toContain('runtime/tla/functions/tuple.ts');
     expect(modules.filter((module, index) => modules.indexOf(module) !== index)).toEqual([]);
   });
 

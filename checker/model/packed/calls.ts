@@ -12,7 +12,7 @@ import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
 import { LOOP_COST, RECURSION_COST, inputsOf } from './inputs.ts';
 import { bindKey, domainOf } from './loops.ts';
-import { MOST_TABULATED } from '../../../runtime/tla/function-literals.ts';
+import { MOST_TABULATED } from '../../../runtime/tla/functions/function-literals.ts';
 import { isMember } from './membership.ts';
 import { bail, fromWord, lazy, lazyOf, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
 import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';

@@ -1,7 +1,7 @@
 /** Expressions that range over sets: quantifiers, CHOOSE, set comprehensions and function literals. */
 import type { Core, CoreBound, CorePattern } from '../../../compiler/internals.ts';
 import { isPatternTuple } from '../../../compiler/internals.ts';
-import { MOST_TABULATED } from '../../../runtime/tla/function-literals.ts';
+import { MOST_TABULATED } from '../../../runtime/tla/functions/function-literals.ts';
 import { HEAD, ITEMS, KIND_BITS, SEQUENCE, SET } from '../words/word.ts';
 import { bail, bool, boolOf, int, lazy, lazyOf, toLazy, toWord, word, wordOf } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';

@@ -1,7 +1,7 @@
 /** Results of the runtime's operators. Sets such as `[S -> T]` stay unlisted, since most only serve in membership tests. */
 import type { Value } from '../../../runtime/tla/index.ts';
 import { LazyFunction, TlaFunctionLike, TlaSet } from '../../../runtime/tla/index.ts';
-import { isCostly } from '../../../runtime/tla/deferred-set.ts';
+import { isCostly } from '../../../runtime/tla/sets/deferred-set.ts';
 import { Kind } from '../../../runtime/tla/value.ts';
 import { BAILOUT } from './bailout.ts';
 import type { Heap } from './heap.ts';

@@ -10,7 +10,7 @@ import {
   makeTupleFrom,
   sameValue,
 } from '../../../runtime/tla/index.ts';
-import { EnumeratedSet } from '../../../runtime/tla/enumerated-set.ts';
+import { EnumeratedSet } from '../../../runtime/tla/sets/enumerated-set.ts';
 import type { Heap } from './heap.ts';
 import type { Word } from './word.ts';
 import {

@@ -1,6 +1,6 @@
 /** Operators on sets. Operands that are sets may be LAZY, and so may results. Elements are canonical. */
 import * as tla from '../../../runtime/tla/index.ts';
-import { unionOfMembers } from '../../../runtime/tla/sets.ts';
+import { unionOfMembers } from '../../../runtime/tla/sets/operators.ts';
 import { domain, isPackedFunction, pushMerged } from './functions.ts';
 import type { Heap } from './heap.ts';
 import { FUNCTIONS, SEQUENCES, SUBSETS, callRuntime, packLazily, runtimeOperator } from './lazy.ts';

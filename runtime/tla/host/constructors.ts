@@ -2,11 +2,11 @@
  * The constructors that host programs call. Each throws a TlaValueError for a part that is not a value. Arrays are
  * copied, so that changing one later does not change the value.
  */
-import type { EnumeratedSet } from '../enumerated-set.ts';
-import { makeSetFrom } from '../enumerated-set.ts';
+import type { EnumeratedSet } from '../sets/enumerated-set.ts';
+import { makeSetFrom } from '../sets/enumerated-set.ts';
 import * as tla from '../index.ts';
 import type { ModelValue, RecordShape, Site, TlaFunctionLike, TlaSet, TlaTuple, Value } from '../index.ts';
-import { shapeOfSorted } from '../record.ts';
+import { shapeOfSorted } from '../functions/record.ts';
 import { compareStrings } from '../value.ts';
 import { TlaValueError, admit, isValue } from './refusal.ts';
 

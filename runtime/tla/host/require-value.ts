@@ -1,9 +1,9 @@
-import { MAX_DEPTH } from '../codec-format.ts';
-import { EnumeratedSet } from '../enumerated-set.ts';
-import { TlaFunctionLike } from '../function-like.ts';
+import { MAX_DEPTH } from '../codec/format.ts';
+import { EnumeratedSet } from '../sets/enumerated-set.ts';
+import { TlaFunctionLike } from '../functions/function-like.ts';
 import { ModelValue, modelValue } from '../model-value.ts';
-import { TlaRecord } from '../record.ts';
-import { TlaSet } from '../set.ts';
+import { TlaRecord } from '../functions/record.ts';
+import { TlaSet } from '../sets/set.ts';
 import { Kind } from '../value.ts';
 import type { TlaObject, Value } from '../value.ts';
 import { TlaValueError, admit, isValue, problemWith, stepTo } from './refusal.ts';

@@ -1,7 +1,7 @@
 /** The community module BagsExt. */
 import { asFunction } from '../coerce.ts';
 import { TlaEvaluationError } from '../errors.ts';
-import { withoutKey } from '../function-merge.ts';
+import { withoutKey } from '../functions/function-merge.ts';
 import { inDomain } from '../fused.ts';
 import { add, multiply } from '../integers.ts';
 import type { Site } from '../site.ts';

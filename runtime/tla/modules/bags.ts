@@ -1,19 +1,19 @@
 /** The standard module Bags. A bag is a function from elements to their counts. */
 import { asFunction, asInteger, asSet } from '../coerce.ts';
-import { makeSet } from '../enumerated-set.ts';
+import { makeSet } from '../sets/enumerated-set.ts';
 import { fail } from '../errors.ts';
-import { TlaFunctionLike } from '../function-like.ts';
-import { makeFunction, singletonFunction } from '../function-literals.ts';
-import { mergeFunctions, withoutKey } from '../function-merge.ts';
-import { domain } from '../functions.ts';
+import { TlaFunctionLike } from '../functions/function-like.ts';
+import { makeFunction, singletonFunction } from '../functions/function-literals.ts';
+import { mergeFunctions, withoutKey } from '../functions/function-merge.ts';
+import { domain } from '../functions/operators.ts';
 import { add } from '../integers.ts';
-import { intervalOf } from '../interval.ts';
-import { productOf } from '../lazy-sets.ts';
-import type { TlaSet } from '../set.ts';
-import { forAll, memberOf } from '../sets.ts';
+import { intervalOf } from '../sets/interval.ts';
+import { productOf } from '../sets/lazy-sets.ts';
+import type { TlaSet } from '../sets/set.ts';
+import { forAll, memberOf } from '../sets/operators.ts';
 import type { Site } from '../site.ts';
-import type { TlaTuple } from '../tuple.ts';
-import { emptyTuple } from '../tuple.ts';
+import type { TlaTuple } from '../functions/tuple.ts';
+import { emptyTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 
 /** A function to counts. As in TLC, only some operators insist that they are positive. */

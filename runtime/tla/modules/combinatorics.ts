@@ -1,9 +1,9 @@
 /** The community module Combinatorics. */
 import { asInteger } from '../coerce.ts';
 import { fail } from '../errors.ts';
-import { Nat } from '../infinite-sets.ts';
+import { Nat } from '../sets/infinite-sets.ts';
 import { multiply } from '../integers.ts';
-import { LazyFunction } from '../lazy-function.ts';
+import { LazyFunction } from '../functions/lazy-function.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
 

@@ -1,11 +1,11 @@
 /** The community module CSV. As in TLC, fields are not quoted. */
 import { asBoolean, asString, asTuple } from '../coerce.ts';
 import { fail } from '../errors.ts';
-import { makeFunctionFromEntries } from '../function-literals.ts';
-import { domain } from '../functions.ts';
+import { makeFunctionFromEntries } from '../functions/function-literals.ts';
+import { domain } from '../functions/operators.ts';
 import { warn } from '../hooks.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple, emptyTuple } from '../tuple.ts';
+import { TlaTuple, emptyTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';
 import { linesOf, readIfPresent, readParsed, writeText } from './files.ts';

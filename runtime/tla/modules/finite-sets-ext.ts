@@ -1,14 +1,22 @@
 /** The community module FiniteSetsExt. */
 import { asInteger, asSet } from '../coerce.ts';
-import { DeferredSet, isCostly } from '../deferred-set.ts';
-import { EnumeratedSet, emptySet, makeSet } from '../enumerated-set.ts';
+import { DeferredSet, isCostly } from '../sets/deferred-set.ts';
+import { EnumeratedSet, emptySet, makeSet } from '../sets/enumerated-set.ts';
 import { fail } from '../errors.ts';
 import { add, greaterThan, lessThan, multiply } from '../integers.ts';
-import { productOf } from '../lazy-sets.ts';
-import type { TlaSet } from '../set.ts';
-import { bigUnion, cardinality, difference, powerSet, setFilter, setMap, unionOfSets } from '../sets.ts';
+import { productOf } from '../sets/lazy-sets.ts';
+import type { TlaSet } from '../sets/set.ts';
+import {
+  bigUnion,
+  cardinality,
+  difference,
+  powerSet,
+  setFilter,
+  setMap,
+  unionOfSets,
+} from '../sets/operators.ts';
 import type { Site } from '../site.ts';
-import type { TlaTuple } from '../tuple.ts';
+import type { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';
 import { combinations } from './combinatorics.ts';

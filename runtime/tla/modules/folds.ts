@@ -1,9 +1,9 @@
 /** The community module Folds, and fold helpers for the other modules. */
 import { asSet } from '../coerce.ts';
 import { fail } from '../errors.ts';
-import type { TlaSet } from '../set.ts';
-import { difference } from '../sets.ts';
-import { makeSet } from '../enumerated-set.ts';
+import type { TlaSet } from '../sets/set.ts';
+import { difference } from '../sets/operators.ts';
+import { makeSet } from '../sets/enumerated-set.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
 

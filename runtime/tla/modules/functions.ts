@@ -1,15 +1,23 @@
 /** The community module Functions. */
 import { asFunction } from '../coerce.ts';
-import { makeSet } from '../enumerated-set.ts';
+import { makeSet } from '../sets/enumerated-set.ts';
 import { equals } from '../equality.ts';
-import { TlaFunctionLike } from '../function-like.ts';
-import { makeFunction } from '../function-literals.ts';
-import { applyFunction, domain } from '../functions.ts';
+import { TlaFunctionLike } from '../functions/function-like.ts';
+import { makeFunction } from '../functions/function-literals.ts';
+import { applyFunction, domain } from '../functions/operators.ts';
 import { add } from '../integers.ts';
-import type { TlaSet } from '../set.ts';
-import { cardinality, choose, forAll, functionSet, memberOf, setFilter, subsetOf } from '../sets.ts';
+import type { TlaSet } from '../sets/set.ts';
+import {
+  cardinality,
+  choose,
+  forAll,
+  functionSet,
+  memberOf,
+  setFilter,
+  subsetOf,
+} from '../sets/operators.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import { ValueMap } from '../value-map.ts';
 import type { Value } from '../value.ts';
 import { foldSet } from './finite-sets-ext.ts';

@@ -3,11 +3,11 @@
  * `[node, edge]`. As in TLC, a search ignores an edge that does not join two nodes.
  */
 import { asSet, tupleOf } from '../coerce.ts';
-import { makeSet } from '../enumerated-set.ts';
-import { applyFunction, fieldOf } from '../functions.ts';
-import { TlaSet } from '../set.ts';
+import { makeSet } from '../sets/enumerated-set.ts';
+import { applyFunction, fieldOf } from '../functions/operators.ts';
+import { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import { ValueMap } from '../value-map.ts';
 import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';

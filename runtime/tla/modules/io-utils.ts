@@ -1,8 +1,8 @@
 /** The community module IOUtils, except for the operators that run programs, and JavaTime of the module TLC. */
 import { asInteger, asString, asTuple } from '../coerce.ts';
 import { TlaEvaluationError, fail } from '../errors.ts';
-import { makeRecordFromObject } from '../function-literals.ts';
-import { fieldOf } from '../functions.ts';
+import { makeRecordFromObject } from '../functions/function-literals.ts';
+import { fieldOf } from '../functions/operators.ts';
 import type { Surroundings } from '../hooks.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';

@@ -2,13 +2,13 @@
 import { asFunction, asString, asTuple } from '../coerce.ts';
 import { fail } from '../errors.ts';
 import { linesOf, messageOf, readParsed, writeText } from './files.ts';
-import { TlaFunctionLike } from '../function-like.ts';
-import { makeRecordFromObject } from '../function-literals.ts';
-import { TlaFunction } from '../function.ts';
+import { TlaFunctionLike } from '../functions/function-like.ts';
+import { makeRecordFromObject } from '../functions/function-literals.ts';
+import { TlaFunction } from '../functions/function.ts';
 import { ModelValue, modelValue } from '../model-value.ts';
-import { TlaSet } from '../set.ts';
+import { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';
 

@@ -1,12 +1,12 @@
 /** The standard module Randomization, for enumerable sets. */
 import { asInteger } from '../coerce.ts';
-import { EnumeratedSet, makeSet } from '../enumerated-set.ts';
+import { EnumeratedSet, makeSet } from '../sets/enumerated-set.ts';
 import { fail } from '../errors.ts';
 import { random } from '../hooks.ts';
-import { elementAt, elementCount } from '../sets.ts';
-import type { TlaSet } from '../set.ts';
+import { elementAt, elementCount } from '../sets/operators.ts';
+import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { compare } from '../value.ts';
 

@@ -1,12 +1,12 @@
 /** The part of the community module SequencesExt that searches and replaces elements and subsequences. */
 import { asInteger, asTuple } from '../coerce.ts';
-import { makeSet } from '../enumerated-set.ts';
+import { makeSet } from '../sets/enumerated-set.ts';
 import { equals } from '../equality.ts';
 import { fail } from '../errors.ts';
-import { concat, len, subSeq } from '../sequences.ts';
-import type { TlaSet } from '../set.ts';
+import { concat, len, subSeq } from '../functions/sequences.ts';
+import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import type { Operator1 } from './folds.ts';
 

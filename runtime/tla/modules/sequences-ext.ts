@@ -1,17 +1,17 @@
 /** The community module SequencesExt. Its search and replace operators are in sequences-ext-search.ts. */
 import { asBoolean, asInteger, asSet, asTuple, tupleOf } from '../coerce.ts';
-import { EnumeratedSet, makeSet } from '../enumerated-set.ts';
+import { EnumeratedSet, makeSet } from '../sets/enumerated-set.ts';
 import { equals } from '../equality.ts';
 import { fail } from '../errors.ts';
-import { applyFunction, except } from '../functions.ts';
+import { applyFunction, except } from '../functions/operators.ts';
 import { add, modulo } from '../integers.ts';
-import { intervalOf } from '../interval.ts';
-import { functionSetOf } from '../lazy-sets.ts';
-import { concat, len, subSeq } from '../sequences.ts';
-import { unionOfMembers } from '../sets.ts';
-import type { TlaSet } from '../set.ts';
+import { intervalOf } from '../sets/interval.ts';
+import { functionSetOf } from '../sets/lazy-sets.ts';
+import { concat, len, subSeq } from '../functions/sequences.ts';
+import { unionOfMembers } from '../sets/operators.ts';
+import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple, emptyTuple } from '../tuple.ts';
+import { TlaTuple, emptyTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { copies, emptyBag, withCopies } from './bags.ts';
 import type { Bag } from './bags.ts';

@@ -1,8 +1,8 @@
 /** The operators of the community module SVG that need text processing or fractions. The others are written in TLA+. */
 import { asInteger, asString } from '../coerce.ts';
 import { fail } from '../errors.ts';
-import { makeRecordFromObject } from '../function-literals.ts';
-import { applyFunction, domain, fieldOf } from '../functions.ts';
+import { makeRecordFromObject } from '../functions/function-literals.ts';
+import { applyFunction, domain, fieldOf } from '../functions/operators.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
 import { valuesOf } from './functions.ts';

@@ -1,20 +1,20 @@
 /** The operators of the standard modules TLC and TLCExt that make sense outside TLC. */
 import { asSet, asTuple } from '../coerce.ts';
-import { EnumeratedSet, emptySet } from '../enumerated-set.ts';
+import { EnumeratedSet, emptySet } from '../sets/enumerated-set.ts';
 import { TlaEvaluationError, abbreviate, fail, failAssertion } from '../errors.ts';
 import { equals } from '../equality.ts';
-import { TlaFunctionLike } from '../function-like.ts';
-import { canonicalFunction } from '../function.ts';
-import { makeFunctionFromEntries, makeRecordFromObject } from '../function-literals.ts';
-import { applyFunction, fieldOf } from '../functions.ts';
+import { TlaFunctionLike } from '../functions/function-like.ts';
+import { canonicalFunction } from '../functions/function.ts';
+import { makeFunctionFromEntries, makeRecordFromObject } from '../functions/function-literals.ts';
+import { applyFunction, fieldOf } from '../functions/operators.ts';
 import { hashOf } from '../hash.ts';
 import { currentRegisters, printLine, printValue, random, statistic, warn } from '../hooks.ts';
 import { modelValue } from '../model-value.ts';
 import { printed } from '../printed.ts';
-import type { TlaSet } from '../set.ts';
-import { elementAt, elementCount } from '../sets.ts';
+import type { TlaSet } from '../sets/set.ts';
+import { elementAt, elementCount } from '../sets/operators.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import { toTlaString } from '../value.ts';
 import type { Operator2 } from './folds.ts';

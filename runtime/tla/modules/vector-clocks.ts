@@ -1,7 +1,7 @@
 /** The community module VectorClocks. `IsCausalOrder` is written in TLA+. */
 import { asInteger, asTuple } from '../coerce.ts';
 import type { Site } from '../site.ts';
-import { TlaTuple } from '../tuple.ts';
+import { TlaTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
 import type { Operator1 } from './folds.ts';
 import { sumFunctionOnSet } from './functions.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { recoverStructure } from '../../../runtime/resources/structure-records.ts';
-import { withoutKey } from '../../../runtime/tla/function-merge.ts';
+import { withoutKey } from '../../../runtime/tla/functions/function-merge.ts';
 import {
   asFunction,
   emptyTuple,

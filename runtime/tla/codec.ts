@@ -1,4 +1,0 @@
-/** Binary encoding of values, for the wire and the disk. The browser build replaces this file with `codec.browser.ts`. */
-export { TlaCodecError } from './codec-format.ts';
-export { decodeValue } from './decode.ts';
-export { encodeValue } from './encode.ts';

@@ -1,0 +1,311 @@
+import { Buffer } from 'node:buffer';
+import { ByteView } from './byte-view.ts';
+import {
+  FORMAT_VERSION,
+  LONE_SURROGATE,
+  MAX_DEPTH,
+  MAX_ENCODED_BYTES,
+  MAX_ENUMERATED_ELEMENTS,
+  MAX_NUMBERED_SHAPES,
+  SHORT_LENGTH,
+  Tag,
+  TlaCodecError,
+} from './format.ts';
+import { DeferredSet } from '../sets/deferred-set.ts';
+import { EnumeratedSet } from '../sets/enumerated-set.ts';
+import { abbreviate } from '../errors.ts';
+import { TlaFunctionLike } from '../functions/function-like.ts';
+import { problemWith } from '../host/refusal.ts';
+import { namedSets } from '../sets/infinite-sets.ts';
+import { IntervalSet } from '../sets/interval.ts';
+import { MAX_NAME_LENGTH_FROM_OUTSIDE, ModelValue } from '../model-value.ts';
+import type { RecordShape } from '../functions/record.ts';
+import { TlaRecord, areRecordNames } from '../functions/record.ts';
+import { TlaSet } from '../sets/set.ts';
+import { TlaTuple } from '../functions/tuple.ts';
+import type { TlaObject, Value } from '../value.ts';
+
+/**
+ * Small values are encoded back to back in a block of this size, which avoids copying them. Such a block comes from
+ * Node's pool, so a caller cannot transfer it to another thread. A larger buffer holds only one value.
+ */
+const BLOCK_BYTES = 4088;
+/** A new block is started when less than this is free. */
+const LEAST_ROOM_BYTES = 1 << 8;
+
+const encodedNames = new WeakMap<RecordShape, Uint8Array>();
+
+/** A shape's key in UTF-8; undefined if the shape has none. */
+function namesOf(shape: RecordShape): Uint8Array | undefined {
+  const known = encodedNames.get(shape);
+  if (known !== undefined || shape.key === undefined) return known;
+  if (!areRecordNames(shape.names))
+    throw new TlaCodecError(
+      'not-encodable',
+      'the names of a record are unsorted, too many or missing; build it with makeRecordFromObject',
+    );
+  const names = Buffer.from(shape.key, 'utf8');
+  encodedNames.set(shape, names);
+  return names;
+}
+
+function notAValue(part: unknown): TlaCodecError {
+  return new TlaCodecError('not-encodable', `a value cannot be encoded, because it ${problemWith(part)}`);
+}
+
+function tooLarge(set: TlaSet): TlaCodecError {
+  return new TlaCodecError('not-encodable', `the set ${abbreviate(set)} is too large to be encoded`);
+}
+
+class Encoder {
+  #buffer = Buffer.allocUnsafe(BLOCK_BYTES);
+  /** Cached, because reading `buffer.buffer` is a native call. */
+  #memory = this.#buffer.buffer;
+  /** The bytes before this position belong to earlier values. */
+  #start = 0;
+  #position = 0;
+  #shapes: RecordShape[] = [];
+  #depth = 0;
+
+  encode(v: Value): Uint8Array {
+    this.#position = this.#start;
+    this.#depth = 0;
+    while (this.#shapes.length > 0) this.#shapes.pop();
+    this.#byte(FORMAT_VERSION);
+    this.#value(v);
+    const result = new ByteView(
+      this.#memory,
+      this.#buffer.byteOffset + this.#start,
+      this.#position - this.#start,
+    );
+    this.#start = this.#position;
+    if (this.#buffer.length > BLOCK_BYTES || this.#start + LEAST_ROOM_BYTES > BLOCK_BYTES)
+      this.#moveTo(BLOCK_BYTES);
+    return result;
+  }
+
+  /** Moves the partly encoded value to a new buffer. */
+  #moveTo(bytes: number): void {
+    const buffer = Buffer.allocUnsafe(bytes);
+    this.#position = this.#buffer.copy(buffer, 0, this.#start, this.#position);
+    this.#start = 0;
+    this.#buffer = buffer;
+    this.#memory = buffer.buffer;
+  }
+
+  #reserve(bytes: number): void {
+    if (this.#position + bytes > this.#buffer.length) this.#grow(bytes);
+  }
+
+  #grow(bytes: number): void {
+    const begun = this.#position - this.#start;
+    const needed = begun + bytes;
+    if (needed > MAX_ENCODED_BYTES) {
+      throw new TlaCodecError('too-large', `a value needs more than ${MAX_ENCODED_BYTES} bytes`);
+    }
+    // A long string is usually followed by a few small fields.
+    this.#moveTo(Math.max(BLOCK_BYTES, needed + LEAST_ROOM_BYTES, 2 * begun));
+  }
+
+  #byte(byte: number): void {
+    this.#reserve(1);
+    this.#buffer[this.#position++] = byte;
+  }
+
+  #varint(n: number): void {
+    this.#reserve(8);
+    let rest = n;
+    while (rest > 0x7fffffff) {
+      this.#buffer[this.#position++] = (rest % 128) | 0x80;
+      rest = Math.floor(rest / 128);
+    }
+    while (rest > 0x7f) {
+      this.#buffer[this.#position++] = (rest & 0x7f) | 0x80;
+      rest >>>= 7;
+    }
+    this.#buffer[this.#position++] = rest;
+  }
+
+  #value(v: Value): void {
+    switch (typeof v) {
+      case 'number':
+        this.#integer(v);
+        return;
+      case 'string':
+        this.#string(v);
+        return;
+      case 'boolean':
+        this.#byte(v ? Tag.True : Tag.False);
+        return;
+      default:
+        if (++this.#depth > MAX_DEPTH) {
+          throw new TlaCodecError('too-deep', `a value is nested more than ${MAX_DEPTH} levels deep`);
+        }
+        this.#object(v);
+        this.#depth--;
+    }
+  }
+
+  #integer(n: number): void {
+    if ((n & 0x7f) === n) {
+      this.#byte(n);
+    } else if (!Number.isSafeInteger(n)) {
+      throw notAValue(n);
+    } else if (n >= 0) {
+      this.#byte(Tag.Natural);
+      this.#varint(n);
+    } else {
+      this.#byte(Tag.Negative);
+      this.#varint(-1 - n);
+    }
+  }
+
+  #string(s: string): void {
+    if (s.length < SHORT_LENGTH && this.#shortAscii(s)) return;
+    if (LONE_SURROGATE.test(s)) {
+      this.#byte(Tag.Utf16String);
+      this.#varint(s.length * 2);
+      this.#reserve(s.length * 2);
+      this.#position += this.#buffer.write(s, this.#position, 'utf16le');
+    } else {
+      this.#byte(Tag.String);
+      this.#text(s);
+    }
+  }
+
+  /** Writes an ASCII string with its length in the tag. Returns false, without advancing, if it is not ASCII. */
+  #shortAscii(s: string): boolean {
+    const length = s.length;
+    this.#reserve(length + 1);
+    const buffer = this.#buffer;
+    let position = this.#position;
+    buffer[position++] = Tag.ShortString | length;
+    for (let i = 0; i < length; i++) {
+      const unit = s.charCodeAt(i);
+      if (unit > 0x7f) return false;
+      buffer[position++] = unit;
+    }
+    this.#position = position;
+    return true;
+  }
+
+  /** Byte length and UTF-8 bytes of a well-formed string. */
+  #text(s: string): void {
+    const length = Buffer.byteLength(s);
+    this.#varint(length);
+    this.#reserve(length);
+    this.#position += this.#buffer.write(s, this.#position, 'utf8');
+  }
+
+  #object(v: TlaObject): void {
+    if (v instanceof TlaRecord) this.#record(v);
+    else if (v instanceof TlaTuple) this.#tuple(v);
+    else if (v instanceof TlaSet) this.#set(v);
+    else if (v instanceof TlaFunctionLike) this.#function(v);
+    else if (v instanceof ModelValue) this.#modelValue(v);
+    else throw notAValue(v);
+  }
+
+  #record(record: TlaRecord): void {
+    const shape = record.shape;
+    const fields = record.fields;
+    if (fields.length !== shape.names.length)
+      throw new TlaCodecError('not-encodable', 'a record does not have one field for each name');
+    const number = this.#shapes.indexOf(shape);
+    if (number >= 0) {
+      this.#byte(Tag.Record);
+      this.#varint(number);
+    } else {
+      const names = namesOf(shape);
+      if (names === undefined) {
+        this.#pairs(record);
+        return;
+      }
+      if (this.#shapes.length < MAX_NUMBERED_SHAPES) this.#shapes.push(shape);
+      this.#byte(Tag.NewShapeRecord);
+      this.#varint(names.length);
+      this.#reserve(names.length);
+      this.#buffer.set(names, this.#position);
+      this.#position += names.length;
+    }
+    for (let i = 0; i < fields.length; i++) this.#value(fields[i] as Value);
+  }
+
+  #tuple(tuple: TlaTuple): void {
+    const items = tuple.toArray();
+    if (items.length < SHORT_LENGTH) {
+      this.#byte(Tag.ShortTuple | items.length);
+    } else {
+      this.#byte(Tag.Tuple);
+      this.#varint(items.length);
+    }
+    for (let i = 0; i < items.length; i++) this.#value(items[i] as Value);
+  }
+
+  #function(f: TlaFunctionLike): void {
+    const evaluated = f.evaluated();
+    if (evaluated.size === Infinity) {
+      throw new TlaCodecError('not-encodable', 'a function with an infinite domain cannot be encoded');
+    }
+    if (evaluated !== f) this.#object(evaluated);
+    else this.#pairs(f);
+  }
+
+  #pairs(f: TlaFunctionLike): void {
+    this.#byte(Tag.Function);
+    this.#varint(f.size);
+    for (let i = 0; i < f.size; i++) {
+      this.#value(f.keyAt(i));
+      this.#value(f.valueAt(i));
+    }
+  }
+
+  #set(set: TlaSet): void {
+    const name = namedSets.indexOf(set);
+    if (name >= 0) {
+      this.#byte(Tag.NamedSet);
+      this.#byte(name);
+    } else if (set instanceof IntervalSet) {
+      if (set.size > Number.MAX_SAFE_INTEGER) throw tooLarge(set);
+      this.#byte(Tag.Interval);
+      this.#integer(set.low);
+      this.#integer(set.high);
+    } else if (set instanceof DeferredSet) {
+      this.#set(set.evaluated());
+    } else if (set.size > MAX_ENUMERATED_ELEMENTS && !(set instanceof EnumeratedSet)) {
+      throw tooLarge(set);
+    } else {
+      const items = set.toArray();
+      this.#byte(Tag.Set);
+      this.#varint(items.length);
+      for (let i = 0; i < items.length; i++) this.#value(items[i] as Value);
+    }
+  }
+
+  #modelValue(v: ModelValue): void {
+    if (LONE_SURROGATE.test(v.name)) {
+      throw new TlaCodecError('not-encodable', 'the name of a model value is not well-formed Unicode');
+    }
+    if (v.name.length > MAX_NAME_LENGTH_FROM_OUTSIDE) {
+      throw new TlaCodecError(
+        'not-encodable',
+        `the name of a model value has more than ${MAX_NAME_LENGTH_FROM_OUTSIDE} characters`,
+      );
+    }
+    this.#byte(Tag.ModelValue);
+    this.#text(v.name);
+  }
+}
+
+const encoder = new Encoder();
+
+/**
+ * Encodes a value in the format of codec-format.ts. Throws a TlaCodecError for:
+ * - anything that is not a TLA+ value, such as a fraction;
+ * - infinite sets without a name (see `namedSets`), and functions on infinite sets;
+ * - lazy sets of more than 65,536 elements;
+ * - values that are too large or too deeply nested.
+ */
+export function encodeValue(v: Value): Uint8Array {
+  return encoder.encode(v);
+}

@@ -1,0 +1,98 @@
+import { EnumeratedSet } from './enumerated-set.ts';
+import { TlaSet } from './set.ts';
+import type { Site } from '../site.ts';
+import type { Lane, TlaObject, Value } from '../value.ts';
+import { Kind } from '../value.ts';
+
+/** Combining or filtering a larger set is deferred until something needs more than a membership test. */
+const DEFERRED_ABOVE = 1 << 16;
+
+/** The operations behind a deferred set. */
+export interface Deferred {
+  has(x: Value, at: Site | undefined): boolean;
+  /** Enumerates the elements. Throws if there are too many. */
+  list(): EnumeratedSet;
+  describe(): string;
+  /** For a union, the sets that it joins. */
+  readonly members?: readonly TlaSet[];
+}
+
+/** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
+export class DeferredSet extends TlaSet {
+  readonly #deferred: Deferred;
+  #evaluated: EnumeratedSet | null;
+
+  constructor(deferred: Deferred) {
+    super(Kind.LazySet);
+    this.#deferred = deferred;
+    this.#evaluated = null;
+  }
+
+  evaluated(): EnumeratedSet {
+    return (this.#evaluated ??= this.#deferred.list());
+  }
+
+  /** The sets of a union that has not been listed. */
+  get members(): readonly TlaSet[] | undefined {
+    return this.#evaluated === null ? this.#deferred.members : undefined;
+  }
+
+  override get isDeferred(): boolean {
+    return this.#evaluated === null;
+  }
+
+  override get size(): number {
+    return this.evaluated().size;
+  }
+
+  override get listed(): readonly Value[] | null {
+    return this.#evaluated === null ? null : this.#evaluated.listed;
+  }
+
+  override has(x: Value, at?: Site): boolean {
+    return this.#evaluated === null ? this.#deferred.has(x, at) : this.#evaluated.has(x, at);
+  }
+
+  override elementAt(position: number): Value {
+    return this.evaluated().elementAt(position);
+  }
+
+  override some(visit: (x: Value) => boolean): boolean {
+    return this.evaluated().some(visit);
+  }
+
+  override toArray(): readonly Value[] {
+    return this.evaluated().toArray();
+  }
+
+  override compareTo(other: TlaObject): number {
+    return other === this ? 0 : this.evaluated().compareTo(other);
+  }
+
+  override equalTo(other: TlaObject, at: Site | undefined): boolean {
+    return other === this || this.evaluated().equalTo(other, at);
+  }
+
+  override hash(lane: Lane): number {
+    return this.evaluated().hash(lane);
+  }
+
+  override toString(): string {
+    return this.#evaluated === null ? this.describe() : this.#evaluated.toString();
+  }
+
+  protected override describe(): string {
+    return this.#deferred.describe();
+  }
+}
+
+/** True if the set should not be enumerated just to test membership. */
+export function isCostly(set: TlaSet): boolean {
+  if (set.isDeferred) return true;
+  return !(set instanceof EnumeratedSet) && set.size !== Infinity && set.size > DEFERRED_ABOVE;
+}
+
+/** True if the set is known to be empty. False for a deferred set, which would have to be enumerated. */
+export function isKnownEmpty(set: TlaSet): boolean {
+  return !set.isDeferred && set.size === 0;
+}
