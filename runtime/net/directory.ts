@@ -3,8 +3,8 @@ import type { Value } from '../tla/index.ts';
 import type { MutableCounters } from './counters.ts';
 import { NetworkError } from './errors.ts';
 import type { Inbox } from './mail.ts';
-import { Place } from './place.ts';
-import type { Deliverer, PlaceContext } from './place.ts';
+import { Place } from './mailbox-slot.ts';
+import type { Deliverer, PlaceContext } from './mailbox-slot.ts';
 import type { NetEnvironment } from './transport.ts';
 
 /** A hub's mailboxes by id. An id is kept only while it is in use. */

@@ -1,10 +1,10 @@
-import type { Announcements } from './announcements.ts';
+import type { Announcements } from './relaxed/announcements.ts';
 import type { Directory } from './directory.ts';
-import type { Duplex } from './duplex.ts';
-import type { Introduction } from './introduction.ts';
+import type { Duplex } from './wire/duplex.ts';
+import type { Introduction } from './wire/introduction.ts';
 import type { Peers } from './peers.ts';
-import type { Routes } from './routes.ts';
-import type { NetContext } from './wire.ts';
+import type { Routes } from './relaxed/routes.ts';
+import type { NetContext } from './wire/wire.ts';
 
 /** State shared by all connections of a hub. */
 export interface HubContext extends NetContext {

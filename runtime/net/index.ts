@@ -14,9 +14,9 @@ export type { NetworkErrorCode } from './errors.ts';
 export { Hub, startHub } from './hub.ts';
 export type { ChannelOptions, HubOptions, Registration } from './hub.ts';
 export type { Inbox, Letter, MessageOrigin, OutgoingChannel } from './mail.ts';
-export { MonitorClient } from './monitor-client.ts';
-export { MonitorServer } from './monitor-server.ts';
-export type { MonitorServerOptions } from './monitor-server.ts';
+export { MonitorClient } from './monitor/client.ts';
+export { MonitorServer } from './monitor/server.ts';
+export type { MonitorServerOptions } from './monitor/server.ts';
 export { tcpTransport } from './tcp-transport.ts';
 export type {
   Connection,
@@ -26,4 +26,4 @@ export type {
   NetTimer,
   Transport,
 } from './transport.ts';
-export type { NetContext } from './wire.ts';
+export type { NetContext } from './wire/wire.ts';

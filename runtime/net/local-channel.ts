@@ -1,10 +1,10 @@
 import type { Value } from '../tla/index.ts';
 import { Deque } from './deque.ts';
 import type { Directory } from './directory.ts';
-import type { ProbedChannel } from './gated-channel.ts';
+import type { ProbedChannel } from './relaxed/gated-channel.ts';
 import { SendBuffer } from './mail.ts';
 import type { MessageOrigin, OutgoingChannel } from './mail.ts';
-import type { Deliverer, Place } from './place.ts';
+import type { Deliverer, Place } from './mailbox-slot.ts';
 
 /**
  * A reliable channel to a mailbox on the same hub, bypassing the network. Messages queue here while the mailbox does

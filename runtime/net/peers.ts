@@ -1,4 +1,4 @@
-import type { Introduction } from './introduction.ts';
+import type { Introduction } from './wire/introduction.ts';
 
 interface Peer {
   holders: number;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Hub as HubClass } from '../../../runtime/net/hub.ts';
 import type { Hub } from '../../../runtime/net/hub.ts';
-import { FrameBuilder } from '../../../runtime/net/frames.ts';
-import { buildHello, frameKinds } from '../../../runtime/net/protocol.ts';
+import { FrameBuilder } from '../../../runtime/net/wire/frames.ts';
+import { buildHello, frameKinds } from '../../../runtime/net/wire/protocol.ts';
 import type { ConnectionHandler } from '../../../runtime/net/transport.ts';
 import { encodeValue } from '../../../runtime/tla/index.ts';
 import { codeOf } from '../../../runtime/testing/index.ts';

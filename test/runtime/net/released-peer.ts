@@ -1,7 +1,7 @@
 import { parseAddress } from '../../../runtime/net/address.ts';
-import { ByteReader } from '../../../runtime/net/bytes.ts';
-import { FrameBuilder, FrameDecoder } from '../../../runtime/net/frames.ts';
-import { buildHello, buildWelcome, frameKinds, readHello } from '../../../runtime/net/protocol.ts';
+import { ByteReader } from '../../../runtime/net/wire/bytes.ts';
+import { FrameBuilder, FrameDecoder } from '../../../runtime/net/wire/frames.ts';
+import { buildHello, buildWelcome, frameKinds, readHello } from '../../../runtime/net/wire/protocol.ts';
 import type { Connection } from '../../../runtime/net/transport.ts';
 import { decodeValue, encodeValue } from '../../../runtime/tla/index.ts';
 import type { HubWorld } from './hub-world.ts';

@@ -1,15 +1,15 @@
-import type { Value } from '../tla/index.ts';
-import { ByteReader } from './bytes.ts';
-import type { DropCause } from './counters.ts';
-import type { Directory } from './directory.ts';
-import type { Duplex, Half } from './duplex.ts';
-import { comfortableBodyBytes } from './frames.ts';
-import type { HubContext } from './hub-context.ts';
-import type { MessageOrigin } from './mail.ts';
-import type { Deliverer, Place } from './place.ts';
-import { buildWelcome, frameKinds, idLimitBytes, readId } from './protocol.ts';
-import type { NetTimer } from './transport.ts';
-import type { Wire } from './wire.ts';
+import type { Value } from '../../tla/index.ts';
+import { ByteReader } from '../wire/bytes.ts';
+import type { DropCause } from '../counters.ts';
+import type { Directory } from '../directory.ts';
+import type { Duplex, Half } from '../wire/duplex.ts';
+import { comfortableBodyBytes } from '../wire/frames.ts';
+import type { HubContext } from '../hub-context.ts';
+import type { MessageOrigin } from '../mail.ts';
+import type { Deliverer, Place } from '../mailbox-slot.ts';
+import { buildWelcome, frameKinds, idLimitBytes, readId } from '../wire/protocol.ts';
+import type { NetTimer } from '../transport.ts';
+import type { Wire } from '../wire/wire.ts';
 
 /** An acknowledgement is sent after this many messages, bytes or milliseconds, or on request. */
 const acknowledgeMessages = 128;

@@ -1,16 +1,16 @@
 import { hasHost } from './address.ts';
-import { ByteReader } from './bytes.ts';
+import { ByteReader } from './wire/bytes.ts';
 import type { DropCause } from './counters.ts';
-import { Duplex } from './duplex.ts';
+import { Duplex } from './wire/duplex.ts';
 import type { HubContext } from './hub-context.ts';
-import { introductionText, readIntroduction } from './introduction.ts';
-import type { Introduction } from './introduction.ts';
-import { frameKinds, randomId, readHello } from './protocol.ts';
-import { RelaxedSession } from './relaxed-session.ts';
-import { ReliableSession } from './reliable-session.ts';
+import { introductionText, readIntroduction } from './wire/introduction.ts';
+import type { Introduction } from './wire/introduction.ts';
+import { frameKinds, randomId, readHello } from './wire/protocol.ts';
+import { RelaxedSession } from './relaxed/session.ts';
+import { ReliableSession } from './reliable/session.ts';
 import type { Connection } from './transport.ts';
-import { protocols } from './wire.ts';
-import type { Protocol } from './wire.ts';
+import { protocols } from './wire/wire.ts';
+import type { Protocol } from './wire/wire.ts';
 
 export interface ReceptionOptions {
   readonly connectionLimit: number;

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { ByteView } from '../tla/codec/byte-view.ts';
+import { ByteView } from '../../tla/codec/byte-view.ts';
 import { integerSize, writeInteger } from './bytes.ts';
 import { checksum } from './checksum.ts';
 

@@ -1,4 +1,4 @@
-import type { OutgoingChannel } from './mail.ts';
+import type { OutgoingChannel } from '../mail.ts';
 
 /** A relaxed channel that knows whether a message would reach its mailbox. */
 export interface ProbedChannel extends OutgoingChannel {

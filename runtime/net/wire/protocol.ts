@@ -1,8 +1,8 @@
-import { TlaCodecError, decodeValue } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
+import { TlaCodecError, decodeValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
 import type { ByteReader } from './bytes.ts';
 import type { FrameBuilder } from './frames.ts';
-import type { NetEnvironment } from './transport.ts';
+import type { NetEnvironment } from '../transport.ts';
 
 /**
  * The frames of mailbox links. If both sides support introductions, each has a sending half and a receiving half, which

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { HubWorld, TextInbox, sendText, texts } from './hub-world.ts';
+import { HubWorld, TextInbox, sendText, texts } from '../hub-world.ts';
 
 const A = 'a:1';
 const B = 'b:1';

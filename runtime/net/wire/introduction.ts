@@ -1,6 +1,6 @@
-import { encodeValue } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
-import { NetworkError } from './errors.ts';
+import { encodeValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { NetworkError } from '../errors.ts';
 
 /**
  * The details a process announces when a connection opens. Older versions do not know about introductions, so the text

@@ -1,15 +1,15 @@
-import type { Value } from '../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
 import { noteAnnouncement } from './announcements.ts';
-import { ByteReader } from './bytes.ts';
-import type { DropCause } from './counters.ts';
-import type { Directory } from './directory.ts';
-import type { Duplex, Half } from './duplex.ts';
-import type { HubContext } from './hub-context.ts';
-import { introductionId, readIntroductionId } from './introduction.ts';
-import type { Deliverer, Place } from './place.ts';
-import { frameKinds, idLimitBytes, introductionChannel, readId } from './protocol.ts';
-import { channelLimit } from './reliable-session.ts';
-import type { NetTimer } from './transport.ts';
+import { ByteReader } from '../wire/bytes.ts';
+import type { DropCause } from '../counters.ts';
+import type { Directory } from '../directory.ts';
+import type { Duplex, Half } from '../wire/duplex.ts';
+import type { HubContext } from '../hub-context.ts';
+import { introductionId, readIntroductionId } from '../wire/introduction.ts';
+import type { Deliverer, Place } from '../mailbox-slot.ts';
+import { frameKinds, idLimitBytes, introductionChannel, readId } from '../wire/protocol.ts';
+import { channelLimit } from '../reliable/session.ts';
+import type { NetTimer } from '../transport.ts';
 
 /**
  * A peer introduces itself right after its preamble. If it has not after this time or four round trips, whichever is

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Hub } from '../../../runtime/net/hub.ts';
-import type { Value } from '../../../runtime/tla/index.ts';
-import { HubWorld, TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
-import { ReleasedPeer } from './released-peer.ts';
+import type { Hub } from '../../../../runtime/net/hub.ts';
+import type { Value } from '../../../../runtime/tla/index.ts';
+import { HubWorld, TextInbox, channelOptions, sendText, texts } from '../hub-world.ts';
+import { ReleasedPeer } from '../released-peer.ts';
 
 const S = 's:1';
 

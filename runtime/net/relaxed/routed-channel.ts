@@ -1,4 +1,4 @@
-import type { OutgoingChannel } from './mail.ts';
+import type { OutgoingChannel } from '../mail.ts';
 
 /**
  * A relaxed channel to a mailbox whose process has connected to us. The route is looked up for each message, because

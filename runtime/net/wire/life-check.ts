@@ -1,6 +1,6 @@
-import { setLongTimer } from '../timers.ts';
+import { setLongTimer } from '../../timers.ts';
 import { frameKinds } from './protocol.ts';
-import type { NetEnvironment, NetTimer } from './transport.ts';
+import type { NetEnvironment, NetTimer } from '../transport.ts';
 import type { Wire } from './wire.ts';
 
 /** Long enough not to mistake a busy peer for a dead one. */

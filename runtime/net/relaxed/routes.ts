@@ -1,6 +1,6 @@
-import { ValueMap } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
-import type { Duplex } from './duplex.ts';
+import { ValueMap } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { Duplex } from '../wire/duplex.ts';
 
 /** Mailboxes one connection may announce. */
 export const routeLimit = 4096;

@@ -1,9 +1,9 @@
-import { encodeValue, isTuple, makeTupleFrom } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
-import type { DropCause } from './counters.ts';
-import type { Duplex } from './duplex.ts';
-import { comfortableBodyBytes } from './frames.ts';
-import { frameKinds, idLimitBytes, introductionChannel } from './protocol.ts';
+import { encodeValue, isTuple, makeTupleFrom } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { DropCause } from '../counters.ts';
+import type { Duplex } from '../wire/duplex.ts';
+import { comfortableBodyBytes } from '../wire/frames.ts';
+import { frameKinds, idLimitBytes, introductionChannel } from '../wire/protocol.ts';
 import { routeLimit } from './routes.ts';
 import type { Routes } from './routes.ts';
 

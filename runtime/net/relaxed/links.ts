@@ -1,11 +1,11 @@
-import type { Value } from '../tla/index.ts';
-import { formatAddress } from './address.ts';
-import type { Address } from './address.ts';
-import type { LinkLimits } from './dialer.ts';
-import type { Duplex } from './duplex.ts';
-import type { HubContext } from './hub-context.ts';
-import type { OutgoingChannel } from './mail.ts';
-import { RelaxedLink } from './relaxed-link.ts';
+import type { Value } from '../../tla/index.ts';
+import { formatAddress } from '../address.ts';
+import type { Address } from '../address.ts';
+import type { LinkLimits } from '../wire/dialer.ts';
+import type { Duplex } from '../wire/duplex.ts';
+import type { HubContext } from '../hub-context.ts';
+import type { OutgoingChannel } from '../mail.ts';
+import { RelaxedLink } from './link.ts';
 import { RoutedChannel } from './routed-channel.ts';
 
 /** The relaxed links of one hub: one for each address, another for its urgent messages, and one for each connection of callers that have no address. */

@@ -1,4 +1,4 @@
-import { ByteView } from '../tla/codec/byte-view.ts';
+import { ByteView } from '../../tla/codec/byte-view.ts';
 
 /** The bytes violate the protocol. ByteReader throws it, and Wire catches it. */
 export class MalformedBytes extends Error {}

@@ -1,6 +1,6 @@
-import type { DropCause } from './counters.ts';
+import type { DropCause } from '../counters.ts';
 import { frameKinds } from './protocol.ts';
-import type { Connection } from './transport.ts';
+import type { Connection } from '../transport.ts';
 import { Wire } from './wire.ts';
 import type { NetContext, Protocol, WireHandler } from './wire.ts';
 

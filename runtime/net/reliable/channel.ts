@@ -1,5 +1,5 @@
-import { Deque } from './deque.ts';
-import type { OutgoingChannel, SendBuffer } from './mail.ts';
+import { Deque } from '../deque.ts';
+import type { OutgoingChannel, SendBuffer } from '../mail.ts';
 
 /** One mailbox at the other end of a reliable link. */
 export class ReliableChannel implements OutgoingChannel {

@@ -1,10 +1,10 @@
-import { setLongTimer } from '../timers.ts';
-import { formatAddress } from './address.ts';
-import type { Address } from './address.ts';
-import type { DropCause } from './counters.ts';
+import { setLongTimer } from '../../timers.ts';
+import { formatAddress } from '../address.ts';
+import type { Address } from '../address.ts';
+import type { DropCause } from '../counters.ts';
 import { Duplex } from './duplex.ts';
-import type { HubContext } from './hub-context.ts';
-import type { NetTimer } from './transport.ts';
+import type { HubContext } from '../hub-context.ts';
+import type { NetTimer } from '../transport.ts';
 import { protocols } from './wire.ts';
 import type { Protocol, Wire } from './wire.ts';
 

@@ -1,8 +1,8 @@
 import { MalformedBytes } from './bytes.ts';
-import type { DropCause, MutableCounters } from './counters.ts';
-import { setLongTimer } from '../timers.ts';
+import type { DropCause, MutableCounters } from '../counters.ts';
+import { setLongTimer } from '../../timers.ts';
 import { FrameBuilder, FrameDecoder } from './frames.ts';
-import type { Connection, NetEnvironment, NetTimer, Transport } from './transport.ts';
+import type { Connection, NetEnvironment, NetTimer, Transport } from '../transport.ts';
 
 /** State shared by all parts of a network endpoint. */
 export interface NetContext {

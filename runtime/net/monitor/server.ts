@@ -1,14 +1,14 @@
-import type { Value } from '../tla/index.ts';
-import { formatAddress, parseAddress } from './address.ts';
-import { ByteReader } from './bytes.ts';
-import { newCounters } from './counters.ts';
-import type { DropCause, NetworkCounters } from './counters.ts';
-import { monitorFrames, watchLimit } from './monitor-protocol.ts';
-import { idLimitBytes, readId } from './protocol.ts';
-import { tcpTransport } from './tcp-transport.ts';
-import type { Connection, Listener, NetEnvironment, Transport } from './transport.ts';
-import { handshakeLimitBytes, protocols, Wire } from './wire.ts';
-import type { NetContext } from './wire.ts';
+import type { Value } from '../../tla/index.ts';
+import { formatAddress, parseAddress } from '../address.ts';
+import { ByteReader } from '../wire/bytes.ts';
+import { newCounters } from '../counters.ts';
+import type { DropCause, NetworkCounters } from '../counters.ts';
+import { monitorFrames, watchLimit } from './protocol.ts';
+import { idLimitBytes, readId } from '../wire/protocol.ts';
+import { tcpTransport } from '../tcp-transport.ts';
+import type { Connection, Listener, NetEnvironment, Transport } from '../transport.ts';
+import { handshakeLimitBytes, protocols, Wire } from '../wire/wire.ts';
+import type { NetContext } from '../wire/wire.ts';
 
 export interface MonitorServerOptions {
   readonly environment: NetEnvironment;

@@ -1,13 +1,13 @@
-import { encodeValue } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
-import { parseAddress } from './address.ts';
-import type { Address } from './address.ts';
-import { ByteReader } from './bytes.ts';
-import type { DropCause } from './counters.ts';
-import { monitorFrames, watchLimit } from './monitor-protocol.ts';
-import { RoundTrips } from './round-trips.ts';
-import { protocols, Wire } from './wire.ts';
-import type { NetContext } from './wire.ts';
+import { encodeValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { parseAddress } from '../address.ts';
+import type { Address } from '../address.ts';
+import { ByteReader } from '../wire/bytes.ts';
+import type { DropCause } from '../counters.ts';
+import { monitorFrames, watchLimit } from './protocol.ts';
+import { RoundTrips } from '../wire/round-trips.ts';
+import { protocols, Wire } from '../wire/wire.ts';
+import type { NetContext } from '../wire/wire.ts';
 
 /** The body size of a watch frame. Monitors reject large frames. */
 const watchFrameBytes = 1024;

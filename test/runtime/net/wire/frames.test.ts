@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ByteReader, MalformedBytes, integerSize, writeInteger } from '../../../runtime/net/bytes.ts';
-import { FrameBuilder, FrameDecoder, frameHeaderBytes } from '../../../runtime/net/frames.ts';
+import { ByteReader, MalformedBytes, integerSize, writeInteger } from '../../../../runtime/net/wire/bytes.ts';
+import { FrameBuilder, FrameDecoder, frameHeaderBytes } from '../../../../runtime/net/wire/frames.ts';
 
 const limit = 1_000_000;
 

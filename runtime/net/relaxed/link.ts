@@ -1,21 +1,21 @@
-import { ValueMap, encodeValue } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
-import type { Address } from './address.ts';
-import { setLongTimer } from '../timers.ts';
-import { ByteReader } from './bytes.ts';
-import type { DropCause } from './counters.ts';
-import { Deque } from './deque.ts';
-import { Dialer, shortestSilenceMilliseconds } from './dialer.ts';
-import type { LinkLimits } from './dialer.ts';
-import { comfortableBodyBytes } from './frames.ts';
-import { LifeCheck } from './life-check.ts';
+import { ValueMap, encodeValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { Address } from '../address.ts';
+import { setLongTimer } from '../../timers.ts';
+import { ByteReader } from '../wire/bytes.ts';
+import type { DropCause } from '../counters.ts';
+import { Deque } from '../deque.ts';
+import { Dialer, shortestSilenceMilliseconds } from '../wire/dialer.ts';
+import type { LinkLimits } from '../wire/dialer.ts';
+import { comfortableBodyBytes } from '../wire/frames.ts';
+import { LifeCheck } from '../wire/life-check.ts';
 import type { ProbedChannel } from './gated-channel.ts';
-import type { Duplex } from './duplex.ts';
-import type { HubContext } from './hub-context.ts';
-import { frameKinds } from './protocol.ts';
-import type { NetTimer } from './transport.ts';
-import { protocols } from './wire.ts';
-import type { Wire } from './wire.ts';
+import type { Duplex } from '../wire/duplex.ts';
+import type { HubContext } from '../hub-context.ts';
+import { frameKinds } from '../wire/protocol.ts';
+import type { NetTimer } from '../transport.ts';
+import { protocols } from '../wire/wire.ts';
+import type { Wire } from '../wire/wire.ts';
 
 interface Waiting {
   readonly channel: RelaxedChannel;
