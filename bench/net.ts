@@ -15,10 +15,10 @@ import type { Attempt, CommitScope, Resource } from '../runtime/kernel/resource.
 import type { Waiter } from '../runtime/kernel/waiter.ts';
 import { startHub } from '../runtime/net/index.ts';
 import type { Hub, Inbox, MessageOrigin, OutgoingChannel } from '../runtime/net/index.ts';
-import { newFailureDetector } from '../runtime/resources/failure-detector.ts';
-import { newTcpMailboxes } from '../runtime/resources/mailboxes.ts';
-import type { Mailboxes } from '../runtime/resources/mailboxes.ts';
-import { newMonitor } from '../runtime/resources/monitor.ts';
+import { newFailureDetector } from '../runtime/resources/mailboxes/failure-detector.ts';
+import { newTcpMailboxes } from '../runtime/resources/mailboxes/mailboxes.ts';
+import type { Mailboxes } from '../runtime/resources/mailboxes/mailboxes.ts';
+import { newMonitor } from '../runtime/resources/mailboxes/monitor.ts';
 import { makeRecordFromObject } from '../runtime/tla/index.ts';
 
 type Kind = 'reliable' | 'relaxed';

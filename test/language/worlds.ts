@@ -6,7 +6,7 @@ import type { Chooser, MPCalContextConfig, Resource } from '../../runtime/kernel
 import * as kernel from '../../runtime/kernel/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError, toTlaString } from '../../runtime/tla/index.ts';
-import { LocalSharedVariable } from '../../runtime/resources/local-shared-variable.ts';
+import { LocalSharedVariable } from '../../runtime/resources/variables/local-shared-variable.ts';
 import { archetypeOf, load, loweredSpec } from '../compiler/emit/harness.ts';
 import { explore, modelOf } from '../checker/model/specs.ts';
 import { makeWorld } from '../runtime/kernel/world.ts';

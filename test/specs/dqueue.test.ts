@@ -9,8 +9,8 @@ import {
   withScheduler,
 } from '../../runtime/kernel/index.ts';
 import type { MPCalContextConfig } from '../../runtime/kernel/index.ts';
-import { newHashMap } from '../../runtime/resources/hash-map.ts';
-import { newInputChannel } from '../../runtime/resources/input-channel.ts';
+import { newHashMap } from '../../runtime/resources/variables/hash-map.ts';
+import { newInputChannel } from '../../runtime/resources/channels/input-channel.ts';
 import { fieldOf, interval } from '../../runtime/tla/index.ts';
 import { edited, loadCompiled, specText } from './compiled-spec.ts';
 import { PairLinks } from './pair-links.ts';

@@ -8,7 +8,7 @@ import {
   withScheduler,
 } from '../../runtime/kernel/index.ts';
 import type { MPCalContextConfig } from '../../runtime/kernel/index.ts';
-import { newLocalSharedVariable } from '../../runtime/resources/local-shared-variable.ts';
+import { newLocalSharedVariable } from '../../runtime/resources/variables/local-shared-variable.ts';
 import { applyFunction, interval, makeFunction } from '../../runtime/tla/index.ts';
 import { edited, loadCompiled, specText } from './compiled-spec.ts';
 import { PairLinks } from './pair-links.ts';

@@ -16,7 +16,7 @@ import type {
 } from '../../../runtime/kernel/index.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { LocalSharedVariable } from '../../../runtime/resources/local-shared-variable.ts';
+import { LocalSharedVariable } from '../../../runtime/resources/variables/local-shared-variable.ts';
 import { makeWorld } from '../../runtime/kernel/world.ts';
 
 /** A spec with the usual modules around an MPCal block. `before` and `after` are units around the block. */

@@ -9,17 +9,17 @@ import {
 } from '../../../runtime/kernel/index.ts';
 import type { Carrier, MPCalArchetype, MPCalContextConfig, Resource } from '../../../runtime/kernel/index.ts';
 import { startHub } from '../../../runtime/net/index.ts';
-import { newChannel } from '../../../runtime/resources/channel.ts';
-import { newHashMap } from '../../../runtime/resources/hash-map.ts';
-import { newIncrementalMap } from '../../../runtime/resources/incremental-map.ts';
+import { newChannel } from '../../../runtime/resources/channels/channel.ts';
+import { newHashMap } from '../../../runtime/resources/variables/hash-map.ts';
+import { newIncrementalMap } from '../../../runtime/resources/variables/incremental-map.ts';
 import {
   LocalSharedVariable,
   newLocalSharedVariable,
-} from '../../../runtime/resources/local-shared-variable.ts';
-import { newTcpMailboxes } from '../../../runtime/resources/mailboxes.ts';
-import { newOutputChannel } from '../../../runtime/resources/output-channel.ts';
-import { newPersistentLog } from '../../../runtime/resources/persistent-log.ts';
-import { newPersistentValue } from '../../../runtime/resources/persistent-value.ts';
+} from '../../../runtime/resources/variables/local-shared-variable.ts';
+import { newTcpMailboxes } from '../../../runtime/resources/mailboxes/mailboxes.ts';
+import { newOutputChannel } from '../../../runtime/resources/channels/output-channel.ts';
+import { newPersistentLog } from '../../../runtime/resources/durable/persistent-log.ts';
+import { newPersistentValue } from '../../../runtime/resources/durable/persistent-value.ts';
 import { makeRecordFromObject, makeTuple } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { archetypeOf, BLOCKED, DONE, Outside, resourceOf } from './archetypes.ts';

@@ -10,9 +10,9 @@ import {
   withScheduler,
 } from '../../../runtime/kernel/index.ts';
 import type { Environment, MPCalArchetype, MPCalContextConfig } from '../../../runtime/kernel/index.ts';
-import { newInputChannel } from '../../../runtime/resources/input-channel.ts';
-import type { InputChannel } from '../../../runtime/resources/input-channel.ts';
-import { newTimerResource } from '../../../runtime/resources/timer-resource.ts';
+import { newInputChannel } from '../../../runtime/resources/channels/input-channel.ts';
+import type { InputChannel } from '../../../runtime/resources/channels/input-channel.ts';
+import { newTimerResource } from '../../../runtime/resources/channels/timer-resource.ts';
 import {
   asFunction,
   fieldOf,

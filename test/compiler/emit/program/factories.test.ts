@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ContextConfigError, defineConstantValue } from '../../../../runtime/kernel/index.ts';
 import type { MPCalContext, MPCalContextConfig } from '../../../../runtime/kernel/index.ts';
-import { LocalSharedVariable } from '../../../../runtime/resources/local-shared-variable.ts';
+import { LocalSharedVariable } from '../../../../runtime/resources/variables/local-shared-variable.ts';
 import { load, spec, typescriptOf } from '../harness.ts';
 import { typeErrorsOf } from '../type-check.ts';
 

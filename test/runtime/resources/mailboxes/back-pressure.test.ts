@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes.ts';
+import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import { until } from '../../../../runtime/testing/index.ts';
 import { closeAll, lengthOf, pair, receive, send } from './world.ts';
 

@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest';
-import { mailboxLength } from '../../../../runtime/resources/mailbox-length.ts';
-import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes.ts';
-import type { Mailboxes } from '../../../../runtime/resources/mailboxes.ts';
+import { mailboxLength } from '../../../../runtime/resources/mailboxes/mailbox-length.ts';
+import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
+import type { Mailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
 import { hub, send } from './world.ts';

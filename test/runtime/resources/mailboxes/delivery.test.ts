@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../../runtime/net/index.ts';
-import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes.ts';
-import type { Mailboxes } from '../../../../runtime/resources/mailboxes.ts';
+import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
+import type { Mailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import {
   interval,
   makeRecordFromObject,

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../../runtime/net/index.ts';
-import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes.ts';
+import { newRelaxedMailboxes, newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { until } from '../../../../runtime/testing/index.ts';
 import { closeAll, open, pair, receive, send } from './world.ts';

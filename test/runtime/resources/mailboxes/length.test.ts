@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { mailboxLength } from '../../../../runtime/resources/mailbox-length.ts';
-import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes.ts';
+import { mailboxLength } from '../../../../runtime/resources/mailboxes/mailbox-length.ts';
+import { newTcpMailboxes } from '../../../../runtime/resources/mailboxes/mailboxes.ts';
 import { codeOf, until } from '../../../../runtime/testing/index.ts';
 import { closeAll, lengthOf, pair, receive, send } from './world.ts';
 

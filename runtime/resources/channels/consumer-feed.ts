@@ -1,0 +1,103 @@
+import { FailureSignal } from '../../kernel/failure-signal.ts';
+import type { Outlet } from '../../kernel/outlet.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import type { Value } from '../../tla/index.ts';
+import { ResourceError } from '../errors.ts';
+import { Fifo } from '../fifo.ts';
+
+/** The host's callback for each output value. If it returns a promise, the next value waits for it. */
+export type Consumer = (value: Value) => unknown;
+
+/** Hands values to a host program's consumer, in order and one at a time, until it fails. */
+export class ConsumerFeed implements Outlet {
+  private readonly consumer: Consumer;
+  private readonly consumed: () => void;
+  private readonly waiting = new Fifo<Value>();
+  private readonly signal = new FailureSignal<ResourceError>();
+  private readonly idleListeners = new Fifo<{ readonly after: number; readonly resolve: () => void }>();
+  private isBusy = false;
+  private pushedCount = 0;
+  private consumedCount = 0;
+
+  /** @param consumed Called each time the consumer finishes a value. */
+  constructor(consumer: Consumer, consumed: () => void) {
+    this.consumer = consumer;
+    this.consumed = consumed;
+  }
+
+  get failure(): ResourceError | undefined {
+    return this.signal.failure;
+  }
+
+  onFailure(listener: (failure: ResourceError) => void): () => void {
+    return this.signal.onFailure(listener);
+  }
+
+  whenIdle(): Promise<void> {
+    if (this.pushedCount === this.consumedCount) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const stopListening = this.signal.onFailure(reject);
+      this.idleListeners.push({
+        after: this.pushedCount,
+        resolve: () => {
+          stopListening();
+          resolve();
+        },
+      });
+    });
+  }
+
+  push(value: Value): void {
+    this.pushedCount += 1;
+    this.waiting.push(value);
+    this.feed();
+  }
+
+  private feed(): void {
+    while (!this.isBusy && this.signal.failure === undefined) {
+      const value = this.waiting.shift();
+      if (value === undefined) return;
+      // The consumer may cause further output while it runs.
+      this.isBusy = true;
+      try {
+        const answer = this.consumer(value);
+        if (isThenable(answer)) {
+          answer.then(
+            () => {
+              this.finishOne();
+              this.feed();
+            },
+            (error: unknown) => this.fail(error),
+          );
+          return;
+        }
+      } catch (error) {
+        this.fail(error);
+        return;
+      }
+      this.finishOne();
+    }
+  }
+
+  private finishOne(): void {
+    this.isBusy = false;
+    this.consumedCount += 1;
+    this.consumed();
+    for (let next = this.idleListeners.at(0); next !== undefined; next = this.idleListeners.at(0)) {
+      if (next.after > this.consumedCount) return;
+      this.idleListeners.drop(1);
+      next.resolve();
+    }
+  }
+
+  private fail(error: unknown): void {
+    const message = `the consumer of an output channel failed: ${reasonOf(error)}`;
+    this.signal.fail(new ResourceError('RESOURCE_CONSUMER_FAILED', message, { cause: error }));
+  }
+}
+
+function isThenable(answer: unknown): answer is PromiseLike<unknown> {
+  return (
+    typeof answer === 'object' && answer !== null && 'then' in answer && typeof answer.then === 'function'
+  );
+}

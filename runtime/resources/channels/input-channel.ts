@@ -1,0 +1,103 @@
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import { requireValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { closedError, requireNumber } from '../errors.ts';
+import { Fifo } from '../fifo.ts';
+
+interface WaitingSender {
+  readonly value: Value;
+  readonly accepted: () => void;
+  readonly refused: (error: Error) => void;
+}
+
+export interface InputChannelOptions {
+  /** The maximum number of queued values. Default: 1,024. */
+  readonly capacity?: number;
+}
+
+/** Carries values from the host program to an archetype. A read takes the oldest value and blocks if there is none. */
+export class InputChannel extends Resource {
+  readonly capacity: number;
+  private readonly queue = new Fifo<Value>();
+  private readonly senders = new Fifo<WaitingSender>();
+  private taken = 0;
+  private closed = false;
+
+  constructor(options: InputChannelOptions = {}) {
+    super();
+    this.capacity = options.capacity ?? 1024;
+    requireNumber('the capacity of an input channel', this.capacity, 1, true);
+  }
+
+  /** Number of values in the channel. */
+  get length(): number {
+    return this.queue.length;
+  }
+
+  /** Adds a value, or returns false if the channel is full. Throws a TlaValueError, or RESOURCE_CLOSED after `close`. */
+  push(value: Value): boolean {
+    if (this.closed) throw closedError('input channel');
+    requireValue(value, 'an input channel');
+    if (this.queue.length + this.senders.length >= this.capacity) return false;
+    this.queue.push(value);
+    this.wake();
+    return true;
+  }
+
+  /**
+   * Adds a value once there is room, in call order. Rejects with a TlaValueError, or with RESOURCE_CLOSED if the
+   * channel closes first.
+   */
+  send(value: Value): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.closed) reject(closedError('input channel'));
+      else if (this.push(value)) resolve();
+      else this.senders.push({ value, accepted: resolve, refused: reject });
+    });
+  }
+
+  override commit(_scope: CommitScope): void {
+    if (this.taken === 0) return;
+    this.queue.drop(this.taken);
+    this.taken = 0;
+    this.admitSenders();
+    this.wake();
+  }
+
+  override abort(): void {
+    this.taken = 0;
+  }
+
+  /** Parked sections and waiting senders fail with RESOURCE_CLOSED. */
+  override close(): Promise<void> {
+    if (!this.closed) {
+      this.closed = true;
+      for (let sender = this.senders.shift(); sender !== undefined; sender = this.senders.shift()) {
+        sender.refused(closedError('input channel'));
+      }
+      this.wake();
+    }
+    return Promise.resolve();
+  }
+
+  protected override readValue(_attempt: Attempt): Value | undefined {
+    if (this.closed) throw closedError('input channel');
+    const value = this.queue.at(this.taken);
+    if (value !== undefined) this.taken += 1;
+    return value;
+  }
+
+  private admitSenders(): void {
+    while (this.queue.length < this.capacity) {
+      const sender = this.senders.shift();
+      if (sender === undefined) return;
+      this.queue.push(sender.value);
+      sender.accepted();
+    }
+  }
+}
+
+export function newInputChannel(options: InputChannelOptions = {}): InputChannel {
+  return new InputChannel(options);
+}

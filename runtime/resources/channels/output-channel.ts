@@ -1,0 +1,153 @@
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import type { Value } from '../../tla/index.ts';
+import { ConsumerFeed } from './consumer-feed.ts';
+import type { Consumer } from './consumer-feed.ts';
+import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import { Fifo } from '../fifo.ts';
+
+interface Receiver {
+  readonly resolve: (value: Value) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export interface OutputChannelOptions {
+  /** The maximum number of unconsumed values. Further writes block. Default: 1,024. */
+  readonly capacity?: number;
+  /**
+   * Called with each value in order. If it returns a promise, the next value waits for it. Without a consumer, the host
+   * calls `receive`.
+   *
+   * A writing context's `run()` waits for the consumer. So the consumer may stop or close that context, but must not
+   * await its `run()`. If the consumer fails, those contexts and later writes fail with RESOURCE_CONSUMER_FAILED.
+   */
+  readonly consumer?: Consumer;
+}
+
+/**
+ * Carries values from an archetype to the host program. They arrive in order, once their sections' durable changes are
+ * synced.
+ */
+export class OutputChannel extends Resource {
+  readonly capacity: number;
+  private readonly feed: ConsumerFeed | undefined;
+  private written: Value[] = [];
+  /** The number of committed values that are waiting for a sync, queued, or being consumed. */
+  private outstanding = 0;
+  private readonly arrived = new Fifo<Value>();
+  private readonly receivers = new Fifo<Receiver>();
+  /** The failure that lost committed values, if any. */
+  private lossCause: Error | undefined = undefined;
+  private closed = false;
+
+  constructor(options: OutputChannelOptions = {}) {
+    super();
+    this.capacity = options.capacity ?? 1024;
+    requireNumber('the capacity of an output channel', this.capacity, 1, true);
+    if (options.consumer === undefined) return;
+    this.feed = new ConsumerFeed(options.consumer, () => this.consumed());
+    // Otherwise sections blocked on a full channel would wait forever.
+    this.feed.onFailure(() => this.wake());
+  }
+
+  /**
+   * Waits for the next value. After `close`, returns the remaining values and then rejects with RESOURCE_CLOSED. If a
+   * committed value is lost, rejects with the cause, such as a DurabilityError. Not available if the channel has a
+   * consumer.
+   */
+  receive(): Promise<Value> {
+    if (this.feed !== undefined) {
+      const message = 'an output channel with a consumer cannot be received from';
+      return Promise.reject(new ResourceError('RESOURCE_BAD_OPTION', message));
+    }
+    const value = this.arrived.shift();
+    if (value !== undefined) {
+      this.consumed();
+      return Promise.resolve(value);
+    }
+    if (this.lossCause !== undefined) return Promise.reject(this.lossCause);
+    if (this.closed && this.outstanding === 0) return Promise.reject(closedError('output channel'));
+    return new Promise((resolve, reject) => {
+      this.receivers.push({ resolve, reject });
+    });
+  }
+
+  override commit(scope: CommitScope): void {
+    if (this.written.length === 0) return;
+    const values = this.written;
+    this.written = [];
+    this.outstanding += values.length;
+    if (this.feed !== undefined) scope.follow?.(this.feed);
+    scope.release(
+      () => this.arrive(values),
+      (cause) => this.lose(values.length, cause),
+    );
+  }
+
+  override abort(): void {
+    if (this.written.length > 0) this.written = [];
+  }
+
+  /** Later writes fail with RESOURCE_CLOSED, but committed values are still delivered. */
+  override close(): Promise<void> {
+    if (!this.closed) {
+      this.closed = true;
+      this.refuseReceivers();
+      this.wake();
+    }
+    return Promise.resolve();
+  }
+
+  protected override writeValue(value: Value, _attempt: Attempt): boolean {
+    if (this.feed?.failure !== undefined) throw this.feed.failure;
+    if (this.closed) throw closedError('output channel');
+    if (this.written.length >= this.capacity) {
+      throw new ResourceError(
+        'RESOURCE_CAPACITY_EXCEEDED',
+        `one section writes more than the ${this.capacity} values its output channel can hold`,
+      );
+    }
+    if (this.outstanding + this.written.length >= this.capacity) return false;
+    this.written.push(value);
+    return true;
+  }
+
+  private arrive(values: readonly Value[]): void {
+    for (const value of values) {
+      const receiver = this.receivers.shift();
+      if (this.feed !== undefined) this.feed.push(value);
+      else if (receiver === undefined) this.arrived.push(value);
+      else {
+        receiver.resolve(value);
+        this.consumed();
+      }
+    }
+  }
+
+  private consumed(): void {
+    this.outstanding -= 1;
+    if (this.closed) this.refuseReceivers();
+    this.wake();
+  }
+
+  /** Rejects the waiting receivers, which would otherwise silently miss values. */
+  private lose(count: number, cause: Error): void {
+    this.outstanding -= count;
+    this.lossCause ??= cause;
+    this.rejectReceivers(cause);
+  }
+
+  private refuseReceivers(): void {
+    if (this.outstanding === 0) this.rejectReceivers(closedError('output channel'));
+  }
+
+  private rejectReceivers(cause: Error): void {
+    for (let receiver = this.receivers.shift(); receiver !== undefined; receiver = this.receivers.shift()) {
+      receiver.reject(cause);
+    }
+  }
+}
+
+export function newOutputChannel(options: OutputChannelOptions = {}): OutputChannel {
+  return new OutputChannel(options);
+}

@@ -1,0 +1,9 @@
+import type { Storage } from '../../kernel/seams.ts';
+
+/** A storage whose data has an identity, so that peers can detect a process that restarts without its data. */
+export interface IdentifiedStorage extends Storage {
+  /** A random id for the data. A fresh database gets a new one, and so does a copy, which may be outdated. */
+  readonly incarnation: string;
+  /** The incarnation started from an empty database, a copy, or data written before incarnations existed. */
+  readonly origin: 'empty' | 'copy' | 'upgrade';
+}

@@ -1,0 +1,59 @@
+import { randomBytes } from 'node:crypto';
+import type { Level } from 'level';
+import { ResourceError } from '../errors.ts';
+import type { IdentifiedStorage } from './identified-storage.ts';
+import { Location } from './leveldb/location.ts';
+
+/** Separates user keys from the storage's metadata. */
+export const dataPrefix = 'data:';
+const ownerKey = 'meta:identity';
+const incarnationKey = 'meta:incarnation';
+
+export type Database = Level<string, Uint8Array>;
+
+type Identity = Pick<IdentifiedStorage, 'incarnation' | 'origin'>;
+
+/**
+ * Reads a database's owner and incarnation. Initialises both in a new database, and gives a copy a new incarnation.
+ * @param owner The expected owner, or undefined to accept any. A mismatch throws STORAGE_IDENTITY_MISMATCH.
+ */
+export async function identify(
+  database: Database,
+  directory: string,
+  owner: string | undefined,
+): Promise<Identity & { readonly location: Location }> {
+  const [foundOwner, found] = (await database.getMany([ownerKey, incarnationKey])).map(textOf);
+  const keys = await database.keys({ limit: 3 }).all();
+  const hasData = keys.some((key) => key !== ownerKey && key !== incarnationKey);
+  const put = (key: string, text: string): Promise<void> =>
+    database.put(key, new TextEncoder().encode(text), { sync: true });
+  if (owner !== undefined && foundOwner !== owner) {
+    if (foundOwner !== undefined) {
+      throw mismatch(directory, `belongs to "${foundOwner}", but "${owner}" was to use it`);
+    }
+    if (hasData) throw mismatch(directory, `does not say whose data it holds, but "${owner}" was to use it`);
+    await put(ownerKey, owner);
+  }
+  const location = new Location(directory);
+  const [incarnation = '', origin, ...recorded] = found?.split('\n') ?? [];
+  const inherited = found === undefined ? 'upgrade' : 'copy';
+  const isSame = location.matches(recorded);
+  const identity: Identity = isSame
+    ? { incarnation, origin: origin as Identity['origin'] }
+    : { incarnation: randomBytes(8).toString('hex'), origin: hasData ? inherited : 'empty' };
+  const predatesStamps = recorded.length === 1;
+  if (!isSame || predatesStamps)
+    await put(incarnationKey, [identity.incarnation, identity.origin, ...location.record()].join('\n'));
+  return { ...identity, location };
+}
+
+function textOf(bytes: Uint8Array | undefined): string | undefined {
+  return bytes === undefined ? undefined : new TextDecoder().decode(bytes);
+}
+
+function mismatch(directory: string, what: string): ResourceError {
+  return new ResourceError(
+    'STORAGE_IDENTITY_MISMATCH',
+    `the database in ${directory} ${what}; choose another data directory`,
+  );
+}

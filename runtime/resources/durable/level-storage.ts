@@ -1,0 +1,243 @@
+import { constants } from 'node:fs';
+import { access, mkdir, readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate, setTimeout } from 'node:timers/promises';
+import type { Level } from 'level';
+import { DirectoryGuard } from './directory-guard.ts';
+import { FailureSignal } from '../../kernel/failure-signal.ts';
+import type { StorageOperation } from '../../kernel/seams.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { ResourceError } from '../errors.ts';
+import type { IdentifiedStorage } from './identified-storage.ts';
+import { corruptDatabase, databaseFailure, lockedDatabase } from './level-errors.ts';
+import { dataPrefix, identify } from './level-identity.ts';
+import type { Database } from './level-identity.ts';
+import { Damage } from './leveldb/damage.ts';
+import { inspectDatabase } from './leveldb/inspection.ts';
+import type { Inspection } from './leveldb/inspection.ts';
+import type { Location } from './leveldb/location.ts';
+import { SyncMarkWriter } from './leveldb/sync-mark.ts';
+
+const operationsPerTurn = 1_000;
+
+export interface LevelStorageOptions {
+  /**
+   * Names the owner of the data, such as a cluster and server number. A new database stores it. A database with a
+   * different identity, or with data but no identity, is rejected.
+   */
+  readonly identity?: string;
+}
+
+/** Durable storage in a LevelDB database. Every batch is atomic and synced before its promise resolves. */
+export class LevelStorage implements IdentifiedStorage {
+  readonly incarnation: string;
+  readonly origin: IdentifiedStorage['origin'];
+  /** Describes a write that a crash interrupted before its sync, and that was discarded on opening. */
+  readonly interrupted: string | undefined;
+  private readonly database: Database;
+  private readonly directory: string;
+  private readonly guard: DirectoryGuard;
+  private readonly location: Location;
+  private readonly syncMark: SyncMarkWriter;
+  private readonly signal = new FailureSignal<ResourceError>();
+  /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
+  private last: Promise<void> = Promise.resolve();
+  private closing: Promise<void> | undefined = undefined;
+
+  constructor(
+    database: Database,
+    directory: string,
+    found: Pick<LevelStorage, 'incarnation' | 'origin' | 'interrupted'> & { readonly location: Location },
+  ) {
+    this.database = database;
+    this.directory = directory;
+    this.incarnation = found.incarnation;
+    this.origin = found.origin;
+    this.interrupted = found.interrupted;
+    this.location = found.location;
+    this.syncMark = new SyncMarkWriter(directory);
+    this.guard = new DirectoryGuard(directory, () => void this.signal.fail(this.removed()));
+  }
+
+  onFailure(listener: (error: Error) => void): () => void {
+    return this.signal.onFailure(listener);
+  }
+
+  async entries(prefix: string): Promise<readonly (readonly [string, Uint8Array])[]> {
+    const wanted = dataPrefix + prefix;
+    const found: (readonly [string, Uint8Array])[] = [];
+    const iterator = this.database.iterator({ gte: wanted });
+    try {
+      for (;;) {
+        const chunk = await iterator.nextv(1000);
+        for (const [key, value] of chunk) {
+          if (!key.startsWith(wanted)) return inKeyOrder(found);
+          found.push([key.slice(dataPrefix.length), value]);
+        }
+        if (chunk.length === 0) return inKeyOrder(found);
+      }
+    } catch (error) {
+      throw databaseFailure(this.directory, 'read', error);
+    } finally {
+      await iterator.close();
+    }
+  }
+
+  write(batch: readonly StorageOperation[]): Promise<void> {
+    const written = this.last.then(() => this.writeNow(batch));
+    this.last = written.catch(() => undefined);
+    return written;
+  }
+
+  close(): Promise<void> {
+    this.closing ??= this.last.then(() => this.closeNow());
+    return this.closing;
+  }
+
+  private async closeNow(): Promise<void> {
+    const isInPlace = this.guard.isInPlace();
+    this.guard.end();
+    try {
+      if (isInPlace && this.signal.failure === undefined) this.location.renameStamp();
+    } finally {
+      await this.database.close();
+      this.syncMark.close();
+    }
+    if (!isInPlace) throw this.signal.fail(this.removed());
+  }
+
+  private async writeNow(batch: readonly StorageOperation[]): Promise<void> {
+    if (this.signal.failure !== undefined) throw this.signal.failure;
+    let isInPlace: boolean;
+    try {
+      await this.writeSynced(batch);
+      isInPlace = this.guard.isInPlace();
+      if (isInPlace) {
+        this.syncMark.update();
+        this.location.noteWrite();
+      }
+    } catch (error) {
+      // After a failed sync, the OS may have dropped the dirty pages. A retry could then succeed without storing them.
+      throw this.signal.fail(
+        new ResourceError(
+          'STORAGE_WRITE_FAILED',
+          `a write to the database in ${this.directory} failed: ${reasonOf(error)}`,
+          { cause: error },
+        ),
+      );
+    }
+    // Writes to deleted files succeed, but are lost when the process exits.
+    if (!isInPlace) throw this.signal.fail(this.removed());
+  }
+
+  private removed(): ResourceError {
+    return new ResourceError(
+      'STORAGE_REMOVED',
+      `the database in ${this.directory} was removed or replaced while it was in use; restore the directory from a copy, or start with an empty one`,
+    );
+  }
+
+  private writeSynced(batch: readonly StorageOperation[]): Promise<void> {
+    const [first] = batch;
+    // A lightly loaded server writes one record at a time, and `put` costs half as much as a batch of one.
+    if (batch.length === 1 && first?.kind === 'put')
+      return this.database.put(dataPrefix + first.key, first.value, { sync: true });
+    return this.writeMany(batch);
+  }
+
+  /** Yields to the event loop while passing a large batch to LevelDB. The write is still atomic. */
+  private async writeMany(batch: readonly StorageOperation[]): Promise<void> {
+    const chained = this.database.batch();
+    for (const operation of batch) {
+      const key = dataPrefix + operation.key;
+      if (operation.kind === 'put') chained.put(key, operation.value);
+      else chained.del(key);
+      if (chained.length % operationsPerTurn === 0) await setImmediate();
+    }
+    await chained.write({ sync: true });
+  }
+}
+
+/** LevelDB sorts by UTF-8 bytes, but `Storage` promises UTF-16 order. */
+function inKeyOrder(entries: (readonly [string, Uint8Array])[]): (readonly [string, Uint8Array])[] {
+  return entries.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+}
+
+/**
+ * Opens or creates the LevelDB database in `directory`. Rejects with:
+ * - STORAGE_UNUSABLE if the directory cannot be used;
+ * - STORAGE_LOCKED if another process has it open;
+ * - STORAGE_CORRUPT if stored data is missing or damaged;
+ * - STORAGE_IDENTITY_MISMATCH if it has a different owner.
+ */
+export async function openLevelStorage(
+  directory: string,
+  options: LevelStorageOptions = {},
+): Promise<LevelStorage> {
+  await prepareDirectory(directory);
+  const { interrupted } = await inspect(directory);
+  const LevelDatabase = await loadLevel();
+  const database: Database = new LevelDatabase(directory, { keyEncoding: 'utf8', valueEncoding: 'view' });
+  try {
+    await database.open();
+  } catch (error) {
+    throw databaseFailure(directory, 'opened', error);
+  }
+  try {
+    const identity = await identify(database, directory, options.identity);
+    return new LevelStorage(database, directory, { ...identity, interrupted });
+  } catch (error) {
+    await database.close();
+    throw databaseFailure(directory, 'opened', error);
+  }
+}
+
+/** Checks for damage. Another process's writes can look like damage, so it counts only if the files stay unchanged. */
+async function inspect(directory: string): Promise<Inspection> {
+  for (let attempt = 1; ; attempt += 1) {
+    const before = await stateOfFiles(directory);
+    try {
+      return await inspectDatabase(directory);
+    } catch (error) {
+      if (!(error instanceof Damage)) throw databaseFailure(directory, 'read', error);
+      await setTimeout(20);
+      if (before === (await stateOfFiles(directory))) throw corruptDatabase(directory, error);
+      if (attempt === 5) throw lockedDatabase(directory, 'its files change', error);
+    }
+  }
+}
+
+async function stateOfFiles(directory: string): Promise<string> {
+  const states: string[] = [];
+  for (const name of (await readdir(directory)).sort()) {
+    const state = await stat(join(directory, name)).catch(() => undefined);
+    states.push(`${name} ${state?.size} ${state?.mtimeMs}`);
+  }
+  return states.join('\n');
+}
+
+/** Loads LevelDB lazily, so that programs and bundles without durable resources do not need its native code. */
+async function loadLevel(): Promise<typeof Level> {
+  try {
+    return (await import('level')).Level;
+  } catch (error) {
+    throw new ResourceError(
+      'STORAGE_UNUSABLE',
+      `LevelDB cannot be loaded: ${reasonOf(error).split('\n')[0]}; a bundled program needs the package level beside it: bundle with --external:level`,
+      { cause: error },
+    );
+  }
+}
+
+async function prepareDirectory(directory: string): Promise<void> {
+  try {
+    await mkdir(directory, { recursive: true });
+    await access(directory, constants.R_OK | constants.W_OK | constants.X_OK);
+  } catch (error) {
+    throw new ResourceError(
+      'STORAGE_UNUSABLE',
+      `the data directory ${directory} cannot be used: ${reasonOf(error)}`,
+      { cause: error },
+    );
+  }
+}

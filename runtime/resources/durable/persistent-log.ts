@@ -1,0 +1,137 @@
+import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
+import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { Storage } from '../../kernel/seams.ts';
+import { applyFunction } from '../../tla/index.ts';
+import type { TlaTuple, Value } from '../../tla/index.ts';
+import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';
+import type { DurableDomain } from './durable-record.ts';
+import { ElementOf } from '../variables/element.ts';
+import { readElementPath } from '../variables/function-value.ts';
+import { checkCommands, defaultCommands, obey } from './log-commands.ts';
+import type { LogCommands, LogState } from './log-commands.ts';
+import { recoverLog } from './log-records.ts';
+import type { LogRecords } from './log-records.ts';
+
+/**
+ * A durable sequence, such as Raft's log. A read returns the sequence or one entry. Writes are commands (see
+ * LogCommands). Each batch stores only the changes, however long the log is.
+ */
+export class PersistentLog extends Resource implements DurableParticipant {
+  private readonly commands: LogCommands;
+  private readonly records: LogRecords;
+  private readonly domain: DurableDomain;
+  private readonly giveFree: () => void;
+  private current: LogState;
+  private committed: LogState;
+
+  constructor(
+    commands: LogCommands,
+    records: LogRecords,
+    stored: LogState,
+    domain: DurableDomain,
+    giveFree: () => void,
+  ) {
+    super();
+    this.commands = commands;
+    this.records = records;
+    this.current = stored;
+    this.committed = stored;
+    this.domain = domain;
+    this.dependsOnStores = storesOf(domain);
+    this.giveFree = giveFree;
+  }
+
+  /** The committed log, for host programs and tests. */
+  get value(): TlaTuple {
+    return this.committed.entries;
+  }
+
+  /** The committed count of entries dropped from the front. `value` starts with entry `dropped + 1`. */
+  get dropped(): number {
+    return this.committed.dropped;
+  }
+
+  override get durableStorage(): Storage {
+    return this.domain.storage;
+  }
+
+  override sharedCarriers(): readonly Carrier[] {
+    return storesOf(this.domain) ?? [];
+  }
+
+  override readAt(attempt: Attempt, index: Value): Value | undefined {
+    const log = this.read(attempt);
+    return log === undefined ? undefined : applyFunction(log, index);
+  }
+
+  override readPath(attempt: Attempt, indices: readonly Value[]): Value | undefined {
+    const log = this.read(attempt);
+    return log === undefined ? undefined : readElementPath(log, indices, 0);
+  }
+
+  override writeAt(_attempt: Attempt, _index: Value, _value: Value): never {
+    throw new UnsupportedOperation(this, 'write');
+  }
+
+  override writePath(_attempt: Attempt, _indices: readonly Value[], _value: Value): never {
+    throw new UnsupportedOperation(this, 'write');
+  }
+
+  override index(index: Value, _attempt: Attempt): Resource {
+    return new ElementOf(this, index);
+  }
+
+  override commit(scope: CommitScope): void {
+    if (this.current === this.committed) return;
+    this.records.keep(this.current.unchanged);
+    const { entries, dropped } = this.current;
+    this.committed = this.current = { entries, dropped, unchanged: Infinity };
+    this.dependsOnStores = scope.dependsOnStores;
+    scope.durable(this);
+    this.wake();
+  }
+
+  override abort(): void {
+    this.current = this.committed;
+  }
+
+  collect(batch: WriteBatch): void {
+    this.records.collect(this.committed, batch);
+  }
+
+  override close(): Promise<void> {
+    this.giveFree();
+    return Promise.resolve();
+  }
+
+  protected override readValue(_attempt: Attempt): Value {
+    return this.current.entries;
+  }
+
+  protected override writeValue(command: Value, _attempt: Attempt): boolean {
+    this.current = obey(this.commands, command, this.current);
+    return true;
+  }
+}
+
+/**
+ * Opens a persistent log and recovers its entries. Rejects with STORAGE_CORRUPT if the stored log is damaged.
+ * @param name Any string that is unique among the domain's open logs.
+ * @param commands Default: `log_concat` and `log_pop`.
+ */
+export async function newPersistentLog(
+  name: string,
+  domain: DurableDomain,
+  commands: LogCommands = defaultCommands,
+): Promise<PersistentLog> {
+  checkCommands(commands);
+  const prefix = `${keyPrefixes.log}${escapedName(name)}:`;
+  const giveFree = claimKey(domain.storage, prefix, `the persistent log ${name}`);
+  try {
+    const { log, records } = recoverLog(prefix, await storedEntries(domain, prefix));
+    return new PersistentLog(commands, records, log, domain, giveFree);
+  } catch (error) {
+    giveFree();
+    throw error;
+  }
+}

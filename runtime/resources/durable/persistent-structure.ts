@@ -1,0 +1,97 @@
+import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { Storage } from '../../kernel/seams.ts';
+import { encodeValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';
+import type { DurableDomain } from './durable-record.ts';
+import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+import { StructureChanges } from './structure-changes.ts';
+import { recoverStructure } from './structure-records.ts';
+import type { StructureRecords } from './structure-records.ts';
+
+/**
+ * Like PersistentValue, for a large value that changes a little at a time, such as a database snapshot. Each batch
+ * stores only the changed elements, at any depth of functions and records.
+ */
+export class PersistentStructure extends LocalSharedVariable implements DurableParticipant {
+  private readonly records: StructureRecords;
+  private readonly domain: DurableDomain;
+  private readonly giveFree: () => void;
+  /** The value on disk once the current batch is synced. */
+  private stored: Value | undefined;
+
+  constructor(
+    records: StructureRecords,
+    initial: Value,
+    stored: Value | undefined,
+    domain: DurableDomain,
+    giveFree: () => void,
+  ) {
+    super(initial);
+    if (stored !== undefined) this.current = this.committed = stored;
+    this.records = records;
+    this.stored = stored;
+    this.domain = domain;
+    this.dependsOnStores = storesOf(domain);
+    this.giveFree = giveFree;
+  }
+
+  override get durableStorage(): Storage {
+    return this.domain.storage;
+  }
+
+  override sharedCarriers(): readonly Carrier[] {
+    return storesOf(this.domain) ?? [];
+  }
+
+  override preCommit(_attempt: Attempt): boolean {
+    if (this.current === this.committed) return true;
+    const changes = StructureChanges.between(this.committed, this.current);
+    let edit = changes.next();
+    if (edit === undefined) this.current = this.committed;
+    for (; edit !== undefined; edit = changes.next()) {
+      // An unencodable value must fail the section that wrote it. Primitives need no check.
+      if (typeof edit.key === 'object') encodeValue(edit.key);
+      if (typeof edit.value === 'object') encodeValue(edit.value);
+    }
+    return true;
+  }
+
+  override commit(scope: CommitScope): void {
+    if (this.current === this.committed) return;
+    scope.durable(this);
+    super.commit(scope);
+  }
+
+  collect(batch: WriteBatch): Iterator<void, void> {
+    const before = this.stored;
+    this.stored = this.committed;
+    return this.records.collect(before, this.committed, batch);
+  }
+
+  override close(): Promise<void> {
+    this.giveFree();
+    return Promise.resolve();
+  }
+}
+
+/**
+ * Opens a persistent structure with its last durable value, or `initial` if there is none. Rejects with STORAGE_CORRUPT
+ * if the stored value is damaged.
+ * @param name Any string that is unique among the domain's open structures.
+ */
+export async function newPersistentStructure(
+  name: string,
+  domain: DurableDomain,
+  initial: Value,
+): Promise<PersistentStructure> {
+  const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
+  const giveFree = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
+  try {
+    const { value, records } = recoverStructure(prefix, await storedEntries(domain, prefix));
+    return new PersistentStructure(records, initial, value, domain, giveFree);
+  } catch (error) {
+    giveFree();
+    throw error;
+  }
+}

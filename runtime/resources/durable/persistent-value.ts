@@ -1,0 +1,112 @@
+import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import type { Storage } from '../../kernel/seams.ts';
+import { sameValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import {
+  claimKey,
+  corrupt,
+  escapedName,
+  keyPrefixes,
+  openRecord,
+  sealRecord,
+  storedEntries,
+  storesOf,
+} from './durable-record.ts';
+import type { DurableDomain } from './durable-record.ts';
+import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+
+/**
+ * A shared variable that survives restarts. A committed value is synced with the domain's next batch, before any output
+ * of its section leaves the process.
+ */
+export class PersistentValue extends LocalSharedVariable implements DurableParticipant {
+  private readonly key: string;
+  private readonly domain: DurableDomain;
+  private readonly giveFree: () => void;
+  /** The value on disk once the current batch is synced. */
+  private stored: Value | undefined;
+  /** The current section's value, encoded before the commit so that an unencodable value fails that section. */
+  private encoded: Uint8Array | undefined = undefined;
+  private committedBytes: Uint8Array | undefined = undefined;
+
+  constructor(
+    key: string,
+    initial: Value,
+    stored: Value | undefined,
+    domain: DurableDomain,
+    giveFree: () => void,
+  ) {
+    super(initial);
+    if (stored !== undefined) this.current = this.committed = stored;
+    this.key = key;
+    this.domain = domain;
+    this.dependsOnStores = storesOf(domain);
+    this.stored = stored;
+    this.giveFree = giveFree;
+  }
+
+  override get durableStorage(): Storage {
+    return this.domain.storage;
+  }
+
+  override sharedCarriers(): readonly Carrier[] {
+    return storesOf(this.domain) ?? [];
+  }
+
+  override preCommit(_attempt: Attempt): boolean {
+    if (this.current === this.committed) return true;
+    // An equal value needs no sync, which costs far more than the comparison.
+    if (sameValue(this.current, this.committed)) this.current = this.committed;
+    else this.encoded = sealRecord(this.key, this.current);
+    return true;
+  }
+
+  override commit(scope: CommitScope): void {
+    if (this.current === this.committed) return;
+    this.committedBytes = this.encoded ?? sealRecord(this.key, this.current);
+    this.encoded = undefined;
+    scope.durable(this);
+    super.commit(scope);
+  }
+
+  override abort(): void {
+    this.encoded = undefined;
+    super.abort();
+  }
+
+  collect(batch: WriteBatch): void {
+    if (this.committedBytes === undefined || this.committed === this.stored) return;
+    batch.put(this.key, this.committedBytes);
+    this.stored = this.committed;
+    this.committedBytes = undefined;
+  }
+
+  override close(): Promise<void> {
+    this.giveFree();
+    return Promise.resolve();
+  }
+}
+
+/**
+ * Opens a persistent value with its last durable value, or `initial` if there is none. Rejects with STORAGE_CORRUPT if
+ * the stored value is damaged.
+ * @param name Any string that is unique among the domain's open values.
+ */
+export async function newPersistentValue(
+  name: string,
+  domain: DurableDomain,
+  initial: Value,
+): Promise<PersistentValue> {
+  const key = `${keyPrefixes.value}${escapedName(name)}:`;
+  const giveFree = claimKey(domain.storage, key, `the persistent value ${name}`);
+  try {
+    const found = await storedEntries(domain, key);
+    if (found.some(([other]) => other !== key)) throw corrupt(`there is more than one record under ${key}`);
+    const record = found[0]?.[1];
+    const stored = record === undefined ? undefined : openRecord(key, record);
+    return new PersistentValue(key, initial, stored, domain, giveFree);
+  } catch (error) {
+    giveFree();
+    throw error;
+  }
+}

@@ -1,0 +1,121 @@
+import { emptyTuple, isFunctionLike, isSet, sameValue } from '../../tla/index.ts';
+import type { TlaFunctionLike, Value } from '../../tla/index.ts';
+import { changesBetween } from '../../tla/functions/function-changes.ts';
+import type { NextChange } from '../../tla/functions/function-changes.ts';
+
+/** A function or record larger than this is stored element by element. Everything else is stored whole. */
+const largestWholeBytes = 1024;
+const bytesPerValue = 8;
+
+/** The keys that lead to an element. The first is `rootKey`, which selects the whole value. */
+export type Path = readonly Value[];
+export const rootKey: Value = 0;
+
+/** A change to one element of a stored value. */
+export interface Edit {
+  /** The path of the enclosing function. Consecutive edits to one function share the array. */
+  readonly path: Path;
+  readonly key: Value;
+  /** The element's value; undefined if it was removed. */
+  readonly value: Value | undefined;
+  /** The estimated size of a value that is stored whole. */
+  readonly bytes: number;
+}
+
+interface Frame {
+  readonly path: Path;
+  readonly next: NextChange;
+}
+
+/** Yields the edits that turn one value into another, including nested functions. Shared parts are skipped at no cost. */
+export class StructureChanges {
+  /** The functions that are being compared, the outermost first. */
+  private readonly frames: Frame[] = [];
+  private readonly inOrder: boolean;
+
+  private constructor(inOrder: boolean) {
+    this.inOrder = inOrder;
+  }
+
+  /** @param before Undefined if nothing is stored yet. */
+  static between(before: Value | undefined, after: Value): StructureChanges {
+    const changes = new StructureChanges(true);
+    let change = before === after ? undefined : { key: rootKey, before, after };
+    changes.frames.push({
+      path: [],
+      next: () => {
+        const only = change;
+        change = undefined;
+        return only;
+      },
+    });
+    return changes;
+  }
+
+  /**
+   * Yields edits that restate a value's elements. They never remove an element or empty a function, so they are safe to
+   * apply on top of earlier records.
+   * @param after Start after the element at this path. If it is empty, copy all elements.
+   */
+  static copying(value: Value, after: Path): StructureChanges {
+    const copy = new StructureChanges(false);
+    if (after.length === 0) {
+      const all = StructureChanges.between(undefined, value);
+      copy.frames.push(...all.frames);
+      return copy;
+    }
+    let inner: Value | undefined = value;
+    for (let depth = 1; depth < after.length; depth += 1) {
+      const holder: TlaFunctionLike | undefined = inner === undefined ? undefined : storedByElement(inner);
+      if (holder === undefined) break;
+      const key = after[depth] as Value;
+      copy.frames.push({ path: after.slice(0, depth), next: changesBetween(emptyTuple, holder, key) });
+      inner = holder.get(key);
+    }
+    return copy;
+  }
+
+  next(): Edit | undefined {
+    for (let frame = this.frames.at(-1); frame !== undefined; frame = this.frames.at(-1)) {
+      const change = frame.next();
+      if (change === undefined) {
+        this.frames.pop();
+        continue;
+      }
+      const { key, before, after } = change;
+      const { path } = frame;
+      if (after === undefined) return { path, key, value: undefined, bytes: bytesPerValue };
+      const holder = storedByElement(after);
+      if (holder !== undefined) {
+        const old = before !== undefined && isFunctionLike(before) ? before.evaluated() : undefined;
+        this.frames.push({ path: [...path, key], next: changesBetween(old ?? emptyTuple, holder) });
+        if (old === undefined && this.inOrder) return { path, key, value: emptyTuple, bytes: bytesPerValue };
+      } else if (before === undefined || !sameValue(before, after)) {
+        return { path, key, value: after, bytes: bytesOf(after) };
+      }
+    }
+    return undefined;
+  }
+}
+
+/** The function, if its elements are stored one by one. */
+function storedByElement(value: Value): TlaFunctionLike | undefined {
+  if (!isFunctionLike(value) || value.size === Infinity) return undefined;
+  return bytesOf(value) > largestWholeBytes ? value.evaluated() : undefined;
+}
+
+/** Estimates a value's size. Inside a function, stops counting soon after `largestWholeBytes`. */
+export function bytesOf(value: Value): number {
+  if (typeof value === 'string') return bytesPerValue + value.length;
+  if (typeof value !== 'object') return bytesPerValue;
+  if (isSet(value)) return bytesPerValue * (1 + Math.min(value.size, 1 << 20));
+  if (!isFunctionLike(value)) return bytesPerValue;
+  const { size } = value;
+  let bytes = bytesPerValue * (1 + Math.min(size, 1 << 20));
+  if (bytes > largestWholeBytes) return bytes;
+  const elements = value.evaluated();
+  for (let position = 0; position < size && bytes <= largestWholeBytes; position += 1) {
+    bytes += bytesOf(elements.keyAt(position)) + bytesOf(elements.valueAt(position));
+  }
+  return bytes;
+}

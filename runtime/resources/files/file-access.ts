@@ -1,0 +1,97 @@
+import { isUtf8 } from 'node:buffer';
+import { randomUUID } from 'node:crypto';
+import { closeSync, fsyncSync, openSync, renameSync, watch } from 'node:fs';
+import { mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
+import { basename, dirname, join, sep } from 'node:path';
+import { reasonOf } from '../../kernel/errors.ts';
+import { ResourceError } from '../errors.ts';
+
+/** A file's new content, synced to a temporary file next to it. */
+export interface StagedFile {
+  /** Replaces the file atomically and durably. */
+  publish(): void;
+  discard(): Promise<void>;
+}
+
+/** The file operations behind the file system resource. A simulation can supply its own. Paths are absolute. */
+export interface FileAccess {
+  read(path: string): Promise<string>;
+  stage(path: string, content: string): Promise<StagedFile>;
+  /**
+   * Calls `changed` when the file may have changed, and `failed` if watching fails. Returns a function that stops
+   * watching.
+   */
+  watch(path: string, changed: () => void, failed: (error: unknown) => void): () => void;
+}
+
+/** Accesses real files under `root`, which is created on the first write. Symbolic links must not point outside it. */
+export function nodeFileAccess(root: string): FileAccess {
+  async function requireInside(path: string): Promise<void> {
+    const [realRoot, real] = await Promise.all([realpath(root), realpath(path)]);
+    if (real === realRoot || real.startsWith(realRoot + sep)) return;
+    throw new ResourceError('RESOURCE_FILE', `${path} leads out of ${root} through a symbolic link`);
+  }
+
+  return {
+    async read(path) {
+      await requireInside(path);
+      const bytes = await readFile(path);
+      if (isUtf8(bytes)) return bytes.toString('utf8');
+      throw new ResourceError('RESOURCE_FILE', `the file ${path} is not text in UTF-8; convert it first`);
+    },
+
+    async stage(path, content) {
+      const directory = dirname(path);
+      await mkdir(root, { recursive: true });
+      await requireInside(directory);
+      const temporary = join(directory, `.${basename(path)}.${randomUUID()}.tmp`);
+      const discard = (): Promise<void> => rm(temporary, { force: true });
+      try {
+        const file = await open(temporary, 'wx');
+        try {
+          await file.writeFile(content, 'utf8');
+          await file.sync();
+        } finally {
+          await file.close();
+        }
+      } catch (error) {
+        await discard();
+        throw error;
+      }
+      return {
+        discard,
+        publish() {
+          renameSync(temporary, path);
+          // The new name is durable only once its directory is. Windows refuses to sync a directory.
+          if (process.platform === 'win32') return;
+          const handle = openSync(directory, 'r');
+          try {
+            fsyncSync(handle);
+          } finally {
+            closeSync(handle);
+          }
+        },
+      };
+    },
+
+    watch(path, changed, failed) {
+      try {
+        const watcher = watch(path, { persistent: false }, changed);
+        watcher.on('error', failed);
+        return () => watcher.close();
+      } catch (error) {
+        if (error instanceof Error && 'code' in error && error.code === 'ENOENT') changed();
+        else failed(error);
+        return () => {};
+      }
+    },
+  };
+}
+
+/** Wraps a failed file operation in an error that names the file. */
+export function fileError(path: string, attempted: string, error: unknown): ResourceError {
+  if (error instanceof ResourceError) return error;
+  return new ResourceError('RESOURCE_FILE', `the file ${path} cannot be ${attempted}: ${reasonOf(error)}`, {
+    cause: error,
+  });
+}

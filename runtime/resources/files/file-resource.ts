@@ -1,0 +1,205 @@
+import { FailureSignal } from '../../kernel/failure-signal.ts';
+import type { Outlet } from '../../kernel/outlet.ts';
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope, Verdict } from '../../kernel/resource.ts';
+import { LONE_SURROGATE } from '../../tla/codec/format.ts';
+import { isString } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { closedError, ResourceError } from '../errors.ts';
+import { fileError } from './file-access.ts';
+import type { FileAccess, StagedFile } from './file-access.ts';
+import { abbreviated } from '../variables/function-value.ts';
+
+/**
+ * One file, as a string. A read blocks until the content is loaded. A write is synced to a temporary file before the
+ * commit, and atomically replaces the file when the section's effects are released. A parked reader wakes when the file
+ * changes, even if another program changed it.
+ */
+export class FileResource extends Resource implements Outlet {
+  private readonly path: string;
+  private readonly files: FileAccess;
+  /** The content read from disk. Cached until a section that read it commits, or the file changes. */
+  private content: string | undefined = undefined;
+  private loading = false;
+  /** The error of the last load, to be thrown in the section that started it. */
+  private loadFailure: ResourceError | undefined = undefined;
+  private stopWatching: (() => void) | undefined = undefined;
+  /** The content written by the current section. */
+  private written: string | undefined = undefined;
+  private staged: StagedFile | undefined = undefined;
+  /** Counts finished sections, to detect staging that completes after its section has ended. */
+  private sections = 0;
+  /** Committed content that has not replaced the file yet. */
+  private unpublished: string | undefined = undefined;
+  private publishing = 0;
+  /** Fails if a committed write could not be published, which leaves the file in an unknown state. */
+  private readonly broken = new FailureSignal<ResourceError>();
+  private closed = false;
+
+  constructor(path: string, files: FileAccess) {
+    super();
+    this.path = path;
+    this.files = files;
+  }
+
+  override get mayVeto(): boolean {
+    return true;
+  }
+
+  override preCommit(_attempt: Attempt): Verdict {
+    return this.written === undefined ? true : this.stage(this.written, this.sections);
+  }
+
+  override commit(scope: CommitScope): void {
+    this.sections += 1;
+    const { written, staged } = this;
+    this.forget();
+    if (written === undefined || staged === undefined) return;
+    this.written = undefined;
+    this.staged = undefined;
+    this.unpublished = written;
+    this.publishing += 1;
+    this.dependsOnStores = scope.dependsOnStores;
+    scope.follow?.(this);
+    scope.release(() => this.publish(staged));
+    this.wake();
+  }
+
+  override abort(): void {
+    this.sections += 1;
+    this.written = undefined;
+    if (this.staged !== undefined) this.discard(this.staged);
+    this.staged = undefined;
+  }
+
+  override close(): Promise<void> {
+    if (!this.closed) {
+      this.closed = true;
+      this.forget();
+      this.wake();
+    }
+    return Promise.resolve();
+  }
+
+  /** Publishing is synchronous, so it has succeeded or failed by the time the section's effects are released. */
+  whenIdle(): Promise<void> {
+    return this.broken.failure === undefined ? Promise.resolve() : Promise.reject(this.broken.failure);
+  }
+
+  onFailure(listener: (error: Error) => void): () => void {
+    return this.broken.onFailure(listener);
+  }
+
+  protected override readValue(_attempt: Attempt): Value | undefined {
+    this.requireUsable();
+    const known = this.written ?? this.unpublished ?? this.content;
+    if (known !== undefined) return known;
+    const failure = this.loadFailure;
+    if (failure !== undefined) {
+      this.loadFailure = undefined;
+      throw failure;
+    }
+    this.load();
+    return undefined;
+  }
+
+  protected override writeValue(value: Value, _attempt: Attempt): boolean {
+    this.requireUsable();
+    if (!isString(value)) {
+      throw new ResourceError(
+        'RESOURCE_BAD_VALUE',
+        `the file ${this.path} takes a string, but ${abbreviated(value)} is written to it`,
+      );
+    }
+    if (LONE_SURROGATE.test(value)) {
+      throw new ResourceError(
+        'RESOURCE_BAD_VALUE',
+        `the file ${this.path} holds UTF-8, which cannot express the lone surrogate at offset ${value.search(LONE_SURROGATE)}; write well-formed text`,
+      );
+    }
+    this.written = value;
+    return true;
+  }
+
+  protected override onParked(): void {
+    if (this.content === undefined || this.stopWatching !== undefined || this.closed) return;
+    const changed = (): void => {
+      this.forget();
+      this.wake();
+    };
+    const seen = this.content;
+    const stop = this.files.watch(this.path, changed, (error) => {
+      this.broken.fail(fileError(this.path, 'watched', error));
+      changed();
+    });
+    if (this.content === undefined) {
+      stop();
+      return;
+    }
+    this.stopWatching = stop;
+    // The file may have changed between being read and being watched.
+    this.files.read(this.path).then(
+      (now) => {
+        if (this.stopWatching === stop && now !== seen) changed();
+      },
+      () => {
+        if (this.stopWatching === stop) changed();
+      },
+    );
+  }
+
+  private requireUsable(): void {
+    if (this.closed) throw closedError(`file ${this.path}`);
+    if (this.broken.failure !== undefined) throw this.broken.failure;
+  }
+
+  private load(): void {
+    if (this.loading) return;
+    this.loading = true;
+    this.files
+      .read(this.path)
+      .then(
+        (content) => (this.content = content),
+        (error: unknown) => (this.loadFailure = fileError(this.path, 'read', error)),
+      )
+      .finally(() => {
+        this.loading = false;
+        this.wake();
+      })
+      .catch(() => undefined);
+  }
+
+  private forget(): void {
+    this.content = undefined;
+    this.stopWatching?.();
+    this.stopWatching = undefined;
+  }
+
+  private async stage(content: string, section: number): Promise<boolean> {
+    let staged: StagedFile;
+    try {
+      staged = await this.files.stage(this.path, content);
+    } catch (error) {
+      throw fileError(this.path, 'written', error);
+    }
+    if (this.sections === section) this.staged = staged;
+    else this.discard(staged);
+    return true;
+  }
+
+  private publish(staged: StagedFile): void {
+    try {
+      staged.publish();
+    } catch (error) {
+      this.broken.fail(fileError(this.path, 'written', error));
+      this.wake();
+    }
+    this.publishing -= 1;
+    if (this.publishing === 0) this.unpublished = undefined;
+  }
+
+  /** A leftover temporary file only wastes space, so errors are ignored. */
+  private discard(staged: StagedFile): void {
+    staged.discard().catch(() => undefined);
+  }
+}

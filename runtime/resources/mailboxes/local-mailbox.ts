@@ -1,0 +1,197 @@
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import type { Hub, Inbox, Letter, MessageOrigin, Registration } from '../../net/index.ts';
+import { TlaCodecError, decodeValue, encodeValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { unsealed } from '../../tracing/index.ts';
+import type { Clock, Listener, Witness } from '../../tracing/index.ts';
+import { closedError } from '../errors.ts';
+import { Fifo } from '../fifo.ts';
+
+interface Received {
+  readonly value: Value;
+  readonly bytes: number;
+  readonly origin: MessageOrigin | undefined;
+  /** The sending section's clock, if it was recorded. */
+  readonly clock?: Clock | undefined;
+}
+
+export interface MailboxCapacity {
+  readonly messages: number;
+  readonly bytes: number;
+}
+
+/** A mailbox in this process. Its archetype reads it, and both the network and local sections write to it. */
+export class LocalMailbox extends Resource implements Inbox {
+  readonly capacityMessages: number;
+  readonly capacityBytes: number;
+  /** In a recording, a reader depends only on the message's sender, not on every earlier user of the mailbox. */
+  readonly carriesClocks = true;
+  private readonly dropsOverflow: boolean;
+  private readonly isAcceptable: (message: Value) => boolean;
+  private readonly hub: Hub;
+  private queue = new Fifo<Received>();
+  private queueBytes = 0;
+  private readonly registration: Registration;
+  /** The number of messages the current section has taken from the queue, and then from its own writes. */
+  private taken = 0;
+  private takenOwn = 0;
+  private written: Received[] = [];
+  /** Local writes that are committed but not yet released. */
+  private unreleased = 0;
+  private unreleasedBytes = 0;
+  private closed = false;
+
+  constructor(
+    hub: Hub,
+    id: Value,
+    addressOf: () => string | undefined,
+    capacity: MailboxCapacity,
+    dropsOverflow: boolean,
+    isAcceptable: (message: Value) => boolean,
+  ) {
+    super();
+    this.hub = hub;
+    this.capacityMessages = capacity.messages;
+    this.capacityBytes = capacity.bytes;
+    this.dropsOverflow = dropsOverflow;
+    this.isAcceptable = isAcceptable;
+    this.registration = hub.register(id, this, addressOf);
+  }
+
+  /**
+   * Called by the network (see Inbox). Throws a TlaCodecError for invalid bytes, and propagates errors from
+   * `isAcceptable`.
+   */
+  accept(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'invalid' {
+    if (origin === undefined && this.isFull) return 'full';
+    const { payload: message, clock } = unsealed(payload);
+    const value = decodeValue(message);
+    if (!this.isAcceptable(value)) return 'invalid';
+    this.push({ value, bytes: payload.length, origin, clock });
+    this.wake();
+    return 'taken';
+  }
+
+  /** The number of messages that the section could still take; undefined while another section's commit holds the mailbox. */
+  readLength(attempt: Attempt): number | undefined {
+    attempt.touch(this);
+    if (this.owner !== undefined && this.owner !== attempt) return undefined;
+    if (this.closed) throw closedError('mailbox');
+    return this.queue.length - this.taken + this.written.length - this.takenOwn;
+  }
+
+  override commit(scope: CommitScope & Witness): void {
+    const { taken, written, takenOwn } = this;
+    if (taken === 0 && written.length === 0) return;
+    this.forget();
+    for (let count = taken; count > 0; count -= 1) {
+      const message = this.queue.shift();
+      if (message === undefined) break;
+      this.queueBytes -= message.bytes;
+      message.origin?.consumed(message.bytes);
+    }
+    if (written.length > takenOwn) this.sendOwn(written.slice(takenOwn), scope);
+    // There is room again for writers, and the length has changed.
+    if (taken > 0) this.wake();
+  }
+
+  override abort(): void {
+    this.forget();
+    if (this.closed) this.handOver();
+  }
+
+  override close(): Promise<void> {
+    if (!this.closed) {
+      this.closed = true;
+      this.handOver();
+      this.wake();
+    }
+    return Promise.resolve();
+  }
+
+  protected override readValue(attempt: Attempt & Listener): Value | undefined {
+    if (this.closed) throw closedError('mailbox');
+    const message = this.queue.at(this.taken);
+    if (message !== undefined) {
+      this.taken += 1;
+      attempt.learn?.(message.clock);
+      return message.value;
+    }
+    const own = this.written[this.takenOwn];
+    if (own !== undefined) this.takenOwn += 1;
+    return own?.value;
+  }
+
+  /** Only a section's first write checks for room. Its later writes may exceed the capacity. */
+  protected override writeValue(value: Value): boolean {
+    if (this.closed) throw closedError('mailbox');
+    const waiting = this.queue.length + this.unreleased - this.taken;
+    const waitingBytes = this.queueBytes + this.unreleasedBytes;
+    const isFull = waiting >= this.capacityMessages || (waiting > 0 && waitingBytes >= this.capacityBytes);
+    if (!this.dropsOverflow && this.written.length === 0 && isFull) return false;
+    this.written.push({ value, bytes: encoded(value)?.length ?? 0, origin: undefined });
+    return true;
+  }
+
+  private get isFull(): boolean {
+    return this.queue.length >= this.capacityMessages || this.queueBytes >= this.capacityBytes;
+  }
+
+  private push(message: Received): void {
+    this.queue.push(message);
+    this.queueBytes += message.bytes;
+  }
+
+  private sendOwn(own: readonly Received[], scope: CommitScope & Witness): void {
+    const { clock } = scope;
+    const sent = clock === undefined ? own : own.map((message) => ({ ...message, clock }));
+    this.unreleased += sent.length;
+    this.unreleasedBytes += sent.reduce((sum, { bytes }) => sum + bytes, 0);
+    scope.release(() => this.deliver(sent));
+  }
+
+  private deliver(messages: readonly Received[]): void {
+    this.unreleased -= messages.length;
+    for (const message of messages) {
+      this.unreleasedBytes -= message.bytes;
+      if (this.dropsOverflow && this.isFull) this.registration.noteDropped();
+      else this.push(message);
+    }
+    if (this.closed) this.handOver();
+    this.wake();
+  }
+
+  /** Passes unread messages to the next mailbox with this id. A committing section keeps the ones it has taken. */
+  private handOver(): void {
+    const all = this.queue;
+    this.queue = new Fifo();
+    this.queueBytes = 0;
+    while (this.queue.length < this.taken) this.push(all.shift() as Received);
+    const unread: Letter[] = [];
+    for (let message = all.shift(); message !== undefined; message = all.shift()) {
+      const { value, bytes, origin } = message;
+      if (this.dropsOverflow || this.hub.isClosed) continue;
+      const payload = encoded(value);
+      if (payload !== undefined)
+        unread.push({ payload, origin: { consumed: () => origin?.consumed(bytes) } });
+    }
+    this.registration.end(unread);
+  }
+
+  private forget(): void {
+    this.taken = 0;
+    this.takenOwn = 0;
+    if (this.written.length > 0) this.written = [];
+  }
+}
+
+/** Values that cannot be encoded, such as the subsets of a large set, can still be written to a mailbox of the same process. */
+function encoded(value: Value): Uint8Array | undefined {
+  try {
+    return encodeValue(value);
+  } catch (error) {
+    if (error instanceof TlaCodecError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,264 @@
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt, Carrier } from '../../kernel/resource.ts';
+import { NetworkError } from '../../net/index.ts';
+import type { ChannelOptions, Hub } from '../../net/index.ts';
+import { ValueMap, makeTuple, requireValue, toTlaString } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { clocksFeature } from '../../tracing/index.ts';
+import { closedError, requireNumber } from '../errors.ts';
+import { LocalMailbox } from './local-mailbox.ts';
+import { MailboxesElsewhere } from './remote-mailboxes.ts';
+import type { OpenWay } from './remote-mailboxes.ts';
+import type { RemoteMailbox } from './remote-mailbox.ts';
+
+export interface MailboxesOptions {
+  /** Carries the messages. Any number of mailbox sets can share a hub, and closing a set leaves it open. */
+  readonly hub: Hub;
+  /** The ids of the mailboxes in this process. Sets with the same hub and `name` cannot share a local id. */
+  readonly local: readonly Value[];
+  /**
+   * Distinguishes sets that use the same ids, such as servers and clients that are both numbered from 1. Every process
+   * must use the same name for a set.
+   */
+  readonly name?: string;
+  /**
+   * Returns the `host:port` of the hub with mailbox `id`, or undefined for an unknown id. Called once per id (see
+   * `readdress`).
+   */
+  readonly addressOf: (id: Value) => string | undefined;
+  /**
+   * Relaxed mailboxes only. Treats ids without an address as clients that connect to us. A message to one uses the
+   * connection that last announced its mailbox. If there is none, it is dropped and counted in
+   * `messagesDroppedNoRoute`. By default, writing to an id without an address fails with UNKNOWN_MAILBOX.
+   *
+   *     const net = newRelaxedMailboxes({ hub, local: [1], addressOf: serverAddress, replyRoutes: true });
+   */
+  readonly replyRoutes?: boolean;
+  /**
+   * Relaxed mailboxes only. A write blocks until the peer is connected and has opened the mailbox, so the section waits
+   * or takes another branch, as in PGo. Replies through `replyRoutes` never block. By default, the message is dropped.
+   */
+  readonly blockWhenUnreachable?: boolean;
+  /**
+   * The capacity of a local mailbox in messages. Default: 1,024. TCP mailboxes apply it per sending process, and block
+   * that sender. Relaxed mailboxes apply it to the total, and drop the excess.
+   */
+  readonly receiveChanSize?: number;
+  /**
+   * The send buffer for one remote mailbox, in messages. When it is full, TCP mailboxes block and relaxed ones drop the
+   * oldest. Default: `receiveChanSize`.
+   */
+  readonly sendChanSize?: number;
+  /** Like `receiveChanSize`, in bytes. Default: 16 MiB. One message may exceed it, so that large messages still arrive. */
+  readonly receiveChanBytes?: number;
+  /** Like `sendChanSize`, in bytes. Default: `receiveChanBytes`. */
+  readonly sendChanBytes?: number;
+  /**
+   * Relaxed mailboxes only. Selects messages that must not queue behind others, such as heartbeats on a slow link. They
+   * use a separate connection, so they are not ordered relative to other messages.
+   *
+   *     isUrgent: (message) => fieldOf(message, 'mtype') === 'heartbeat'
+   */
+  readonly isUrgent?: (message: Value) => boolean;
+  /**
+   * While this returns true, urgent messages do not wait for a sync either. Use it only if they promise nothing that a
+   * crash could undo.
+   */
+  readonly urgentSkipsDisk?: () => boolean;
+  /**
+   * Validates incoming messages. If it returns false or throws, the message is skipped, counted in `messagesRefused`
+   * and reported as a warning. A connection that delivers only invalid messages is dropped. Default: accept all.
+   */
+  readonly isAcceptable?: (message: Value) => boolean;
+  /**
+   * The time allowed to connect and finish the handshake. Default: 2,000. The first set to write to a peer fixes it for
+   * that link.
+   */
+  readonly dialTimeoutMilliseconds?: number;
+  /** The time a peer may go without accepting or acknowledging bytes before we reconnect. Default: 10,000. */
+  readonly writeTimeoutMilliseconds?: number;
+  /**
+   * TCP mailboxes only. The time a peer may be unreachable before its queued messages are discarded. Set it on servers
+   * whose clients come and go. Default: no limit, or ten minutes once the set is closed.
+   */
+  readonly forgetAfterMilliseconds?: number;
+}
+
+const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as const;
+
+/**
+ * A system's mailboxes, indexed by node id. Any of them can be written, and local ones can be read in arrival order. A
+ * message is sent once the durable changes of its section and all earlier ones are synced.
+ */
+export class Mailboxes extends Resource {
+  private readonly options: MailboxesOptions;
+  private readonly isRelaxed: boolean;
+  private readonly locals = new ValueMap<LocalMailbox>();
+  private readonly usual: MailboxesElsewhere;
+  private readonly urgent: MailboxesElsewhere;
+  /** Ends the subscription that wakes blocked writers when the hub closes. */
+  private readonly unsubscribe: () => void;
+  private closed = false;
+
+  constructor(options: MailboxesOptions, isRelaxed: boolean) {
+    super();
+    const receiveChanSize = options.receiveChanSize ?? 1024;
+    const bufferMessages = options.sendChanSize ?? receiveChanSize;
+    const receiveChanBytes = options.receiveChanBytes ?? 16 * 1024 * 1024;
+    const bufferBytes = options.sendChanBytes ?? receiveChanBytes;
+    const dialTimeoutMilliseconds = options.dialTimeoutMilliseconds ?? 2_000;
+    const writeTimeoutMilliseconds = options.writeTimeoutMilliseconds ?? 10_000;
+    requireNumber('receiveChanSize', receiveChanSize, 1, true);
+    requireNumber('sendChanSize', bufferMessages, 1, true);
+    requireNumber('receiveChanBytes', receiveChanBytes, 1, true);
+    requireNumber('sendChanBytes', bufferBytes, 1, true);
+    requireNumber('dialTimeoutMilliseconds', dialTimeoutMilliseconds, 1, false);
+    requireNumber('writeTimeoutMilliseconds', writeTimeoutMilliseconds, 1, false);
+    for (const id of options.local) requireValue(id, 'the id of a local mailbox');
+    if (options.name !== undefined) requireValue(options.name, 'the name of a mailbox set');
+    this.options = options;
+    this.isRelaxed = isRelaxed;
+    const relaxedOnly = relaxedOptions.find((name) => Boolean(options[name]));
+    if (relaxedOnly !== undefined && !isRelaxed) {
+      throw new NetworkError('OPTION_INVALID', `${relaxedOnly} is for relaxed mailboxes only`);
+    }
+    const { forgetAfterMilliseconds = Infinity } = options;
+    requireNumber('forgetAfterMilliseconds', forgetAfterMilliseconds, 0, false);
+    const channelOptions = {
+      bufferMessages,
+      bufferBytes,
+      dialTimeoutMilliseconds,
+      writeTimeoutMilliseconds,
+      forgetAfterMilliseconds,
+      blockWhenUnreachable: options.blockWhenUnreachable ?? false,
+    };
+    this.usual = this.newGroup(channelOptions);
+    this.urgent = this.newGroup({ ...channelOptions, isUrgent: true }, options.urgentSkipsDisk);
+    this.unsubscribe = options.hub.onClose(() => {
+      for (const mailbox of this.others()) mailbox.wake();
+    });
+    for (const id of options.local) {
+      const { hub, isAcceptable = () => true } = options;
+      const capacity = { messages: receiveChanSize, bytes: receiveChanBytes };
+      const addressOf = (): string | undefined => options.addressOf(id);
+      const hubId = this.hubIdOf(id);
+      this.locals.set(id, new LocalMailbox(hub, hubId, addressOf, capacity, isRelaxed, isAcceptable));
+    }
+  }
+
+  /** The mailbox of a local id; undefined for others. */
+  localMailbox(id: Value): LocalMailbox | undefined {
+    return this.locals.get(id);
+  }
+
+  override sharedCarriers(): readonly Carrier[] {
+    return [this.options.hub];
+  }
+
+  override index(id: Value, _attempt: Attempt): Resource {
+    return this.locals.get(id) ?? this.usual.get(id) ?? this.openRemote(id, this.usual);
+  }
+
+  override writeAt(attempt: Attempt, id: Value, value: Value): boolean {
+    const isUrgent = this.options.isUrgent?.(value) === true && this.locals.get(id) === undefined;
+    if (!isUrgent) return super.writeAt(attempt, id, value);
+    return (this.urgent.get(id) ?? this.openRemote(id, this.urgent)).write(attempt, value);
+  }
+
+  /**
+   * The `features` that the process with mailbox `id` announced when it last connected. Empty if its version predates
+   * features, and undefined if there has been no connection yet.
+   */
+  featuresOf(id: Value): readonly string[] | undefined {
+    const { hub, addressOf } = this.options;
+    if (this.locals.get(id) !== undefined) return hub.features;
+    const address = addressOf(id);
+    return address === undefined ? hub.featuresOfMailbox(this.hubIdOf(id)) : hub.featuresOf(address);
+  }
+
+  /** Relaxed mailboxes: tries to connect to the process with mailbox `id` without sending a message, so that its features become known. */
+  connect(id: Value): void {
+    if (!this.isRelaxed) throw new NetworkError('OPTION_INVALID', 'connect is for relaxed mailboxes only');
+    if (this.locals.get(id) === undefined) (this.usual.get(id) ?? this.openRemote(id, this.usual)).connect();
+  }
+
+  /** Calls `addressOf` again before the next message to `id`. Earlier messages still go to the old address. */
+  readdress(id: Value): void {
+    this.usual.forget(id);
+    this.urgent.forget(id);
+  }
+
+  /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
+  onFeaturesChange(listener: () => void): () => void {
+    return this.options.hub.onFeaturesChange(listener);
+  }
+
+  override commit(): void {
+    // Each mailbox commits itself.
+  }
+
+  override abort(): void {
+    // Each mailbox aborts itself.
+  }
+
+  /**
+   * Unregisters the local mailboxes. Later reads and writes fail with RESOURCE_CLOSED, but committed messages are still
+   * sent.
+   */
+  override async close(): Promise<void> {
+    this.closed = true;
+    this.unsubscribe();
+    const mailboxes = [...this.locals.values(), ...this.others()];
+    await Promise.all(mailboxes.map((mailbox) => mailbox.close()));
+  }
+
+  private *others(): Generator<RemoteMailbox> {
+    yield* this.usual.values();
+    yield* this.urgent.values();
+  }
+
+  private openRemote(id: Value, group: MailboxesElsewhere): RemoteMailbox {
+    if (this.closed) throw closedError('mailbox set');
+    const { addressOf, replyRoutes = false } = this.options;
+    const address = addressOf(id);
+    if (address === undefined && !replyRoutes) {
+      throw new NetworkError('UNKNOWN_MAILBOX', `no address is known for mailbox ${toTlaString(id)}`);
+    }
+    return group.add(id, address);
+  }
+
+  private newGroup(channelOptions: ChannelOptions, skipsDisk?: () => boolean): MailboxesElsewhere {
+    const { hub } = this.options;
+    const open: OpenWay = (id, address) => {
+      const hubId = this.hubIdOf(id);
+      if (address === undefined) return hub.openRouted(hubId, channelOptions);
+      return this.isRelaxed
+        ? hub.openRelaxed(address, hubId, channelOptions)
+        : hub.openReliable(address, hubId, channelOptions);
+    };
+    const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;
+    return new MailboxesElsewhere(hub, open, { readsClocks, skipsDisk });
+  }
+
+  /** The id of a mailbox on its hub. */
+  private hubIdOf(id: Value): Value {
+    return this.options.name === undefined ? id : makeTuple(this.options.name, id);
+  }
+}
+
+/**
+ * Reliable mailboxes. Messages from one process to one mailbox arrive exactly once and in order, even across
+ * reconnects. Writers block while the buffers are full. A crash loses the process's mailbox contents and the messages
+ * in flight to it.
+ */
+export function newTcpMailboxes(options: MailboxesOptions): Mailboxes {
+  return new Mailboxes(options, false);
+}
+
+/**
+ * Lossy mailboxes. Messages arrive at most once. If the receiver is unreachable or full, the hub drops and counts them.
+ * Writers never block, unless `blockWhenUnreachable` is set.
+ */
+export function newRelaxedMailboxes(options: MailboxesOptions): Mailboxes {
+  return new Mailboxes(options, true);
+}

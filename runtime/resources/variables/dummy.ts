@@ -1,0 +1,35 @@
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt } from '../../kernel/resource.ts';
+import { defaultInitValue, requireValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+
+/** Returns one fixed value at every index and ignores writes. It takes no part in commits. */
+export class Dummy extends Resource {
+  private readonly value: Value;
+
+  constructor(value: Value) {
+    super();
+    this.value = requireValue(value, 'a dummy resource');
+  }
+
+  override read(_attempt: Attempt): Value {
+    return this.value;
+  }
+
+  override write(_attempt: Attempt, _value: Value): boolean {
+    return true;
+  }
+
+  override index(_index: Value, _attempt: Attempt): Dummy {
+    return this;
+  }
+
+  override commit(): void {}
+
+  override abort(): void {}
+}
+
+/** @param value The result of every read. Default: `defaultInitValue`. */
+export function newDummy(value: Value = defaultInitValue): Dummy {
+  return new Dummy(value);
+}

@@ -1,0 +1,48 @@
+import type { Attempt, Resource } from '../../kernel/resource.ts';
+import { ValueMap } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { closedError } from '../errors.ts';
+import { ResourceMap } from './resource-map.ts';
+
+export interface IncrementalMapOptions {
+  /** True if the elements may veto or commit asynchronously. The kernel must know this before any exist. Default: false. */
+  readonly mayVeto?: boolean;
+}
+
+/** Creates a resource for each index on first use. */
+export class IncrementalMap extends ResourceMap {
+  private readonly map = new ValueMap<Resource>();
+  private readonly make: (index: Value) => Resource;
+  private readonly vetoes: boolean;
+
+  constructor(make: (index: Value) => Resource, options: IncrementalMapOptions = {}) {
+    super();
+    this.make = make;
+    this.vetoes = options.mayVeto ?? false;
+  }
+
+  override get mayVeto(): boolean {
+    return this.vetoes;
+  }
+
+  override index(index: Value, _attempt: Attempt): Resource {
+    const known = this.map.get(index);
+    if (known !== undefined) return known;
+    if (this.isClosed) throw closedError('incremental map');
+    const made = this.make(index);
+    this.map.set(index, made);
+    return made;
+  }
+
+  protected override elements(): Iterable<Resource> {
+    return this.map.values();
+  }
+}
+
+/** A map that calls `make` on the first use of each index. The new resource is kept even if that section aborts. */
+export function newIncrementalMap(
+  make: (index: Value) => Resource,
+  options: IncrementalMapOptions = {},
+): IncrementalMap {
+  return new IncrementalMap(make, options);
+}

@@ -1,0 +1,87 @@
+import { Resource } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import { applyFunction, requireValue } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { ElementOf } from './element.ts';
+import { readElementPath, writeElement, writeElementPath } from './function-value.ts';
+
+/**
+ * A variable shared by archetypes in one process. `x[i]` applies its value as a function, and `x[i] := e` is EXCEPT. A
+ * section sees its own writes immediately. Its commit publishes them and wakes parked sections.
+ */
+export class LocalSharedVariable extends Resource {
+  /** The value that the current section sees. Equals `committed` until it writes. */
+  protected current: Value;
+  protected committed: Value;
+
+  constructor(initial: Value) {
+    super();
+    this.current = requireValue(initial, 'the initial value of a variable');
+    this.committed = initial;
+  }
+
+  /** The committed value, for host programs and tests. */
+  get value(): Value {
+    return this.committed;
+  }
+
+  // These accessors are the hottest code in a running system, so they inline the base class's dispatch.
+
+  override read(attempt: Attempt): Value | undefined {
+    attempt.touch(this);
+    return this.owner === undefined || this.owner === attempt ? this.current : undefined;
+  }
+
+  override write(attempt: Attempt, value: Value): boolean {
+    attempt.touch(this);
+    if (this.owner !== undefined && this.owner !== attempt) return false;
+    this.current = value;
+    return true;
+  }
+
+  override readAt(attempt: Attempt, index: Value): Value | undefined {
+    attempt.touch(this);
+    if (this.owner !== undefined && this.owner !== attempt) return undefined;
+    return applyFunction(this.current, index);
+  }
+
+  override writeAt(attempt: Attempt, index: Value, value: Value): boolean {
+    attempt.touch(this);
+    if (this.owner !== undefined && this.owner !== attempt) return false;
+    this.current = writeElement(this.current, index, value);
+    return true;
+  }
+
+  override readPath(attempt: Attempt, indices: readonly Value[]): Value | undefined {
+    attempt.touch(this);
+    if (this.owner !== undefined && this.owner !== attempt) return undefined;
+    return readElementPath(this.current, indices, 0);
+  }
+
+  override writePath(attempt: Attempt, indices: readonly Value[], value: Value): boolean {
+    attempt.touch(this);
+    if (this.owner !== undefined && this.owner !== attempt) return false;
+    this.current = writeElementPath(this.current, indices, 0, value);
+    return true;
+  }
+
+  override index(index: Value, _attempt: Attempt): Resource {
+    return new ElementOf(this, index);
+  }
+
+  override commit(scope: CommitScope): void {
+    if (this.current === this.committed) return;
+    this.committed = this.current;
+    this.dependsOnStores = scope.dependsOnStores;
+    this.wake();
+  }
+
+  override abort(): void {
+    this.current = this.committed;
+  }
+}
+
+/** Creates a variable that archetypes in this process can share. */
+export function newLocalSharedVariable(initial: Value): LocalSharedVariable {
+  return new LocalSharedVariable(initial);
+}

@@ -1,0 +1,121 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { recoverStructure } from '../../../../runtime/resources/durable/structure-records.ts';
+import { withoutKey } from '../../../../runtime/tla/functions/function-merge.ts';
+import {
+  asFunction,
+  emptyTuple,
+  interval,
+  isFunctionLike,
+  makeFunction,
+  makeFunctionFromEntries,
+  makeRecordFromObject,
+  makeTuple,
+  mergeFunctions,
+  singletonFunction,
+  toTlaString,
+} from '../../../../runtime/tla/index.ts';
+import type { Value } from '../../../../runtime/tla/index.ts';
+
+/** So small that a copy takes many batches. */
+const sizes = { fullRecordBytes: 200, copyAfterBytes: 500, deletedPerBatch: 3 };
+
+type Disk = ReadonlyMap<string, Uint8Array>;
+
+/** Returns the disk's contents after one batch. */
+function afterBatch(disk: Disk, { records }: Recovered, before: Value | undefined, after: Value): Disk {
+  const changed = new Map(disk);
+  const rest = records.collect(before, after, {
+    put: (key, record) => changed.set(key, record),
+    delete: (key) => {
+      expect(changed.delete(key)).toBe(true);
+    },
+  });
+  while (rest.next().done !== true);
+  return changed;
+}
+
+type Recovered = ReturnType<typeof recoverStructure>;
+
+const recovered = (disk: Disk): Recovered =>
+  recoverStructure(
+    's:',
+    [...disk].sort(([a], [b]) => (a < b ? -1 : 1)),
+    sizes,
+  );
+
+describe('the records of a structure', () => {
+  it('hold the value after any batch and any restart', () => {
+    const leaf = fc.oneof(
+      fc.integer({ min: 0, max: 300 }).map((length) => 'z'.repeat(length)),
+      fc.nat(9),
+      fc.constantFrom(emptyTuple, makeTuple(1, 2), makeRecordFromObject({ value: 'v', version: 1 })),
+      fc.integer({ min: 5, max: 60 }).map((size) => makeFunction(interval(3, size), () => 'some words')),
+      fc.integer({ min: 50, max: 300 }).map((size) => makeFunction(interval(1, size), (key) => key)),
+    );
+    const path = fc.array(fc.constantFrom<Value>('a', 'b', 'c', 1, 2, 3, makeTuple(1)), { maxLength: 3 });
+    const deepPath = fc.tuple(path, fc.nat(60)).map(([keys, key]) => [...keys, key]);
+    const step = fc.record({
+      edits: fc.array(fc.tuple(fc.oneof(path, deepPath), fc.option(leaf, { freq: 4, nil: undefined })), {
+        maxLength: 3,
+      }),
+      restarts: fc.boolean(),
+    });
+    let batchesWithDeletions = 0;
+    let largest = 0;
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 30, maxLength: 120 }), (steps) => {
+        let disk: Disk = new Map();
+        let state = recovered(disk);
+        let stored: Value | undefined = undefined;
+        let value: Value = 'initial';
+        for (const { edits, restarts } of steps) {
+          for (const [keys, element] of edits) value = changedAt(value, keys, element);
+          const next = afterBatch(disk, state, stored, value);
+          if ([...disk.keys()].some((key) => !next.has(key))) batchesWithDeletions += 1;
+          disk = next;
+          stored = value;
+          largest = Math.max(largest, disk.size);
+          const found = recovered(disk);
+          expect(toTlaString(found.value ?? 'nothing')).toBe(toTlaString(value));
+          if (restarts) state = found;
+        }
+      }),
+      { seed: 60_521, numRuns: 25 },
+    );
+    expect(batchesWithDeletions).toBeGreaterThan(200);
+    expect(largest).toBeGreaterThan(50);
+  });
+});
+
+/** Sets the element at a path, creating the path if needed. An undefined `element` removes it. */
+function changedAt(value: Value, path: readonly Value[], element: Value | undefined): Value {
+  const [key, ...rest] = path;
+  if (key === undefined) return element ?? emptyTuple;
+  // Keys of different types cannot be in one function.
+  const holder = isFunctionLike(value) && typeof value.keyAt(0) === typeof key ? value : emptyTuple;
+  if (rest.length === 0 && element === undefined) return withoutKey(asFunction(holder), key);
+  return mergeFunctions(
+    singletonFunction(key, changedAt(holder.get(key) ?? emptyTuple, rest, element)),
+    holder,
+  );
+}
+
+it('old records are deleted as fast as large batches add new ones', () => {
+  const keys = new Set<string>();
+  const batch = { put: (key: string) => void keys.add(key), delete: (key: string) => void keys.delete(key) };
+  const { records } = recoverStructure('s:', [], {
+    fullRecordBytes: 100,
+    copyAfterBytes: 0,
+    deletedPerBatch: 2,
+  });
+  let before: Value | undefined;
+  for (let round = 0; round < 30; round += 1) {
+    const after = makeFunctionFromEntries(
+      Array.from({ length: 50 }, (_, index) => [`key${index}`, String(round).repeat(100)]),
+    );
+    Array.from(records.collect(before, after, batch));
+    before = after;
+  }
+  expect(keys.size).toBeLessThan(5 * 50);
+});
