@@ -5,7 +5,7 @@ import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions, SpecTexts } from './check.ts';
 import { SpecProblem, checkModel, prepareModel } from './check.ts';
 import { Crew, MemoryGuard, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
-import type { CheckReport } from './report.ts';
+import type { CheckReport } from './report/report.ts';
 
 /**
  * Starts the worker threads while this thread prepares the spec. Pass the crew to `checkModel`, and always end it.

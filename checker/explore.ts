@@ -4,8 +4,8 @@ import type { Figures, Model, TemporalProperty } from './model/index.ts';
 import { asksFigures, figureOf, prints, setsRegisters } from './model/index.ts';
 import type { Crew, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
-import type { Finding } from './report.ts';
-import { findingOf, livenessFinding, livenessNotes } from './report.ts';
+import type { Finding } from './report/report.ts';
+import { findingOf, livenessFinding, livenessNotes } from './report/report.ts';
 import type {
   Checkpoint,
   SearchOptions,

@@ -14,10 +14,10 @@ export type { CheckOptions, Checked, PreparedModel, SpecTexts } from './check.ts
 export { memorySurroundings } from './memory-surroundings.ts';
 export { simulateModel } from './simulate-model.ts';
 export type { SimulateOptions } from './simulate-model.ts';
-export { placeText, reportToJson } from './report.ts';
-export { nothingClaimed } from './limits-of-verdict.ts';
-export { replayReport } from './replay-report.ts';
-export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report.ts';
+export { placeText, reportToJson } from './report/report.ts';
+export { nothingClaimed } from './report/limits-of-verdict.ts';
+export { replayReport } from './report/replay-report.ts';
+export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report/report.ts';
 
 // Log validation.
 export { validateRun, validateTrace, withAssumptions } from './validate-trace.ts';

@@ -1,10 +1,10 @@
 import type { CheckOptions, PreparedModel } from './check.ts';
 import { traceExpressions } from './check.ts';
-import { explain } from './explain.ts';
-import type { CheckReport } from './report.ts';
-import { coverageOfSteps, findingOf, traceOfFinding } from './report.ts';
-import { counterexampleNotes, neverReached, withPostconditions } from './postcondition.ts';
-import { minimizeFinding, minimizeNotes } from './minimize-finding.ts';
+import { explain } from './report/explain.ts';
+import type { CheckReport } from './report/report.ts';
+import { coverageOfSteps, findingOf, traceOfFinding } from './report/report.ts';
+import { counterexampleNotes, neverReached, withPostconditions } from './report/postcondition.ts';
+import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import type { Figures, Model } from './model/index.ts';
 import { prints } from './model/index.ts';
 import { parallelSimulation, pause } from './host.ts';

@@ -2,7 +2,7 @@
 import { Source, parseModule, spanText } from '../compiler/internals.ts';
 import type { Diagnostic, Span } from '../compiler/internals.ts';
 import type { BuiltModel } from './model/index.ts';
-import { placeText } from './report.ts';
+import { placeText } from './report/report.ts';
 import { placeOf } from './trace/index.ts';
 
 /** Blanks out the algorithm of a module that has a translation, so that it is read as TLC reads it. */

@@ -1,7 +1,7 @@
 import { closest } from '../../compiler/internals.ts';
-import type { Fields } from './formats/fields.ts';
-import { badField, isFields, listIn, textIn, valueIn } from './formats/fields.ts';
-import { LogProblem } from './log.ts';
+import type { Fields } from './logs/formats/fields.ts';
+import { badField, isFields, listIn, textIn, valueIn } from './logs/formats/fields.ts';
+import { LogProblem } from './logs/log.ts';
 
 /** A value that the program is known to get wrong. Validation accepts it and counts it. */
 export interface KnownDifference {

@@ -9,17 +9,23 @@ export { parseAssumptions } from './assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from './assumptions.ts';
 export { compileSpec } from './logged-spec.ts';
 export type { LoggedSpec, SpecToCompile } from './logged-spec.ts';
-export { historiesOf } from './histories.ts';
-export { LogProblem, accessName, loggedText, placeText, splitName } from './log.ts';
-export type { Log, LogPlace, LoggedAccess } from './log.ts';
-export { assertConforms, conformanceMatchers } from './matchers.ts';
-export { fileNotes } from './notes.ts';
+export { historiesOf } from './logs/histories.ts';
+export { LogProblem, accessName, loggedText, placeText, splitName } from './logs/log.ts';
+export type { Log, LogPlace, LoggedAccess } from './logs/log.ts';
+export { assertConforms, conformanceMatchers } from './report/matchers.ts';
+export { fileNotes } from './report/notes.ts';
 export type { ValidationOptions } from './options.ts';
-export { LogReader, isStepRun } from './read-log.ts';
-export { conformanceText, differenceLines } from './report-text.ts';
-export { counted } from './report.ts';
-export type { ConformanceReport, ConformanceResult, Difference, LabelEvents, Reason } from './report.ts';
+export { LogReader, isStepRun } from './logs/read-log.ts';
+export { conformanceText, differenceLines } from './report/report-text.ts';
+export { counted } from './report/report.ts';
+export type {
+  ConformanceReport,
+  ConformanceResult,
+  Difference,
+  LabelEvents,
+  Reason,
+} from './report/report.ts';
 export { validateSteps } from './steps/validate-steps.ts';
-export { timelineOf } from './timeline.ts';
-export type { TimelineEvent } from './timeline.ts';
+export { timelineOf } from './logs/timeline.ts';
+export type { TimelineEvent } from './logs/timeline.ts';
 export { validateLogs } from './validate.ts';

@@ -5,7 +5,7 @@ import { makeSet } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import type { LoadedProgram, MachineSpec, Population, ProcessPlace, Program } from '../model/internals.ts';
 import { CompiledSpec, FrontEnd, populationOf } from '../model/internals.ts';
-import { withNarrowedReads, withRangeMacros } from './yielded-choices.ts';
+import { withNarrowedReads, withRangeMacros } from './search/yielded-choices.ts';
 
 /** The algorithm that recorded logs come from, compiled to the sections that the checker runs. */
 export interface LoggedSpec extends MachineSpec {

@@ -1,5 +1,5 @@
 import type { Assumptions } from './assumptions.ts';
-import { LogProblem } from './log.ts';
+import { LogProblem } from './logs/log.ts';
 
 export interface ValidationOptions extends Assumptions {
   /** The search gives up after trying this many steps. Default: 500,000, plus 50 for each event. */

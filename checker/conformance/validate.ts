@@ -1,13 +1,13 @@
 import type { Value } from '../../runtime/tla/index.ts';
-import { assumedSteps } from './assumed-steps.ts';
-import { bindLogs } from './bind-logs.ts';
-import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
+import { assumedSteps } from './search/assumed-steps.ts';
+import { bindLogs } from './search/bind-logs.ts';
+import type { BoundLogs } from './search/bind-logs.ts';
+import type { BoundEvent } from './search/bound-event.ts';
 import type { LoggedSpec } from './logged-spec.ts';
-import { differencesAt } from './diagnosis.ts';
-import { Impasses } from './impasses.ts';
-import type { Log } from './log.ts';
-import { LogProblem, placeText } from './log.ts';
+import { differencesAt } from './report/diagnosis.ts';
+import { Impasses } from './search/furthest-prefixes.ts';
+import type { Log } from './logs/log.ts';
+import { LogProblem, placeText } from './logs/log.ts';
 import {
   assumedStepsNote,
   constantNotes,
@@ -15,15 +15,15 @@ import {
   limitNote,
   scopeNotes,
   truncationNote,
-} from './notes.ts';
+} from './report/notes.ts';
 import type { ValidationOptions } from './options.ts';
 import { attemptLimit } from './options.ts';
-import type { ConformanceReport } from './report.ts';
-import { reportOf } from './report.ts';
-import { Restarts } from './restarts.ts';
-import type { Move, SearchImpasse } from './search.ts';
-import { Search } from './search.ts';
-import { StepRunner } from './step-runner.ts';
+import type { ConformanceReport } from './report/report.ts';
+import { reportOf } from './report/report.ts';
+import { Restarts } from './search/restarts.ts';
+import type { Move, SearchImpasse } from './search/search.ts';
+import { Search } from './search/search.ts';
+import { StepRunner } from './search/step-runner.ts';
 
 interface Decision {
   readonly result: 'conforms' | 'differs' | 'undecided';

@@ -1,4 +1,4 @@
-import type { ExplainedPart, ExplainedProcess, Explanation } from '../../checker/explain.ts';
+import type { ExplainedPart, ExplainedProcess, Explanation } from '../../checker/report/explain.ts';
 import type { Painter } from '../../checker/index.ts';
 import { columns, folded } from '../../checker/trace/fold.ts';
 

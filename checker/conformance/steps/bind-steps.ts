@@ -3,11 +3,11 @@ import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Model, ModelProcess, State } from '../../model/index.ts';
 import type { KnownDifference } from '../assumptions.ts';
 import { suggestion } from '../assumptions.ts';
-import { Exemptions } from '../exemptions.ts';
-import { valueIn } from '../formats/fields.ts';
-import { elementOf } from '../locals.ts';
-import type { Log, LoggedStep } from '../log.ts';
-import { LogProblem, splitName } from '../log.ts';
+import { Exemptions } from '../search/exemptions.ts';
+import { valueIn } from '../logs/formats/fields.ts';
+import { elementOf } from '../search/locals.ts';
+import type { Log, LoggedStep } from '../logs/log.ts';
+import { LogProblem, splitName } from '../logs/log.ts';
 import type { ValidationOptions } from '../options.ts';
 import { keyText, matchesJson } from './json-values.ts';
 

@@ -8,8 +8,8 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
-import { isFields, valueIn } from '../formats/fields.ts';
-import type { LogPlace } from '../log.ts';
+import { isFields, valueIn } from '../logs/formats/fields.ts';
+import type { LogPlace } from '../logs/log.ts';
 
 /** Compares JSON with a value of the spec. The spec's value decides whether an array is a sequence or a set. Throws LogProblem. */
 export function matchesJson(value: Value, json: unknown, place: LogPlace): boolean {

@@ -1,8 +1,8 @@
 import type { Model, State } from '../../model/index.ts';
 import { StepFailure } from '../../model/index.ts';
-import type { Impasse } from '../impasses.ts';
-import { Impasses } from '../impasses.ts';
-import type { ExplainedEvent } from '../report.ts';
+import type { Impasse } from '../search/furthest-prefixes.ts';
+import { Impasses } from '../search/furthest-prefixes.ts';
+import type { ExplainedEvent } from '../report/report.ts';
 import type { BoundStep, BoundSteps } from './bind-steps.ts';
 import { contradicted } from './bind-steps.ts';
 

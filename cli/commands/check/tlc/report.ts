@@ -1,4 +1,4 @@
-import { explain } from '../../../../checker/explain.ts';
+import { explain } from '../../../../checker/report/explain.ts';
 import { replay, replayReport, traceExpressions } from '../../../../checker/index.ts';
 import type {
   CheckReport,
@@ -7,10 +7,10 @@ import type {
   RecordedTrace,
   ReplayOutcome,
 } from '../../../../checker/index.ts';
-import { drawsWhereAllCount, established } from '../../../../checker/limits-of-verdict.ts';
-import { withPossible } from '../../../../checker/postcondition.ts';
-import { findingOf } from '../../../../checker/report.ts';
-import type { Finding } from '../../../../checker/report.ts';
+import { drawsWhereAllCount, established } from '../../../../checker/report/limits-of-verdict.ts';
+import { withPossible } from '../../../../checker/report/postcondition.ts';
+import { findingOf } from '../../../../checker/report/report.ts';
+import type { Finding } from '../../../../checker/report/report.ts';
 import type { TlcOutput } from './output.ts';
 import { agreementsWith } from './trace.ts';
 

@@ -1,0 +1,89 @@
+import { traceFormat } from '../../../../runtime/tracing/index.ts';
+import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStop } from '../log.ts';
+import { Digest, LogProblem } from '../log.ts';
+import type { Fields, Interner } from './fields.ts';
+import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
+
+/** Reads the lines that follow one header of our own recorder. */
+export class RecordedLines {
+  readonly start: LoggedStart;
+  private readonly origin: number;
+  private readonly interner: Interner;
+
+  constructor({ version, context, origin, start, constants }: Fields, place: LogPlace, interner: Interner) {
+    if (typeof version !== 'number') throw badField('version', 'a number', place);
+    if (version !== traceFormat.version)
+      throw new LogProblem(
+        place,
+        `The log has format version ${version}, but this mpcal-ts reads version ${traceFormat.version}. Use the mpcal-ts that recorded it.`,
+      );
+    if (typeof origin !== 'number') throw badField('origin', 'a number', place);
+    if (!isFields(constants)) throw badField('constants', 'an object', place);
+    this.origin = origin;
+    this.interner = interner;
+    this.start = {
+      context: interner.namedContext(textIn(context, 'context', place), place),
+      place,
+      time: this.time(start, 'start', place),
+      constants: new Map(Object.entries(constants).map(([name, text]) => [name, textIn(text, name, place)])),
+    };
+  }
+
+  event({ label, choices, accesses, next, waits, clock, end }: Fields, place: LogPlace): LoggedEvent {
+    const { interner } = this;
+    const { context } = this.start;
+    if (!Array.isArray(choices) || !choices.every(isCount))
+      throw badField('choices', 'a list of numbers', place);
+    if (!isFields(clock)) throw badField('clock', 'an object of counts', place);
+    const entries = Object.entries(clock).map(([key, count]) => {
+      if (!isCount(count)) throw badField('clock', 'an object of counts', place);
+      return { context: interner.namedContext(key, place), count };
+    });
+    if (!entries.some((entry) => entry.context === context))
+      throw new LogProblem(
+        place,
+        `The event does not belong to ${context.name}, which the header names. Keep one file for each context.`,
+      );
+    return {
+      context,
+      place,
+      label: interner.name(label, 'label', place),
+      next: next === null ? undefined : interner.name(next, 'next', place),
+      isAborted: next === null,
+      isWaiting: waits === true,
+      accesses: listIn(accesses, 'accesses', place).map((access) => this.access(access, place)),
+      clock: entries,
+      choices,
+      time: this.time(end, 'end', place),
+    };
+  }
+
+  stop({ stopped: reason, message = '' }: Fields, place: LogPlace): LoggedStop {
+    if (reason !== 'end' && reason !== 'failure' && reason !== 'limit')
+      throw badField('stopped', '"end", "failure" or "limit"', place);
+    return { context: this.start.context, place, reason, message: textIn(message, 'message', place) };
+  }
+
+  private access(access: unknown, place: LogPlace): LoggedAccess {
+    const { interner } = this;
+    const [kind, variable, indices, value] = Array.isArray(access) ? (access as unknown[]) : [];
+    if (kind !== 'read' && kind !== 'receive' && kind !== 'write')
+      throw badField('accesses', 'a list of [kind, variable, indices, value]', place);
+    return {
+      kind: kind === 'write' ? 'write' : 'read',
+      variable: interner.name(variable, 'variable', place),
+      indices: listIn(indices, 'indices', place).map((index) => interner.value(index, 'indices', place)),
+      value:
+        typeof value === 'string' && value.startsWith('#')
+          ? new Digest(value)
+          : interner.value(value, 'value', place),
+      old: undefined,
+      isMessage: kind === 'receive',
+    };
+  }
+
+  private time(microseconds: unknown, field: string, place: LogPlace): number {
+    if (typeof microseconds !== 'number') throw badField(field, 'a number', place);
+    return this.origin + microseconds / 1000;
+  }
+}

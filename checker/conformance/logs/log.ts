@@ -1,0 +1,145 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { digestOf } from '../../../runtime/tracing/index.ts';
+
+/** The checksum that a log has in place of a long value. */
+export class Digest {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+export type LoggedValue = Value | Digest;
+
+/** True if a value of the spec matches the logged one. */
+export function isLogged(value: Value, logged: LoggedValue): boolean {
+  return logged instanceof Digest ? digestOf(value) === logged.text : sameValue(value, logged);
+}
+
+export function loggedText(value: LoggedValue): string {
+  return value instanceof Digest ? `a long value (${value.text})` : toTlaString(value);
+}
+
+/** `net[1]` */
+export function accessName({ variable, indices }: Pick<LoggedAccess, 'variable' | 'indices'>): string {
+  return variable + indices.map((index) => `[${toTlaString(index)}]`).join('');
+}
+
+/** Splits `AClient.start` into the archetype or procedure and the name. */
+export function splitName(qualified: string): readonly [owner: string, name: string] {
+  const dot = qualified.lastIndexOf('.');
+  return [qualified.slice(0, Math.max(dot, 0)), qualified.slice(dot + 1)];
+}
+
+/** A line of a log, from 1. */
+export interface LogPlace {
+  readonly file: string;
+  readonly line: number;
+}
+
+export function placeText({ file, line }: LogPlace): string {
+  return `${file}:${line}`;
+}
+
+/** A read or a write of one variable or resource. */
+export interface LoggedAccess {
+  readonly kind: 'read' | 'write';
+  /** `AClient.net`, or `.stack`. */
+  readonly variable: string;
+  readonly indices: readonly Value[];
+  readonly value: LoggedValue;
+  /** The value that a write replaced, if the log has it. */
+  readonly old: Value | undefined;
+  /** The read took a message from a mailbox; undefined if the format does not say. */
+  readonly isMessage: boolean | undefined;
+}
+
+/** One process from its start to its end or crash. A reader makes one object for each, so they compare by identity. */
+export interface LoggedContext {
+  readonly archetype: string;
+  readonly self: Value;
+  /** `AClient(1)` */
+  readonly name: string;
+  /** Shared by the contexts that crash together. Empty in PGo's logs. */
+  readonly life: string;
+}
+
+/** The first `count` events of a context came earlier. */
+export interface ClockEntry {
+  readonly context: LoggedContext;
+  readonly count: number;
+}
+
+/** One attempt of a process at a label. */
+export interface LoggedEvent {
+  readonly context: LoggedContext;
+  readonly place: LogPlace;
+  /** `AClient.start` */
+  readonly label: string;
+  readonly next: string | undefined;
+  /** The attempt was abandoned and changed nothing. */
+  readonly isAborted: boolean;
+  /** A condition of the section aborted the attempt, so the spec must be blocked too. */
+  readonly isWaiting?: boolean;
+  readonly accesses: readonly LoggedAccess[];
+  /** May omit entries that follow from earlier events. */
+  readonly clock: readonly ClockEntry[];
+  /** The branches of `either` and the elements of `with`, from 0. Empty if the log does not have them. */
+  readonly choices: readonly number[];
+  /** The end of the attempt in milliseconds, by the process's own clock. Only a hint for the search. */
+  readonly time: number;
+}
+
+/** The header of a recorded file. */
+export interface LoggedStart {
+  readonly context: LoggedContext;
+  readonly place: LogPlace;
+  readonly time: number;
+  readonly constants: ReadonlyMap<string, string>;
+}
+
+/** The last line of a context that did not crash. */
+export interface LoggedStop {
+  readonly context: LoggedContext;
+  readonly place: LogPlace;
+  readonly reason: 'end' | 'failure' | 'limit';
+  readonly message: string;
+}
+
+/** A line of a step log, which any program can print. Values are JSON. */
+export interface LoggedStep {
+  readonly place: LogPlace;
+  readonly process: unknown;
+  readonly label: string | undefined;
+  /** Values after the step, by variable or element. */
+  readonly variables: Readonly<Record<string, unknown>>;
+  /** Orders steps across files. */
+  readonly sequence: number | undefined;
+}
+
+/** The contents of one file. */
+export interface Log {
+  readonly file: string;
+  readonly events: LoggedEvent[];
+  readonly steps: LoggedStep[];
+  readonly starts: LoggedStart[];
+  readonly stops: LoggedStop[];
+  /** The last line, if it was cut off. */
+  torn: LogPlace | undefined;
+  /** The first line that did not fit into memory. */
+  unread: LogPlace | undefined;
+}
+
+/** Logs or assumptions that cannot be used. The message gives the place, the cause and the remedy. */
+export class LogProblem extends Error {
+  /** A line, or the name of a file or an option. */
+  readonly place: LogPlace | string;
+
+  constructor(place: LogPlace | string, message: string) {
+    super(`${typeof place === 'string' ? place : placeText(place)}: ${message}`);
+    this.name = 'LogProblem';
+    this.place = place;
+  }
+}

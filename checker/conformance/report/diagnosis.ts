@@ -1,0 +1,104 @@
+import type { BoundEvent } from '../search/bound-event.ts';
+import type { LoadedProgram } from '../../model/internals.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import { Order } from '../search/order.ts';
+import type { Difference, Reason } from './report.ts';
+import { mergedDifferences } from './report.ts';
+import { distanceOf, reasonOf } from './reasons.ts';
+import type { Mismatch } from '../search/mismatch.ts';
+import type { Impasse } from '../search/furthest-prefixes.ts';
+import { StepRunner } from '../search/step-runner.ts';
+
+/** Explains the stuck events at the furthest points of a search. */
+export function differencesAt(
+  spec: LoggedSpec,
+  events: readonly (readonly BoundEvent[])[],
+  impasses: readonly Impasse[],
+): readonly Difference[] {
+  if (impasses.length === 0) return [];
+  const detailed = spec.detailed();
+  const runner = new StepRunner(spec, detailed.program);
+  runner.acceptsKnownDifferences = true;
+  const points = impasses.map((impasse) => diagnose(runner, detailed, events, impasse));
+  // A wrong guess may be the longest impasse, only because unrelated processes ran further in it.
+  const best = points.filter(
+    (point) => !points.some((other) => overcomes(other, point) && !overcomes(point, other)),
+  );
+  return mergedDifferences((best.length > 0 ? best : points).flatMap(({ differences }) => differences));
+}
+
+interface Diagnosis {
+  readonly explained: Int32Array;
+  readonly culprit: BoundEvent | undefined;
+  readonly differences: readonly Difference[];
+}
+
+function overcomes({ explained }: Diagnosis, { culprit }: Diagnosis): boolean {
+  return culprit === undefined || (explained[culprit.process] as number) > culprit.position;
+}
+
+/** Takes all steps that need no choice, then lists the stuck events. An event that no other process can repair comes first. */
+function diagnose(
+  runner: StepRunner,
+  detailed: LoadedProgram,
+  events: readonly (readonly BoundEvent[])[],
+  { explained, state, count }: Impasse,
+): Diagnosis {
+  const order = new Order(events);
+  order.explained.set(explained);
+  runner.begin(state);
+  const ready = (): readonly BoundEvent[] =>
+    events.flatMap((_, process) => {
+      const event = order.frontier(process);
+      return event === undefined || event.restarted !== undefined || order.awaited(event) !== undefined
+        ? []
+        : [event];
+    });
+  const takeCertain = (event: BoundEvent): boolean => {
+    if (order.rivals(event).length > 0) return false;
+    const [only, other] = runner.outcomesOf(event);
+    if (only === undefined || other !== undefined) return false;
+    runner.apply(only);
+    (order.explained[event.process] as number) += 1;
+    return true;
+  };
+  const attempts =
+    count -
+    events
+      .flat()
+      .filter(
+        ({ restarted, process, position }) =>
+          restarted !== undefined && position < (explained[process] as number),
+      ).length;
+  while (ready().some(takeCertain));
+  const stuck = ready().flatMap((event) => {
+    const found: { readonly reason: Reason; readonly progress: number; readonly distance: number }[] = [];
+    let lightest = Infinity;
+    const outcomes = runner.outcomesOf(event, (mismatch) => {
+      lightest = Math.min(lightest, weight(mismatch));
+      const reason = reasonOf(event, mismatch, runner, detailed);
+      found.push({ reason, progress: runner.progress, distance: distanceOf(mismatch) });
+    });
+    if (outcomes.length > 0) return [];
+    const isFinal = order.rivals(event, runner.blamed).length === 0;
+    found.sort((a, b) => b.progress - a.progress || a.distance - b.distance);
+    const reasons = found.map(({ reason }) => reason);
+    return [{ event, reasons, rank: (isFinal ? 0 : 10) + lightest }];
+  });
+  const differences = stuck
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ event: { logged, label }, reasons }) => ({
+      ...logged.place,
+      process: logged.context.name,
+      label,
+      explained: attempts,
+      reasons,
+    }));
+  return { explained: order.explained, culprit: stuck[0]?.event, differences };
+}
+
+/** Higher if another event is more likely to be the cause. */
+function weight(mismatch: Mismatch): number {
+  if (mismatch.kind !== 'value') return 0;
+  return mismatch.found === undefined ? 2 : 1;
+}

@@ -1,0 +1,108 @@
+import type { Painter, Place } from '../../trace/index.ts';
+import { plainPainter } from '../../trace/index.ts';
+import { placeText } from '../logs/log.ts';
+import type { ConformanceReport, Difference, Reason } from './report.ts';
+import { counted } from './report.ts';
+
+const columns = 80;
+const mostReasons = 6;
+const mostOthers = 4;
+
+export interface ReportTextOptions {
+  readonly coverage?: boolean;
+  readonly painter?: Painter;
+}
+
+/** A report for people, wrapped to 80 columns. */
+export function conformanceText(
+  report: ConformanceReport,
+  { coverage = false, painter = plainPainter }: ReportTextOptions = {},
+): string {
+  const [first, ...others] = report.differences;
+  const covered = report.coverage.filter(({ events }) => events > 0).length;
+  const lines = [
+    ...(coverage ? [...coverageLines(report, painter), ''] : []),
+    ...report.notes.flatMap((note) => wrapped('Note: ', note)),
+    ...report.knownDifferences.flatMap(({ variable, count, first: place, reason }) =>
+      wrapped(
+        'Known: ',
+        `${variable} differs in ${counted(count, 'event')}${place === undefined ? '' : `, first at ${placeText(place)}`}. ${reason}`,
+      ),
+    ),
+    `${report.events.toLocaleString('en-US')} of ${counted(report.judged, 'event')} explained, ${covered} of ${counted(report.coverage.length, 'label')} covered; ${report.seconds.toFixed(1)} s`,
+    ...(first === undefined ? [] : ['']),
+    ...wrapped('', report.message).map(report.result === 'conforms' ? painter.after : painter.bad),
+  ];
+  if (first !== undefined) {
+    if (report.result === 'undecided') lines.push(`  ${placeText(first)}`);
+    lines.push(...differenceLines(first, mostReasons, painter), ...adviceLines(first));
+  }
+  if (others.length > 0) lines.push('', painter.heading('Also stuck at the furthest points of the search:'));
+  for (const other of others.slice(0, mostOthers))
+    lines.push(`  ${placeText(other)}`, ...differenceLines(other, 1, painter));
+  if (others.length > mostOthers) lines.push(`  and ${others.length - mostOthers} more; --json lists all`);
+  return `${lines.join('\n')}\n`;
+}
+
+/** The reasons for one stuck event. */
+export function differenceLines(
+  { process, label, reasons, explained }: Difference,
+  most: number,
+  painter: Painter,
+): readonly string[] {
+  return [
+    `  ${process} at ${painter.label(label)}, after ${counted(explained, 'event')}:`,
+    ...reasons.slice(0, most).flatMap((reason) => reasonLines(reason, painter)),
+    ...(reasons.length > most
+      ? [`  - and ${counted(reasons.length - most, 'other alternative')}; --json lists all`]
+      : []),
+  ];
+}
+
+function reasonLines(
+  { message, place, choices, condition, macro }: Reason,
+  painter: Painter,
+): readonly string[] {
+  const details = [
+    ...(place === undefined ? [] : [`at ${inSpec(place)}`]),
+    ...(macro === undefined ? [] : [`via mapping macro ${macro.name} (${inSpec(macro.place)})`]),
+    ...(choices.length === 0 ? [] : [`choosing ${choices.join(', ')}`]),
+    ...(condition === undefined ? [] : [`blocked by ${condition.text} (${inSpec(condition.place)})`]),
+    ...(condition?.values ?? []).map(({ name, value }) => `where ${name} = ${value}`),
+  ];
+  return [
+    ...wrapped('  - ', message),
+    ...details.flatMap((detail) => wrapped('      ', detail)).map(painter.faint),
+  ];
+}
+
+function adviceLines({ reasons: [closest] }: Difference): readonly string[] {
+  if (closest?.macro === undefined) return [];
+  return wrapped(
+    '  ',
+    `The resource did something that ${closest.macro.name} excludes. Fix the binding, or widen the macro and check the spec again.`,
+  );
+}
+
+function inSpec({ file, line, column }: Place): string {
+  return `${file}:${line}:${column}`;
+}
+
+function coverageLines({ coverage }: ConformanceReport, painter: Painter): readonly string[] {
+  return coverage.map(({ process, label, events }) => {
+    const line = `${events.toLocaleString('en-US').padStart(9)}  ${process === label ? '' : `${process}.`}${label}`;
+    return events === 0 ? painter.bad(line) : line;
+  });
+}
+
+/** Breaks a text at spaces, with a hanging indent. Paths stay whole. */
+function wrapped(prefix: string, text: string): readonly string[] {
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + word.length < columns)
+      lines[lines.length - 1] = `${last} ${word}`;
+    else lines.push((last === undefined ? prefix : ' '.repeat(prefix.length)) + word);
+  }
+  return lines;
+}

@@ -1,0 +1,263 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { digestOf } from '../../../runtime/tracing/index.ts';
+import type { Assumptions } from '../assumptions.ts';
+import type { BoundEvent, PrivateAccess, SharedAccess } from './bound-event.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import { Exemptions } from './exemptions.ts';
+import type { History } from '../logs/histories.ts';
+import { historiesOf } from '../logs/histories.ts';
+import type { Log, LogPlace, LoggedAccess, LoggedContext } from '../logs/log.ts';
+import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
+import { Parts } from './parts.ts';
+import type { ProcessVariable, SharedVariable } from './process-variables.ts';
+import type { StepRunner } from './step-runner.ts';
+import type { TimelineEvent } from '../logs/timeline.ts';
+import { timelineOf } from '../logs/timeline.ts';
+import type { Unjudged } from './unjudged.ts';
+import { withoutUnjudged } from './unjudged.ts';
+
+/** The events of all logs, resolved in a spec. */
+export interface BoundLogs {
+  /** The events of each process of the spec. */
+  readonly events: readonly (readonly BoundEvent[])[];
+  /** The same events, causes first. */
+  readonly timeline: readonly BoundEvent[];
+  readonly unjudged: readonly Unjudged[];
+  /** The parts that missing or unjudged events may have changed by reading, as when they took a message. */
+  readonly unjudgedReads: readonly { readonly reader: string; readonly part: number }[];
+  readonly parts: Parts;
+  /** The last judged life of each process. */
+  readonly lastLives: ReadonlyMap<number, History>;
+  /** The names of the processes without a log. */
+  readonly absent: readonly string[];
+}
+
+/** The accesses of an event before parts are numbered. */
+interface Draft {
+  readonly privates: PrivateAccess[];
+  readonly shared: { readonly access: LoggedAccess; readonly target: SharedVariable }[];
+}
+
+const otherSpecHint = 'Check that the program was built from this version of the spec.';
+
+/** Resolves the processes, labels and variables of logs. Throws LogProblem for names that the spec lacks. */
+export function bindLogs(
+  logs: readonly Log[],
+  spec: LoggedSpec,
+  runner: StepRunner,
+  assumptions: Assumptions,
+): BoundLogs {
+  return new Binder(spec, runner, assumptions).bind(logs);
+}
+
+function isConsumed(variable: ProcessVariable | undefined): variable is SharedVariable {
+  return variable?.kind === 'shared' && variable.isChangedByReads;
+}
+
+class Binder {
+  private readonly spec: LoggedSpec;
+  private readonly runner: StepRunner;
+  private readonly exemptions: Exemptions;
+  private readonly parts = new Parts();
+  private readonly processes: readonly { readonly archetype: string; readonly self: Value }[];
+  /** For each process, the variable that each reference parameter of a procedure is currently bound to. */
+  private readonly handed: readonly Map<string, string>[];
+  /** Inputs by digest: the recorder writes a long input in full only once. */
+  private readonly inputs = new Map<string, Value>();
+
+  constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
+    this.spec = spec;
+    this.runner = runner;
+    this.processes = spec.population.places.map(({ declaration, self = false }) => ({
+      archetype: spec.layout.declarations[declaration]?.body.name ?? '',
+      self,
+    }));
+    this.handed = this.processes.map(() => new Map());
+    const variables = runner.variables.flatMap((own) => [...own.values()]);
+    this.exemptions = new Exemptions(
+      assumptions,
+      variables.flatMap((variable) => (variable.kind === 'shared' ? variable.names : [])),
+      runner.sections.steps.map(({ label }) => label),
+    );
+  }
+
+  bind(logs: readonly Log[]): BoundLogs {
+    const histories = historiesOf(logs);
+    const present = new Set(histories.map((history) => this.processOf(history)));
+    const { judged, unjudged } = withoutUnjudged(histories);
+    const ordered = timelineOf(judged, this.processes.length, (history) => this.processOf(history));
+    const drafts = ordered.map((event) => this.draftOf(event));
+    const timeline = ordered.map((event, place) => this.bound(event, drafts[place] as Draft));
+    const events = this.processes.map((): BoundEvent[] => []);
+    for (const event of timeline) events[event.process]?.push(event);
+    return {
+      events,
+      timeline,
+      unjudged,
+      unjudgedReads: this.unjudgedReads(histories, unjudged),
+      parts: this.parts,
+      lastLives: new Map(judged.map((history) => [this.processOf(history), history])),
+      absent: this.processes
+        .filter((_, process) => !present.has(process))
+        .map(({ archetype, self }) => `${archetype}(${toTlaString(self)})`),
+    };
+  }
+
+  /** An incomplete process may have consumed from the parts that its log shows, and from those with no known consumer. */
+  private unjudgedReads(
+    histories: readonly History[],
+    unjudged: readonly Unjudged[],
+  ): BoundLogs['unjudgedReads'] {
+    if (unjudged.length === 0) return [];
+    const consumers = this.consumersByPart(histories);
+    const incomplete = new Set(unjudged.flatMap(({ first, missing }) => [first.context, missing]));
+    return [...incomplete].flatMap((context) =>
+      [...(this.runner.variables[this.findProcess(context)]?.values() ?? [])]
+        .filter(isConsumed)
+        .flatMap(({ slot }) => this.parts.partsOf(slot))
+        .filter((part) => consumers[part]?.has(context.name) ?? true)
+        .map((part) => ({ reader: context.name, part })),
+    );
+  }
+
+  private consumersByPart(histories: readonly History[]): readonly ReadonlySet<string>[] {
+    const consumers: Set<string>[] = [];
+    for (const { context, events } of histories) {
+      const variables = this.runner.variables[this.findProcess(context)];
+      for (const { kind, variable: name, indices } of events.flatMap(({ accesses }) => accesses)) {
+        const variable = variables?.get(name);
+        if (kind === 'read' && isConsumed(variable))
+          (consumers[this.parts.numberOf(variable.slot, indices)] ??= new Set()).add(context.name);
+      }
+    }
+    return consumers;
+  }
+
+  /** Returns -1 if the spec has no such process. */
+  private findProcess({ archetype, self }: LoggedContext): number {
+    return this.processes.findIndex(
+      (process) => process.archetype === archetype && sameValue(process.self, self),
+    );
+  }
+
+  private processOf({ context, place }: History): number {
+    const { archetype, name } = context;
+    const found = this.findProcess(context);
+    if (found >= 0) return found;
+    const archetypes = new Set(this.spec.layout.declarations.map(({ body }) => body.name));
+    if (!archetypes.has(archetype))
+      throw new LogProblem(
+        place,
+        `The log is from ${name}, but ${this.spec.name} runs only ${[...archetypes].join(', ')}. ${otherSpecHint}`,
+      );
+    const selves = this.processes
+      .filter((process) => process.archetype === archetype)
+      .map((process) => toTlaString(process.self));
+    throw new LogProblem(
+      place,
+      `The log is from ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. Set the constants of the run with -c or --const.`,
+    );
+  }
+
+  private draftOf({ logged, process }: TimelineEvent): Draft {
+    const variables = this.runner.variables[process] as ReadonlyMap<string, ProcessVariable>;
+    const draft: Draft = { privates: [], shared: [] };
+    const [owner] = splitName(logged.label);
+    const isInProcedure = owner !== logged.context.archetype;
+    // PGo logs a call or a return as an access to the stack, followed by the variables of the procedure.
+    let isCalling = false;
+    for (const access of logged.accesses) {
+      const { kind, variable: name, value } = access;
+      if (name === '.stack') {
+        isCalling = true;
+        continue;
+      }
+      const variable = variables.get(name);
+      if (variable === undefined)
+        throw new LogProblem(
+          logged.place,
+          `The event ${kind}s ${name}, which ${this.spec.name} does not have. ${otherSpecHint}`,
+        );
+      // Our recorder logs a local variable only when a procedure uses it by reference.
+      const isDirect =
+        logged.context.life === '' && (isCalling || !isInProcedure || splitName(name)[0] === owner);
+      if (variable.kind === 'private' && isDirect) {
+        draft.privates.push({ ...access, slot: variable.slot });
+      } else if (variable.kind === 'handed' && isCalling) {
+        if (kind === 'write')
+          this.handed[process]?.set(name, typeof value === 'string' ? value.replace(/^&/, '') : '');
+      } else {
+        const target = variable.kind === 'shared' ? variable : this.targetOf(name, process, logged.place);
+        this.parts.note(target.slot, access.indices);
+        draft.shared.push({ access, target });
+      }
+    }
+    return draft;
+  }
+
+  /** Follows the reference parameters of procedures to the variable behind them. */
+  private targetOf(name: string, process: number, place: LogPlace): SharedVariable {
+    const chain = new Set([name]);
+    for (const current of chain) {
+      const variable = this.runner.variables[process]?.get(current);
+      if (variable?.kind === 'shared') return variable;
+      if (variable?.kind === 'private')
+        return { kind: 'shared', slot: variable.slot, names: [current], isChangedByReads: false };
+      chain.add(this.handed[process]?.get(current) ?? current);
+    }
+    throw new LogProblem(
+      place,
+      `The event uses ${name}, but the log has no call that binds it. Use the whole log.`,
+    );
+  }
+
+  private bound(
+    { logged, process, position, causes, needs, restarted }: TimelineEvent,
+    draft: Draft,
+  ): BoundEvent {
+    const [owner, label] = splitName(logged.label);
+    const touched = new Map<number, boolean>();
+    const shared = draft.shared.map(({ access, target: { slot, names, isChangedByReads } }): SharedAccess => {
+      const { kind, indices } = access;
+      const part = this.parts.numberOf(slot, indices);
+      const isInput = kind === 'read' && this.exemptions.isInput(names);
+      const changes = !logged.isAborted && (kind === 'write' || isChangedByReads);
+      if (!isInput) touched.set(part, changes || touched.get(part) === true);
+      const value = isInput ? this.inputOf(access, logged.place) : access.value;
+      const known = this.exemptions.knownDifference(names, label, (listed) => isLogged(listed, value));
+      return { kind, variable: names[0], indices, value, part, isInput, known };
+    });
+    const { sections } = this.runner;
+    const step = sections.stepAt(process, label);
+    return {
+      logged,
+      process,
+      position,
+      causes,
+      needs,
+      restarted,
+      step: sections.steps[step ?? -1]?.owner === owner ? step : undefined,
+      label,
+      next: logged.next === undefined ? undefined : splitName(logged.next)[1],
+      privates: draft.privates,
+      shared,
+      touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
+      isAssumed: false,
+      onlyReads: false,
+    };
+  }
+
+  private inputOf({ variable, value }: LoggedAccess, place: LogPlace): Value {
+    if (!(value instanceof Digest)) {
+      this.inputs.set(digestOf(value), value);
+      return value;
+    }
+    const earlier = this.inputs.get(value.text);
+    if (earlier !== undefined) return earlier;
+    throw new LogProblem(
+      place,
+      `The log has only a digest of the input ${variable}. Record a run with smaller values.`,
+    );
+  }
+}

@@ -1,0 +1,49 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { KnownDifference } from '../assumptions.ts';
+import type { LoggedAccess, LoggedValue } from '../logs/log.ts';
+import type { TimelineEvent } from '../logs/timeline.ts';
+
+/** A read or write through a reference parameter. */
+export interface SharedAccess {
+  readonly kind: 'read' | 'write';
+  /** The archetype's name for the variable: `AClient.net`. */
+  readonly variable: string;
+  readonly indices: readonly Value[];
+  readonly value: LoggedValue;
+  /** The part of the state that it uses; see `Parts`. */
+  readonly part: number;
+  readonly isInput: boolean;
+  readonly known: KnownDifference | undefined;
+}
+
+/** A read or write of a local variable. */
+export interface PrivateAccess extends LoggedAccess {
+  readonly slot: number;
+}
+
+/** The parts that an event reads or changes, each once. */
+export type Touched = readonly { readonly part: number; readonly isWritten: boolean }[];
+
+/** An event whose names have been resolved in the spec. `process` is an index into the spec's population. */
+export interface BoundEvent extends TimelineEvent {
+  /** Undefined if the process has no such label. */
+  readonly step: number | undefined;
+  readonly label: string;
+  /** The label after the step; undefined for an aborted attempt. */
+  readonly next: string | undefined;
+  readonly privates: readonly PrivateAccess[];
+  readonly shared: readonly SharedAccess[];
+  touched: Touched;
+  /** An optional step after the end of a log. */
+  readonly isAssumed: boolean;
+  /** The assumed step writes nothing through references. */
+  readonly onlyReads: boolean;
+}
+
+/** The effect of an event: slots with their new values. */
+export interface Change {
+  readonly slots: readonly number[];
+  readonly values: readonly Value[];
+  /** The known differences that this outcome relies on. */
+  readonly known?: readonly KnownDifference[];
+}

@@ -1,0 +1,77 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
+import type { BoundEvent } from './bound-event.ts';
+import type { Order } from './order.ts';
+import type { Parts } from './parts.ts';
+import type { StepRunner } from './step-runner.ts';
+
+/** Dead ends that blame the same parts. */
+interface Group {
+  readonly parts: ReadonlySet<number>;
+  readonly known: Set<string>;
+  /** The largest number of events that had been explained at one of them. */
+  latest: number;
+}
+
+/** A dead end is unlikely to recur this many events later, so it is no longer looked up. */
+const maxAge = 200;
+
+/**
+ * Caches dead ends by their cause: the contents of the blamed parts, and the remaining events that touch them. If both
+ * recur, the search would fail again.
+ */
+export class DeadEnds {
+  private readonly order: Order;
+  private readonly parts: Parts;
+  private readonly runner: StepRunner;
+  private readonly undetermined: ReadonlySet<number>;
+  private readonly groups = new Map<string, Group>();
+
+  /** `undetermined` holds the processes whose local variables the logs do not determine. */
+  constructor(order: Order, parts: Parts, runner: StepRunner, undetermined: ReadonlySet<number>) {
+    this.order = order;
+    this.parts = parts;
+    this.runner = runner;
+    this.undetermined = undetermined;
+  }
+
+  /** `count` is the number of explained events. */
+  add(parts: ReadonlySet<number>, count: number): void {
+    const sorted = [...parts].sort((a, b) => a - b);
+    const name = sorted.join(' ');
+    let group = this.groups.get(name);
+    if (group === undefined)
+      this.groups.set(name, (group = { parts: new Set(sorted), known: new Set(), latest: 0 }));
+    group.known.add(this.keyOf(sorted));
+    group.latest = Math.max(group.latest, count);
+  }
+
+  /** Returns the blamed parts if the event has led to a known dead end. */
+  find({ touched }: BoundEvent, count: number): ReadonlySet<number> | undefined {
+    for (const { parts, known, latest } of this.groups.values())
+      if (
+        count <= latest + maxAge &&
+        touched.some(({ part }) => parts.has(part)) &&
+        known.has(this.keyOf([...parts]))
+      )
+        return parts;
+    return undefined;
+  }
+
+  private keyOf(parts: readonly number[]): string {
+    const contents = parts.map((part) => {
+      const value = this.parts.valueOf(part, this.runner.state);
+      return value === undefined ? '' : keyOfValue(value);
+    });
+    for (const process of this.undetermined) {
+      contents.push(String(this.order.explained[process]));
+      for (const { slot } of this.runner.variables[process]?.values() ?? [])
+        contents.push(keyOfValue(this.runner.state[slot] as Value));
+    }
+    return `${contents.join(' ')} ${this.order.nextTouches(parts).join(' ')}`;
+  }
+}
+
+function keyOfValue(value: Value): string {
+  return `${hashOf(value)}.${secondHashOf(value)}`;
+}

@@ -1,0 +1,48 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { Assumptions, KnownDifference } from '../assumptions.ts';
+import { suggestion } from '../assumptions.ts';
+import { valueIn } from '../logs/formats/fields.ts';
+import { LogProblem } from '../logs/log.ts';
+
+/** Looks up the inputs and known differences that apply to an access. A variable may go by several names. */
+export class Exemptions {
+  private readonly inputs: readonly string[];
+  private readonly known: readonly { readonly entry: KnownDifference; readonly value: Value | undefined }[];
+
+  /** Throws LogProblem for a name that the spec does not have. */
+  constructor(
+    { inputs = [], knownDifferences = [] }: Assumptions,
+    variables: readonly string[],
+    labels: readonly string[],
+  ) {
+    const check = (where: string, kind: string, name: string, names: readonly string[]): void => {
+      if (!names.includes(name))
+        throw new LogProblem(where, `The spec has no ${kind} ${name}. ${suggestion(name, names)}`);
+    };
+    for (const name of inputs) check('inputs', 'shared variable', name, variables);
+    this.inputs = inputs;
+    this.known = knownDifferences.map((entry, index) => {
+      const where = `knownDifferences[${index}]`;
+      check(where, 'shared variable', entry.variable, variables);
+      if (entry.label !== undefined) check(where, 'label', entry.label, labels);
+      return { entry, value: entry.value === undefined ? undefined : valueIn(entry.value, 'value', where) };
+    });
+  }
+
+  isInput(names: readonly string[]): boolean {
+    return names.some((name) => this.inputs.includes(name));
+  }
+
+  knownDifference(
+    names: readonly string[],
+    label: string,
+    isLogged: (value: Value) => boolean,
+  ): KnownDifference | undefined {
+    return this.known.find(
+      ({ entry, value }) =>
+        names.includes(entry.variable) &&
+        (entry.label ?? label) === label &&
+        (value === undefined || isLogged(value)),
+    )?.entry;
+  }
+}

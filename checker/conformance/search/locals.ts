@@ -1,0 +1,41 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { exceptPath, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
+import type { PrivateAccess } from './bound-event.ts';
+import type { Mismatch } from './mismatch.ts';
+
+/** `whole[i][j]`; undefined if there is no such element. */
+export function elementOf(whole: Value, indices: readonly Value[]): Value | undefined {
+  let value: Value | undefined = whole;
+  for (const index of indices)
+    value = value !== undefined && isFunctionLike(value) ? value.get(index) : undefined;
+  return value;
+}
+
+/** Replays the logged accesses to local variables on `before`, and compares the result with `after` if that is given. */
+export function localMismatch(
+  accesses: readonly PrivateAccess[],
+  before: readonly Value[],
+  after?: readonly Value[],
+): Mismatch | undefined {
+  if (accesses.length === 0) return undefined;
+  const replayed = new Map<number, { readonly access: PrivateAccess; readonly whole: Value }>();
+  for (const access of accesses) {
+    const { kind, slot, indices, old } = access;
+    const value = access.value as Value;
+    const whole = replayed.get(slot)?.whole ?? (before[slot] as Value);
+    const found = elementOf(whole, indices);
+    const expected = kind === 'read' ? value : old;
+    if (found === undefined || (expected !== undefined && !sameValue(found, expected)))
+      return { kind: 'private', when: 'before', access: { ...access, value: expected ?? value }, found };
+    replayed.set(slot, {
+      access,
+      whole: indices.length === 0 ? value : exceptPath(whole, indices, () => value),
+    });
+  }
+  for (const [slot, { access, whole }] of replayed) {
+    const found = after?.[slot];
+    if (found !== undefined && !sameValue(found, whole))
+      return { kind: 'private', when: 'after', access: { ...access, indices: [], value: whole }, found };
+  }
+  return undefined;
+}

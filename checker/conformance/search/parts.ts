@@ -1,0 +1,57 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { except, toTlaString } from '../../../runtime/tla/index.ts';
+import { elementOf } from './locals.ts';
+
+/** Numbers the parts of the state. A part is one element of a variable that the logs always index, and otherwise a whole variable. */
+export class Parts {
+  private readonly slots = new Set<number>();
+  private readonly whole = new Set<number>();
+  private readonly numbers = new Map<string, number>();
+  private readonly places: { readonly slot: number; readonly index: Value | undefined }[] = [];
+
+  /** Call this for every access before the first call of `numberOf`. */
+  note(slot: number, indices: readonly Value[]): void {
+    this.slots.add(slot);
+    if (indices.length === 0) this.whole.add(slot);
+  }
+
+  numberOf(slot: number, indices: readonly Value[]): number {
+    const [index] = indices;
+    const key = index === undefined || this.whole.has(slot) ? `${slot}` : `${slot} ${toTlaString(index)}`;
+    const known = this.numbers.get(key);
+    if (known !== undefined) return known;
+    const number = this.places.push({ slot, index: this.whole.has(slot) ? undefined : index }) - 1;
+    this.numbers.set(key, number);
+    return number;
+  }
+
+  /** The parts of a variable that events use. */
+  partsOf(slot: number): readonly number[] {
+    return this.places.flatMap((place, number) => (place.slot === slot ? [number] : []));
+  }
+
+  /** True if events use a slot through references. */
+  isPart(slot: number): boolean {
+    return this.slots.has(slot);
+  }
+
+  /** The contents of a part in a state; undefined if there is no such element. */
+  valueOf(part: number, state: readonly Value[]): Value | undefined {
+    const { slot, index } = this.places[part] as (typeof this.places)[number];
+    const whole = state[slot] as Value;
+    if (index === undefined) return whole;
+    return elementOf(whole, [index]);
+  }
+
+  slotOf(part: number): number {
+    return (this.places[part] as (typeof this.places)[number]).slot;
+  }
+
+  /** Copies a part from one state to another. */
+  copy(part: number, from: readonly Value[], to: Value[]): void {
+    const { slot, index } = this.places[part] as (typeof this.places)[number];
+    const value = this.valueOf(part, from);
+    if (value !== undefined && value !== this.valueOf(part, to))
+      to[slot] = index === undefined ? value : except(to[slot] as Value, index, value);
+  }
+}

@@ -1,0 +1,227 @@
+import type { Site, Value } from '../../../runtime/tla/index.ts';
+import { compare, elementAt, elementCount, sameValue } from '../../../runtime/tla/index.ts';
+import type { Machine, Odometer, Reference } from '../../model/internals.ts';
+import type { KnownDifference } from '../assumptions.ts';
+import type { BoundEvent, SharedAccess } from './bound-event.ts';
+import { firstWhere } from './first-where.ts';
+import { Digest, isLogged } from '../logs/log.ts';
+import type { Mismatch } from './mismatch.ts';
+
+/** One run of a section. */
+interface Run {
+  /** The choices outside mapping macros that the log left open. */
+  path: string;
+  /** The number of logged accesses that it made. */
+  progress: number;
+  /** The part whose contents ended it. */
+  blamed: number | undefined;
+}
+
+/**
+ * Forces a section to make exactly the accesses of an event. Different variables and elements may be accessed in any
+ * order.
+ */
+export class Script {
+  mismatch: Mismatch | undefined = undefined;
+  /** The known differences that the current run has used. */
+  known: KnownDifference[] = [];
+  /** Undefined while initial values are computed. */
+  private event: BoundEvent | undefined = undefined;
+  private accesses: readonly SharedAccess[] = [];
+  private isLenient = false;
+  private readonly isDone: boolean[] = [];
+  private choiceCount = 0;
+  private runs: Run[] = [];
+  private run: Run = { path: '', progress: 0, blamed: undefined };
+  private isMapping = false;
+  /** The logged access whose mapping macro is running. */
+  private mapped: SharedAccess | undefined = undefined;
+  /** The only alternatives of the macro's next choice that can match. */
+  private narrowed: readonly number[] | undefined = undefined;
+
+  /** A lenient script accepts known differences. */
+  begin(event: BoundEvent | undefined, isLenient = false): void {
+    this.event = event;
+    this.accesses = event?.shared ?? [];
+    this.isLenient = isLenient;
+    this.runs = [];
+  }
+
+  beginRun(): void {
+    this.run = { path: '', progress: 0, blamed: undefined };
+    this.runs.push(this.run);
+    this.choiceCount = 0;
+    for (let at = 0; at < this.accesses.length; at += 1) this.isDone[at] = false;
+    this.mismatch = undefined;
+    this.known = [];
+  }
+
+  /** Records the error that ended the run. */
+  failed(error: Error): void {
+    this.run.blamed = this.mapped?.part;
+    this.leaveMacro();
+    this.mismatch = { kind: 'failure', error };
+  }
+
+  /** The parts whose contents ruled the event out. An access is not to blame if another run got past it on the same path. */
+  get blamed(): ReadonlySet<number> {
+    const furthest = new Map<string, number>();
+    for (const { path, progress } of this.runs)
+      furthest.set(path, Math.max(progress, furthest.get(path) ?? 0));
+    const parts = new Set<number>();
+    for (const { path, progress, blamed } of this.runs)
+      if (
+        blamed !== undefined &&
+        !parts.has(blamed) &&
+        ![...furthest].some(([other, most]) => most > progress && other.startsWith(path))
+      )
+        parts.add(blamed);
+    return parts;
+  }
+
+  get progress(): number {
+    return this.run.progress;
+  }
+
+  get isComplete(): boolean {
+    return this.run.progress === this.accesses.length;
+  }
+
+  /** The first logged access that the run has not made. */
+  get missing(): SharedAccess | undefined {
+    return this.accesses.find((_, at) => this.isDone[at] === false);
+  }
+
+  /** Takes the logged choice if there is one, and otherwise the odometer's. */
+  choose(ceiling: number, odometer: Odometer): number {
+    const { narrowed } = this;
+    this.narrowed = undefined;
+    if (narrowed !== undefined) return narrowed[odometer.choose(narrowed.length)] as number;
+    if (this.mapped !== undefined || this.event === undefined) return odometer.choose(ceiling);
+    if (!this.isMapping) {
+      const logged = this.event.logged.choices[this.choiceCount];
+      this.choiceCount += 1;
+      if (logged !== undefined && logged < ceiling) return logged;
+    }
+    const chosen = odometer.choose(ceiling);
+    this.run.path += `${chosen},`;
+    return chosen;
+  }
+
+  /** The running macro will yield an element of `set`. Returns false if none matches the log. */
+  narrow(set: Value): boolean {
+    if (this.mapped === undefined || this.isLenient) return true;
+    const { value } = this.mapped;
+    const size = elementCount(set);
+    const candidates =
+      value instanceof Digest
+        ? Array.from({ length: size }, (_, at) => at)
+        : [firstWhere(0, size, (at) => compare(elementAt(set, at), value) >= 0)];
+    this.narrowed = candidates.filter((at) => at < size && isLogged(elementAt(set, at), value));
+    return this.narrowed.length > 0;
+  }
+
+  read(
+    machine: Machine,
+    reference: Reference,
+    variable: string,
+    indices: readonly Value[],
+    hasEffects: boolean,
+  ): Value | undefined {
+    if (this.event === undefined || this.event.isAssumed) return reference.read(machine, indices);
+    const at = this.find(variable, indices);
+    const access = this.accesses[at]?.kind === 'read' ? this.accesses[at] : undefined;
+    if (access?.isInput === true) return this.done(at, access.value as Value);
+    // A known difference may leave the variable alone, like a duplicate, or change it, like a corrupted message.
+    if (this.isExcused(access) && hasEffects && machine.choices.choose(2) === 1)
+      return this.done(at, this.excuse(access));
+    this.enterMacro(access);
+    const value = reference.read(machine, indices);
+    this.leaveMacro();
+    if (access === undefined) {
+      // A program may skip a read whose value cannot matter.
+      if (!hasEffects && value !== undefined) return value;
+      this.mismatch = { kind: 'unlogged', access: { kind: 'read', variable, indices }, value };
+      return undefined;
+    }
+    if (value !== undefined && isLogged(value, access.value)) return this.done(at, value);
+    if (this.isExcused(access) && (value !== undefined || !hasEffects))
+      return this.done(at, this.excuse(access));
+    this.run.blamed = access.part;
+    this.mismatch = { kind: 'value', access, found: value };
+    return undefined;
+  }
+
+  write(
+    machine: Machine,
+    reference: Reference,
+    variable: string,
+    indices: readonly Value[],
+    value: Value,
+    site: Site | undefined,
+  ): boolean {
+    if (this.event?.isAssumed === true)
+      return !this.event.onlyReads && reference.write(machine, indices, value, site);
+    const at = this.find(variable, indices);
+    const access = this.accesses[at];
+    if (access?.kind !== 'write') {
+      this.mismatch = { kind: 'unlogged', access: { kind: 'write', variable, indices }, value };
+      return false;
+    }
+    const written = isLogged(value, access.value)
+      ? value
+      : this.isExcused(access)
+        ? this.excuse(access)
+        : undefined;
+    if (written === undefined) {
+      this.mismatch = { kind: 'value', access, found: value };
+      return false;
+    }
+    this.enterMacro(access);
+    const isWritten = reference.write(machine, indices, written, site);
+    this.leaveMacro();
+    if (isWritten) return this.done(at, true);
+    this.run.blamed = access.part;
+    this.mismatch = { kind: 'value', access, found: undefined };
+    return false;
+  }
+
+  /** The index of the next logged access to an element, or -1 if there is none. */
+  private find(variable: string, indices: readonly Value[]): number {
+    return this.accesses.findIndex(
+      (access, at) =>
+        this.isDone[at] === false &&
+        access.variable === variable &&
+        access.indices.length === indices.length &&
+        access.indices.every((index, position) => sameValue(index, indices[position] as Value)),
+    );
+  }
+
+  private done<T>(at: number, result: T): T {
+    this.isDone[at] = true;
+    this.run.progress += 1;
+    return result;
+  }
+
+  private isExcused(access: SharedAccess | undefined): access is ExcusedAccess {
+    return this.isLenient && access?.known !== undefined && !(access.value instanceof Digest);
+  }
+
+  private excuse({ known, value }: ExcusedAccess): Value {
+    this.known.push(known);
+    return value;
+  }
+
+  private enterMacro(access: SharedAccess | undefined): void {
+    this.isMapping = true;
+    this.mapped = access;
+  }
+
+  private leaveMacro(): void {
+    this.isMapping = false;
+    this.mapped = undefined;
+    this.narrowed = undefined;
+  }
+}
+
+type ExcusedAccess = SharedAccess & { readonly known: KnownDifference; readonly value: Value };

@@ -1,0 +1,166 @@
+import type { ModelDeclaration, ModelLayout, ModelSection } from '../../../compiler/internals.ts';
+import type { Site, Value } from '../../../runtime/tla/index.ts';
+import { TlaTuple, emptyTuple } from '../../../runtime/tla/index.ts';
+import type {
+  MachineSpec,
+  ProcessPlace,
+  Program,
+  Reference,
+  RunnerProcess,
+  RunnerStep,
+} from '../../model/internals.ts';
+import { Machine, SectionRunner } from '../../model/internals.ts';
+import type { ProcessVariable } from './process-variables.ts';
+import type { Script } from './script.ts';
+
+/** A reference whose reads and writes must be those of the script. */
+class ScriptedReference implements Reference {
+  private readonly reference: Reference;
+  private readonly script: Script;
+  private readonly variable: string;
+  private readonly hasEffects: boolean;
+
+  constructor(reference: Reference, script: Script, variable: string, hasEffects: boolean) {
+    this.reference = reference;
+    this.script = script;
+    this.variable = variable;
+    this.hasEffects = hasEffects;
+  }
+
+  read(machine: Machine, indices: readonly Value[]): Value | undefined {
+    return this.script.read(machine, this.reference, this.variable, indices, this.hasEffects);
+  }
+
+  write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
+    return this.script.write(machine, this.reference, this.variable, indices, value, site);
+  }
+}
+
+/** A machine whose references and choices follow a script. */
+export class ScriptedMachine extends Machine {
+  readonly script: Script;
+  /** Maps the index of a variable to its name in the logs. */
+  private readonly names = new Map<number, string>();
+  /** The archetype whose section runs. */
+  archetype = '';
+  /** References whose reads change something. */
+  readonly changedByReads = new Set<Reference>();
+  /** The condition that blocked the current run, with the values that it read. Set by detailed programs only. */
+  wait: { readonly number: number; readonly values: readonly unknown[] } | undefined;
+  /** The read or write that blocked the current run. */
+  refusal: number | undefined;
+
+  constructor(spec: MachineSpec, script: Script) {
+    super(spec, () => {
+      throw new Error('conformance: sections do not ask for names of the translation');
+    });
+    const { layout } = spec;
+    this.script = script;
+    for (const { name, params, variables } of new Set([
+      ...layout.declarations.map(({ body }) => body),
+      ...layout.procedures,
+    ]))
+      for (const symbol of [...params, ...variables.map((variable) => variable.symbol)]) {
+        const variable = layout.bySymbol.get(symbol);
+        if (variable !== undefined) this.names.set(variable.index, `${name}.${symbol.name}`);
+      }
+  }
+
+  /** The reference behind a procedure's parameter, under the archetype's name for it. */
+  override reference(variable: number): Reference {
+    const value = this.referenceValue(variable);
+    const [frame] = value instanceof TlaTuple ? value.toArray() : [];
+    const name = typeof frame === 'number' ? this.names.get(frame) : `${this.archetype}.${String(value)}`;
+    return this.scripted(super.reference(variable), name ?? '');
+  }
+
+  override choose(_site: number, ceiling: number): number {
+    return this.script.choose(ceiling, this.choices);
+  }
+
+  override noteWait(number: number, values: readonly unknown[]): void {
+    this.wait = { number, values };
+  }
+
+  override print(): void {
+    // The program has printed this already.
+  }
+
+  /** Called by detailed programs. */
+  noteRefusal(number: number): void {
+    this.refusal = number;
+  }
+
+  beginRun(): void {
+    this.noted = [];
+    this.wait = undefined;
+    this.refusal = undefined;
+  }
+
+  scripted(reference: Reference, name: string): Reference {
+    return new ScriptedReference(reference, this.script, name, this.changedByReads.has(reference));
+  }
+}
+
+/** Runs single sections of processes on a scripted machine. */
+export class ScriptedSections extends SectionRunner {
+  private readonly scripted: ScriptedMachine;
+  /** The archetype of each process declaration. */
+  private readonly bodies: readonly ModelDeclaration['body'][];
+  private readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
+  /** The scripted references of each process, created on first use. */
+  private readonly references: (readonly (Reference | undefined)[])[] = [];
+
+  constructor(
+    machine: ScriptedMachine,
+    program: Program,
+    layout: ModelLayout,
+    sections: readonly ModelSection[],
+    places: readonly ProcessPlace[],
+    variables: readonly ReadonlyMap<string, ProcessVariable>[],
+  ) {
+    super(machine, program, layout, sections, places);
+    this.scripted = machine;
+    this.bodies = layout.declarations.map(({ body }) => body);
+    this.variables = variables;
+  }
+
+  /** Switches the machine to the process of a step. */
+  prepare(step: number): { readonly process: RunnerProcess; readonly own: RunnerStep } {
+    const { process, own } = this.parts(step);
+    if (process === undefined || own === undefined) throw new Error('conformance: there is no such step');
+    this.enter(process);
+    const number = this.steps[step]?.process ?? -1;
+    this.scripted.archetype = this.bodies[process.declaration]?.name ?? '';
+    this.scripted.references = this.references[number] ??= this.wrapped(process, number);
+    return { process, own };
+  }
+
+  /** Resets the local variables, the stack and the label of a process in `machine.next`. */
+  restart(number: number, program: Program, { stack }: ModelLayout): void {
+    const { process } = this.prepare(this.steps.findIndex((step) => step.process === number));
+    const { scripted } = this;
+    program.initProcedures(scripted);
+    program.initOwn[process.declaration]?.(scripted);
+    if (stack !== undefined && stack.place.kind !== 'shared')
+      scripted.next[process.base + stack.place.offset] = emptyTuple;
+    scripted.next[process.pcSlot] = this.bodies[process.declaration]?.sections[0]?.label ?? 'Done';
+  }
+
+  /** Runs the section of a prepared step; false if it is blocked. */
+  section(process: RunnerProcess, own: RunnerStep): boolean {
+    return this.runBody(process, own);
+  }
+
+  private wrapped(process: RunnerProcess, number: number): readonly (Reference | undefined)[] {
+    const body = this.bodies[process.declaration];
+    return process.references.map((reference, position) => {
+      const name = `${body?.name ?? ''}.${body?.params[position]?.name ?? ''}`;
+      if (reference === undefined) return undefined;
+      const variable = this.variables[number]?.get(name);
+      if (variable?.kind === 'shared' && variable.isChangedByReads)
+        this.scripted.changedByReads.add(reference);
+      return this.scripted.scripted(reference, name);
+    });
+  }
+}

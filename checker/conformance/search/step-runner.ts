@@ -1,0 +1,203 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, asEvaluationError, sameValue } from '../../../runtime/tla/index.ts';
+import type { Program } from '../../model/internals.ts';
+import { force, noInitialState } from '../../model/internals.ts';
+import type { BoundEvent, Change } from './bound-event.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import type { ProcessVariable } from './process-variables.ts';
+import { variablesOf } from './process-variables.ts';
+import { localMismatch } from './locals.ts';
+import type { Mismatch } from './mismatch.ts';
+import type { Restarts } from './restarts.ts';
+import { Script } from './script.ts';
+import { ScriptedSections, ScriptedMachine } from './scripted-machine.ts';
+
+/** Holds a state of the spec and computes the successors that match an event. */
+export class StepRunner {
+  /** The variables that each process can name. */
+  readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
+  readonly sections: ScriptedSections;
+  /** The current state. */
+  readonly state: Value[] = [];
+  /** A copy of `state` that sections write to. */
+  private readonly next: Value[] = [];
+  readonly machine: ScriptedMachine;
+  restarts: Restarts | undefined = undefined;
+  acceptsKnownDifferences = false;
+  private readonly script = new Script();
+  private readonly spec: LoggedSpec;
+  private readonly pcSlots: readonly number[];
+  private initial: readonly Value[] = [];
+
+  constructor(spec: LoggedSpec, program: Program = spec.program) {
+    const { layout, population, sections } = spec;
+    this.spec = spec;
+    this.variables = population.places.map((place) => variablesOf(place, layout));
+    this.machine = new ScriptedMachine(spec, this.script);
+    this.machine.populate(population.places, population.procSet);
+    this.sections = new ScriptedSections(
+      this.machine,
+      program,
+      layout,
+      sections,
+      population.places,
+      this.variables,
+    );
+    this.pcSlots = this.sections.pcSlots;
+  }
+
+  initialStates(): readonly (readonly Value[])[] {
+    const states: (readonly Value[])[] = [];
+    this.script.begin(undefined);
+    this.sections.initialStates((state) => states.push(state.slice()));
+    return states;
+  }
+
+  begin(state: readonly Value[]): void {
+    this.initial = state;
+    state.forEach((value, slot) => {
+      this.state[slot] = value;
+      this.next[slot] = value;
+    });
+  }
+
+  /** Applies a change and returns its inverse. */
+  apply({ slots, values }: Change): Change {
+    const before = slots.map((slot) => this.state[slot] as Value);
+    slots.forEach((slot, place) => {
+      const value = values[place] as Value;
+      this.state[slot] = value;
+      this.next[slot] = value;
+    });
+    return { slots, values: before };
+  }
+
+  /** The number of logged accesses that the last run made. */
+  get progress(): number {
+    return this.script.progress;
+  }
+
+  /** The parts whose contents ruled out the last event. */
+  get blamed(): ReadonlySet<number> {
+    return this.script.blamed;
+  }
+
+  /** The distinct outcomes of an event in the present state; none if the spec rules it out. `report` receives each mismatch. */
+  outcomesOf(event: BoundEvent, report?: (mismatch: Mismatch) => void): readonly Change[] {
+    this.restarts?.note(event, this.state);
+    if (event.restarted !== undefined) return this.restartOutcomes(event, event.restarted);
+    const strict = this.stepOutcomes(event, false, report);
+    if (
+      strict.length > 0 ||
+      !this.acceptsKnownDifferences ||
+      event.shared.every(({ known }) => known === undefined)
+    )
+      return strict;
+    return this.stepOutcomes(event, true, report);
+  }
+
+  private stepOutcomes(
+    event: BoundEvent,
+    isLenient: boolean,
+    report?: (mismatch: Mismatch) => void,
+  ): readonly Change[] {
+    const { script, machine, sections, next, state } = this;
+    script.begin(event, isLenient);
+    machine.beginRun();
+    const label = state[this.pcSlots[event.process] as number] as string;
+    const step = sections.stepAt(event.process, label);
+    const early: Mismatch | undefined =
+      step === undefined || (step !== event.step && !event.isAssumed)
+        ? { kind: 'label', when: 'before', found: label }
+        : localMismatch(event.privates, state);
+    if (early !== undefined) {
+      report?.(early);
+      return [];
+    }
+    const outcomes: Change[] = [];
+    const { process, own } = sections.prepare(step as number);
+    const { isAborted, isWaiting = false } = event.logged;
+    machine.state = state;
+    machine.next = next;
+    machine.choices.reset();
+    do {
+      script.beginRun();
+      machine.beginRun();
+      const isMatch = this.attempt(() => {
+        if (!sections.section(process, own)) return false;
+        script.mismatch = this.mismatchAfter(event, process.pcSlot);
+        if (script.mismatch !== undefined) return false;
+        add(outcomes, this.changeOf(own.writes));
+        return true;
+      });
+      // A resource may abort an attempt anywhere after its last logged access.
+      if (isAborted && script.isComplete && (!isWaiting || script.mismatch === undefined))
+        add(outcomes, this.changeOf([]));
+      else if (!isMatch) report?.(script.mismatch ?? { kind: 'blocked' });
+      for (const slot of own.writes) next[slot] = state[slot] as Value;
+    } while (machine.choices.advance() && !(isAborted && outcomes.length > 0));
+    return outcomes;
+  }
+
+  private restartOutcomes(event: BoundEvent, processes: readonly number[]): readonly Change[] {
+    const { machine, sections, state, spec } = this;
+    const outcomes: Change[] = [];
+    this.script.begin(undefined);
+    for (const shared of (this.restarts as Restarts).statesAfter(event, state, this.initial)) {
+      machine.choices.reset();
+      do {
+        const next = shared.slice();
+        machine.state = next;
+        machine.next = next;
+        this.attempt(() => {
+          for (const process of processes) sections.restart(process, spec.program, spec.layout);
+          const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
+          add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)) });
+          return true;
+        });
+      } while (machine.choices.advance());
+    }
+    return outcomes;
+  }
+
+  /** Runs code of the spec. A failed assertion or evaluation counts as false. */
+  private attempt(run: () => boolean): boolean {
+    try {
+      return run();
+    } catch (thrown) {
+      if (thrown === noInitialState) return false;
+      const error = asEvaluationError(thrown);
+      if (!(error instanceof TlaEvaluationError)) throw error;
+      this.script.failed(error);
+      return false;
+    }
+  }
+
+  private mismatchAfter({ next, privates, logged }: BoundEvent, pcSlot: number): Mismatch | undefined {
+    const { missing } = this.script;
+    if (missing !== undefined) return { kind: 'missing', access: missing };
+    if (logged.isAborted) return { kind: 'enabled' };
+    const label = this.next[pcSlot] as string;
+    if (next !== undefined && next !== label) return { kind: 'label', when: 'after', found: label };
+    return localMismatch(privates, this.state, this.next);
+  }
+
+  private changeOf(writes: readonly number[]): Change {
+    const slots = writes.filter((slot) => this.next[slot] !== this.state[slot]);
+    const values = slots.map((slot) => this.next[slot] as Value);
+    for (const value of values) force(value);
+    return { slots, values, known: this.script.known };
+  }
+}
+
+function add(outcomes: Change[], change: Change): void {
+  const isKnown = outcomes.some(
+    ({ slots, values }) =>
+      slots.length === change.slots.length &&
+      slots.every(
+        (slot, place) =>
+          slot === change.slots[place] && sameValue(values[place] as Value, change.values[place] as Value),
+      ),
+  );
+  if (!isKnown) outcomes.push(change);
+}

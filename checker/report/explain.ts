@@ -1,0 +1,125 @@
+import { spanText } from '../../compiler/internals.ts';
+import { toTlaString } from '../../runtime/tla/index.ts';
+import type { DecisivePart, WaitingProcess } from '../model/machine/explanation.ts';
+import type { BuiltModel, Model, ModelStep, State } from '../model/index.ts';
+import { withHooks } from '../model/index.ts';
+import { Reasons } from '../model/reasons/reasons.ts';
+import type { CheckReport } from './report.ts';
+import type { Place } from '../trace/index.ts';
+import { figuresOnPath, placeOf } from '../trace/index.ts';
+
+/** The subformula that makes a formula FALSE, with the relevant values in TLA+ notation. */
+export interface ExplainedPart {
+  readonly text: string;
+  readonly place: Place;
+  /** The value of the part: `~P` is FALSE because P is TRUE. */
+  readonly value: boolean;
+  readonly values: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** An `await` whose condition is FALSE, or a `with` whose set is empty. */
+export interface ExplainedWait extends ExplainedPart {
+  readonly kind: 'await' | 'with';
+  /** The number of choice combinations that block here. `values` come from the first. */
+  readonly attempts: number;
+}
+
+/** An unfinished process and the label at which it is blocked. */
+export interface ExplainedProcess {
+  readonly process: string;
+  readonly self: string | null;
+  readonly label: string;
+  readonly place: Place;
+  /** Empty if the algorithm could take the step but the specification excludes it. */
+  readonly waitsFor: readonly ExplainedWait[];
+}
+
+/** Explains the violation in the last state of a trace. */
+export interface Explanation {
+  /** The blocked processes of a deadlock. */
+  readonly waiting: readonly ExplainedProcess[];
+  /** Set for an invariant, an assumption, or a property that a single state or step violates. */
+  readonly falsePart: ExplainedPart | undefined;
+}
+
+type Explained = Pick<CheckReport, 'result' | 'violated' | 'place' | 'path'>;
+type Explainable = { readonly model: BuiltModel };
+
+/**
+ * Explains a violation. Returns undefined if there is nothing to add to the report's message. Never throws, because the
+ * verdict matters more than its explanation.
+ */
+export function explain({ model }: Explainable, report: Explained): Explanation | undefined {
+  const { path } = report;
+  const statistics = path && figuresOnPath(model, path, path.states.length);
+  try {
+    return withHooks(model, { output: () => undefined, ...(statistics && { statistics }) }, () =>
+      explained({ model }, report),
+    );
+  } catch {
+    return undefined;
+  }
+}
+
+/** Like `explain`, but lets internal errors propagate. */
+export function explained({ model }: Explainable, report: Explained): Explanation | undefined {
+  const { result, violated, place, path } = report;
+  if (result === 'assumption' && violated === undefined && place !== undefined)
+    return partOf(Reasons.of(model.spec, { assumption: place })?.whyFalse('initial', []));
+  const state = path?.states.at(-1);
+  if (state === undefined) return undefined;
+  if (result === 'deadlock' && model.processes.length === 0)
+    return { waiting: disabledActions(model, state), falsePart: undefined };
+  if (result === 'deadlock') {
+    const waiting = Reasons.of(model.spec)?.waitingIn(model.valuesOf(state)) ?? [];
+    return { waiting: waiting.map((process) => explainedProcess(model, process)), falsePart: undefined };
+  }
+  const isAboutState = result === 'invariant' || (result === 'property' && path?.end === undefined);
+  if (!isAboutState || violated === undefined) return undefined;
+  const reasons = Reasons.of(model.spec, { formula: violated });
+  const values = model.valuesOf(state);
+  const before = path?.states.at(-2);
+  const inStep = (): DecisivePart | undefined =>
+    before === undefined ? undefined : reasons?.whyFalse('step', model.valuesOf(before), values);
+  if (result === 'invariant') return partOf(reasons?.whyFalse('initial', values));
+  return partOf(reasons?.whyFalse(before === undefined ? 'initial' : 'later', values) ?? inStep());
+}
+
+/** Every action, with the guard that disables it. */
+function disabledActions(model: Model, state: State): readonly ExplainedProcess[] {
+  return [...new Set(model.steps.map(({ label }) => label))].map((name) => {
+    const steps = model.steps.flatMap(({ label }, step) => (label === name ? [step] : []));
+    const span = model.falseGuard?.(state, steps);
+    const waits =
+      span === undefined ? [] : [{ kind: 'await', attempts: 1, span, value: false, values: [] } as const];
+    return explainedProcess(model, { step: steps[0] as number, waits });
+  });
+}
+
+function partOf(part: DecisivePart | undefined): Explanation | undefined {
+  return part && { waiting: [], falsePart: explainedPart(part) };
+}
+
+function explainedProcess(model: Model, { step, waits }: WaitingProcess): ExplainedProcess {
+  const { process, label, owner, span } = model.steps[step] as ModelStep;
+  const { name, self } = model.processes[process] ?? { name: owner, self: undefined };
+  return {
+    process: name,
+    self: self === undefined ? null : toTlaString(self),
+    label,
+    place: placeOf(span),
+    waitsFor: waits.map((wait) => ({ kind: wait.kind, attempts: wait.attempts, ...explainedPart(wait) })),
+  };
+}
+
+function explainedPart({ span, value, values }: DecisivePart): ExplainedPart {
+  return {
+    text: spanText(span).replace(/\s+/g, ' '),
+    place: placeOf(span),
+    value,
+    values: values
+      .map((named) => ({ name: named.name, value: toTlaString(named.value) }))
+      // Omit trivial bindings such as `Nat = Nat`.
+      .filter((named) => named.name !== named.value),
+  };
+}

@@ -1,0 +1,158 @@
+import { describe, expect, it } from 'vitest';
+import { checkModel, prepareModel } from '../../../checker/check.ts';
+import { explained as explainedReport } from '../../../checker/report/explain.ts';
+import type { ExplainedPart, Explanation } from '../../../checker/report/explain.ts';
+import { Source } from '../../../compiler/index.ts';
+
+async function explained(
+  text: string,
+  invariant?: string,
+  property?: string,
+): Promise<Explanation | undefined> {
+  const { value, diagnostics } = prepareModel({
+    source: new Source('Spec.tla', `---- MODULE Spec ----\nEXTENDS Integers, Sequences\n${text}\n====\n`),
+    findModule: () => undefined,
+    config: undefined,
+    invariants: invariant === undefined ? [] : [invariant],
+    properties: property === undefined ? [] : [property],
+  });
+  if (value === undefined) throw new Error(diagnostics.map(({ message }) => message).join('\n'));
+  return explainedReport(value, (await checkModel(value)).report);
+}
+
+/** `text: name = value, ...` */
+function shown({ text, value, values }: ExplainedPart): string {
+  const read = values.map((named) => `${named.name} = ${named.value}`).join(', ');
+  return `${text}${value ? ' is TRUE' : ''}: ${read}`;
+}
+
+describe('a violated invariant is explained by the part that is false', () => {
+  const algorithm = `(* --algorithm A { variables x = 0, queue = <<>>, f = [i \\in 1..3 |-> 0];
+  { a: x := 3; queue := <<1, 2>>; f[2] := 5 } } *)
+Small(i) == f[i] <= 2
+Ordered == \\A <<i, j>> \\in {<<1, 2>>, <<2, 3>>} : f[i] <= f[j]
+`;
+
+  it.each([
+    ['the conjunct', '/\\ x >= 0 /\\ x < 2 /\\ queue = <<>>', 'x < 2: x = 3'],
+    ['the consequent', 'x > 0 => queue = <<>>', 'queue = <<>>: queue = <<1, 2>>'],
+    ['the first element', '\\A i \\in 1..3 : f[i] < 4', 'f[i] < 4: i = 2, f[i] = 5'],
+    ['elements of tuples, in a definition', 'Ordered', 'f[i] <= f[j]: i = 2, j = 3, f[i] = 5, f[j] = 0'],
+    ['a definition with an argument', '\\A k \\in 1..2 : Small(k)', 'f[i] <= 2: k = 2, f[i] = 5, i = 2'],
+    ['the branch', 'IF x = 3 THEN Len(queue) = 0 ELSE TRUE', 'Len(queue) = 0: Len(queue) = 2'],
+    ['the case', 'CASE x = 0 -> TRUE [] x = 3 -> x = 4', 'x = 4: x = 3'],
+    ['names of a LET', 'LET n == Len(queue) IN n < 2', 'n < 2: n = 2'],
+    ['a negated formula', '~ \\E i \\in 1..3 : f[i] = 5', 'f[i] = 5 is TRUE: i = 2, f[i] = 5'],
+    ['a whole disjunction', 'x = 1 \\/ x = 0', 'x = 1 \\/ x = 0: x = 3'],
+    [
+      'a formula that binds names',
+      'LET two == {i \\in 1..3 : \\E j \\in {i} : f[j] = x} IN x = 0 \\/ (LET n == x IN n = 1)',
+      'x = 0 \\/ (LET n == x IN n = 1): x = 3',
+    ],
+    [
+      'a quantifier without a witness',
+      '\\E i \\in 1..3 : f[i] = x',
+      '\\E i \\in 1..3 : f[i] = x: f = <<0, 5, 0>>, x = 3',
+    ],
+  ])('the explanation shows %s', async (_, invariant, expected) => {
+    const part = (await explained(algorithm, invariant))?.falsePart;
+    expect(part && shown(part)).toBe(expected);
+  });
+});
+
+it.each([
+  ['an assumption', 'ASSUME 1 < 2 /\\ \\A i \\in 1..3 : i < 3', undefined, 'i < 3: i = 3'],
+  ['a state property', 'Safe == TRUE /\\ [](x >= 0 /\\ x < 1)', 'Safe', 'x < 1: x = 1'],
+  ['an action property', "Same == [][x' = x]_x", 'Same', "x' = x: x' = 1, x = 0"],
+  ['a part of a step', "Up == [][x' > x /\\ x' < 1]_x", 'Up', "x' < 1: x' = 1"],
+  [
+    'a step of a definition',
+    "Keep == x' = x\nSame == x = 0 /\\ [][Keep]_<<x, pc>>",
+    'Same',
+    "x' = x: x' = 1, x = 0",
+  ],
+  ['a liveness property', 'Ends == <>(x = 2)', 'Ends', undefined],
+])('%s is explained if a single state or step violates it', async (_, definition, property, expected) => {
+  const text = `(* --algorithm A { variables x = 0; { a: x := 1 } } *)\n${definition}`;
+  const part = (await explained(text, undefined, property))?.falsePart;
+  expect(part && shown(part)).toBe(expected);
+});
+
+describe('a deadlock is explained by what each process waits for', () => {
+  async function waits(text: string): Promise<readonly string[]> {
+    const explanation = await explained(text);
+    return (explanation?.waiting ?? []).map(({ process, self, label, waitsFor }) => {
+      const reasons = waitsFor.map(
+        (wait) => `${wait.kind} ${shown(wait)}${wait.attempts > 1 ? ` x${wait.attempts}` : ''}`,
+      );
+      return `${process}(${self ?? ''}) ${label}: ${reasons.join('; ')}`;
+    });
+  }
+
+  it.each([
+    [
+      'in an algorithm without processes',
+      '(* --algorithm A { variables bus = FALSE, n = 1; { wait: await n > 0 /\\ bus; } } *)',
+      ['A() wait: await bus: bus = FALSE'],
+    ],
+    [
+      'in several processes, omitting finished ones',
+      `(* --algorithm A { variables x = 0;
+  process (P \\in 1..2) variable y = self; { p: await x = y; skip }
+  process (Q = 3) { q: x := 0 } } *)`,
+      ['P(1) p: await x = y: x = 0, y = 1', 'P(2) p: await x = y: x = 0, y = 2'],
+    ],
+    [
+      'after earlier statements of the step',
+      '(* --algorithm A { variables x = 0; { a: x := 1; await x = 0 } } *)',
+      ['A() a: await x = 0: x = 1'],
+    ],
+    [
+      'in each branch',
+      '(* --algorithm A { variables x = 0; { a: either { await x = 1 } or { await x = 2 } } } *)',
+      ['A() a: await x = 1: x = 0; await x = 2: x = 0'],
+    ],
+    [
+      'for any choice, and with an empty set',
+      `(* --algorithm A { variables x = 0, s = {};
+  process (P = 1) { p: with (m \\in 1..3) { await x = m } }
+  process (Q = 2) { q: with (m \\in s) { x := m } } } *)`,
+      ['P(1) p: await x = m: x = 0, m = 1 x3', 'Q(2) q: with s: s = {}'],
+    ],
+    [
+      'in a procedure',
+      `(* --algorithm A { variables x = 0;
+  procedure take(n) { t: await x = n; return }
+  { a: call take(7) } } *)`,
+      ['A() t: await x = n: x = 0, n = 7'],
+    ],
+    [
+      'in a definition of the algorithm',
+      `(* --algorithm A { variables x = 0; define { Ready == x > 0 } { a: await Ready } } *)`,
+      ['A() a: await x > 0: x = 0'],
+    ],
+    [
+      'in a mapping macro',
+      `(* --mpcal A {
+  mapping macro Channel { read { await Len($variable) > 0; yield Head($variable) } write { yield Append($variable, $value) } }
+  archetype Reader(ref channel) variables m; { r: m := channel }
+  variables wire = <<>>;
+  process (R = 1) == instance Reader(ref wire) mapping wire via Channel } *)`,
+      ['R(1) r: await Len($variable) > 0: wire = <<>>, Len($variable) = 0'],
+    ],
+    [
+      'for an element, in a mapping macro',
+      `(* --mpcal A {
+  mapping macro Slot { read { yield $variable } write { await $variable = 0; yield $value } }
+  archetype Writer(ref slots[_]) { w: slots[self] := 1; slots[3] := self }
+  variables store = [i \\in 1..3 |-> i \\div 3];
+  process (W \\in 1..2) == instance Writer(ref store[_]) mapping store[_] via Slot } *)`,
+      [
+        'W(1) w: await $variable = 0: store[3] = 1, $variable = 1',
+        'W(2) w: await $variable = 0: store[3] = 1, $variable = 1',
+      ],
+    ],
+  ])('blocking conditions are shown %s', async (_, text, expected) => {
+    expect(await waits(text)).toEqual(expected);
+  });
+});
