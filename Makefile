@@ -24,7 +24,7 @@ $(MODULES): package.json package-lock.json
 
 install: $(MODULES) ## Install the dependencies
 
-$(DIST): $(MODULES) $(SOURCES) bundle.ts $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
+$(DIST): $(MODULES) $(SOURCES) bundling/bundle.ts $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
 	npm run --silent build
 	@touch $(DIST)
 

@@ -78,7 +78,7 @@ const doors = {
   'pino-pretty': ['systems'],
   'prom-client': ['systems'],
   'hdr-histogram-js': ['bench'],
-  esbuild: ['bundle.ts', 'bundling'],
+  esbuild: ['bundling/bundle.ts', 'bundling'],
 };
 
 const ours = [

@@ -35,8 +35,8 @@ export {
   setsRegisters,
   uses,
   withHooks,
-} from './figures.ts';
-export type { Figures } from './figures.ts';
+} from './tlc-statistics.ts';
+export type { Figures } from './tlc-statistics.ts';
 export { counterExampleValue, recordOfState, recordOfStep, traceValue } from './reflection.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';

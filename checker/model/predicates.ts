@@ -3,7 +3,7 @@ import { variablesBeside } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { asBoolean } from '../../runtime/tla/index.ts';
 import type { Engine } from './engine.ts';
-import { asksFigures } from './figures.ts';
+import { asksFigures } from './tlc-statistics.ts';
 import { algorithmFairness } from './machine/fairness.ts';
 import { FormulaBinder } from './machine/formula-binder.ts';
 import type { ModelParts } from './model-parts.ts';

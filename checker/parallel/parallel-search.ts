@@ -18,7 +18,7 @@ import {
 } from '../search/index.ts';
 import type { Checkpoint, CheckpointHead, SearchOutcome, Supervision, Verdict } from '../search/index.ts';
 import { Control, newControlMemory } from './control.ts';
-import type { Crew } from './crew.ts';
+import type { Crew } from './worker-handle.ts';
 import { MemoryGuard } from './memory-guard.ts';
 import type { DoneMessage, SpillPlan } from './messages.ts';
 import { joinedGraph } from './graph-share.ts';
@@ -28,7 +28,7 @@ import type { Member } from './saving.ts';
 import { savedByMany } from './saving.ts';
 import { Searcher } from './searcher.ts';
 import { aloneMillisecondsFor, startPolicy } from './starting.ts';
-import { Team } from './team.ts';
+import { Team } from './worker-pool.ts';
 
 export interface ParallelOptions {
   /** The number of threads, including this one. */

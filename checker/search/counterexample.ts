@@ -1,5 +1,5 @@
 import type { Model, State } from '../model/index.ts';
-import { retracing } from '../model/figures.ts';
+import { retracing } from '../model/tlc-statistics.ts';
 import { StepFailure } from '../model/model.ts';
 import type { Finding } from './explorer.ts';
 import type { StatePath, Verdict } from './outcome.ts';

@@ -1,7 +1,7 @@
 import type { State } from '../model/index.ts';
 import { NumberList } from './ancestry.ts';
 import { lengthAfter } from './memory.ts';
-import { PackedStates } from './packed-states.ts';
+import { PackedStates } from './state-buffer.ts';
 import type { StateGraph } from './state-graph.ts';
 
 const STATES_PER_BLOCK = 1 << 10;

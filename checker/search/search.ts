@@ -2,7 +2,7 @@ import type { StateCollector, Model, State } from '../model/index.ts';
 import { collectorOf, recordOfState, uses } from '../model/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { fail } from '../../runtime/tla/index.ts';
-import { asksFigures, isExitRequested, setsRegisters } from '../model/figures.ts';
+import { asksFigures, isExitRequested, setsRegisters } from '../model/tlc-statistics.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
 import type { CheckpointHead, FoundParts } from './checkpoint.ts';
 import {

@@ -1,6 +1,6 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Model, State } from '../model/index.ts';
-import { PackedStates } from './packed-states.ts';
+import { PackedStates } from './state-buffer.ts';
 import type { BlockCodec } from './block-codec.ts';
 import { blockCodecOf } from './block-codec.ts';
 

@@ -7,8 +7,8 @@ import type {
 } from '../syntax/index.ts';
 import { byName } from '../syntax/index.ts';
 import type { ArchetypeParameterSymbol, VariableSymbol } from './symbols.ts';
-import { toldApart } from './told-apart.ts';
-import type { Declared } from './told-apart.ts';
+import { toldApart } from './disambiguate.ts';
+import type { Declared } from './disambiguate.ts';
 
 type Declaration = Parameter | StateVariable;
 

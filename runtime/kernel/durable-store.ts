@@ -2,7 +2,7 @@ import { errorOf, reasonOf } from './errors.ts';
 import { FailureSignal } from './failure-signal.ts';
 import type { DurableParticipant, WriteBatch } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
-import type { Storage, StorageOperation } from './seams.ts';
+import type { Storage, StorageOperation } from './environment.ts';
 
 /** The storage failed while the system was running. The state of the disk is unknown, so it is unsafe to continue. */
 export class DurabilityError extends Error {

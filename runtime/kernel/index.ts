@@ -41,5 +41,5 @@ export { Resource, UnsupportedOperation } from './resource.ts';
 export type { Attempt, Carrier, CommitScope, DurableParticipant, Verdict, WriteBatch } from './resource.ts';
 export { Scheduler } from './scheduler.ts';
 export type { Runnable, SchedulerOptions } from './scheduler.ts';
-export type { Clock, Environment, Storage, StorageOperation, Timer } from './seams.ts';
+export type { Clock, Environment, Storage, StorageOperation, Timer } from './environment.ts';
 export type { Waiter } from './waiter.ts';

@@ -1,5 +1,5 @@
 import { setLongTimer } from '../timers.ts';
-import type { Environment, Timer } from './seams.ts';
+import type { Environment, Timer } from './environment.ts';
 import { Turns } from './turns.ts';
 
 const nodeTimers = {

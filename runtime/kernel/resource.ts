@@ -1,7 +1,7 @@
 import type { Value } from '../tla/index.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { Outlet } from './outlet.ts';
-import type { Storage } from './seams.ts';
+import type { Storage } from './environment.ts';
 import type { Waiter } from './waiter.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { errorOf } from './errors.ts';
-import type { Obligations } from './obligations.ts';
+import type { Obligations } from './pending-effects.ts';
 import { RunPromise } from './run-promise.ts';
-import type { Environment } from './seams.ts';
+import type { Environment } from './environment.ts';
 
 export interface RunOptions {
   readonly environment: Environment;

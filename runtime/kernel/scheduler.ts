@@ -1,7 +1,7 @@
 import { numberFault } from '../number-option.ts';
 import { clear } from './clear.ts';
 import { ContextConfigError } from './errors.ts';
-import type { Environment } from './seams.ts';
+import type { Environment } from './environment.ts';
 
 /** Something the scheduler runs: one call is one critical section. */
 export interface Runnable {

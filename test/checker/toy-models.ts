@@ -11,7 +11,7 @@ import { StepFailure } from '../../checker/model/model.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { hashOf, secondHashOf, TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import { seededRandom } from '../seeded-random.ts';
-import { toyCourier } from './toy-courier.ts';
+import { toyCourier } from './toy-transfer.ts';
 
 const nowhere: ModelStep['span'] = { source: { name: 'toy.tla', text: '' }, start: 0, end: 0 } as never;
 

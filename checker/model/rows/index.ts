@@ -3,7 +3,7 @@
  * Otherwise they run the generated code under observation (observed-machine.ts) and remember its results (decisions.ts).
  */
 export { rowCollector } from './collector.ts';
-export { RowReceiver, RowSender } from './courier.ts';
+export { RowReceiver, RowSender } from './row-transfer.ts';
 export { ObservedMachine } from './observed-machine.ts';
 export { ObservedSections } from './observed-sections.ts';
 export { ObservedTransitions } from './observed-transitions.ts';
@@ -17,4 +17,4 @@ export type { Row } from './row.ts';
 export { Speculation } from './speculation.ts';
 export type { FormulaCode, PackedCode, StepCode } from './speculation.ts';
 export { splitKeys } from './split-keys.ts';
-export { Worth } from './worth.ts';
+export { Worth } from './cache-policy.ts';

@@ -6,7 +6,7 @@ import { Inflater } from './inflater.ts';
 import type { ObservedMachine } from './observed-machine.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
-import { Worth, observationPrices } from './worth.ts';
+import { Worth, observationPrices } from './cache-policy.ts';
 
 export interface FormulaObservation {
   /** False for an expression that must be evaluated every time. */

@@ -10,7 +10,7 @@ import type { ObservedStepping } from './observed-sections.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
 import type { Successors } from './successors.ts';
-import { Worth, observationPrices } from './worth.ts';
+import { Worth, observationPrices } from './cache-policy.ts';
 
 /** A step with more successors is not remembered. */
 const MOST_OUTCOMES = 1 << 12;

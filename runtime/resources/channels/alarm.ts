@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../kernel/seams.ts';
+import type { Clock, Timer } from '../../kernel/environment.ts';
 import { setLongTimer } from '../../timers.ts';
 
 /**

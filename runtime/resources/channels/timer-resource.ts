@@ -1,7 +1,7 @@
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
-import type { Environment } from '../../kernel/seams.ts';
+import type { Environment } from '../../kernel/environment.ts';
 import type { Value } from '../../tla/index.ts';
 import { Alarm } from './alarm.ts';
 import { closedError, requireNumber } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { DurableStore } from '../../kernel/durable-store.ts';
-import type { Storage } from '../../kernel/seams.ts';
+import type { Storage } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { decodeReplacing } from '../../tla/codec/decode.ts';
 import type { IntegerReplacer } from '../../tla/codec/decode.ts';

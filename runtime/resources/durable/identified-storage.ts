@@ -1,4 +1,4 @@
-import type { Storage } from '../../kernel/seams.ts';
+import type { Storage } from '../../kernel/environment.ts';
 
 /** A storage whose data has an identity, so that peers can detect a process that restarts without its data. */
 export interface IdentifiedStorage extends Storage {

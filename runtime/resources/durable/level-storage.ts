@@ -5,7 +5,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { Level } from 'level';
 import { DirectoryGuard } from './directory-guard.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import type { StorageOperation } from '../../kernel/seams.ts';
+import type { StorageOperation } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
 import type { IdentifiedStorage } from './identified-storage.ts';

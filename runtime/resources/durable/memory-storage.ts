@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { StorageOperation } from '../../kernel/seams.ts';
+import type { StorageOperation } from '../../kernel/environment.ts';
 import { ResourceError } from '../errors.ts';
 import type { IdentifiedStorage } from './identified-storage.ts';
 

@@ -1,6 +1,6 @@
 import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
 import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
-import type { Storage } from '../../kernel/seams.ts';
+import type { Storage } from '../../kernel/environment.ts';
 import { applyFunction } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';

@@ -1,5 +1,5 @@
 import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
-import type { Storage } from '../../kernel/seams.ts';
+import type { Storage } from '../../kernel/environment.ts';
 import { encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';

@@ -1,4 +1,4 @@
-import type { Storage, StorageOperation } from '../../kernel/seams.ts';
+import type { Storage, StorageOperation } from '../../kernel/environment.ts';
 import { requireValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { keyPrefixes, openRecord, sealRecord } from './durable-record.ts';

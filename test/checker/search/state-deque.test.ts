@@ -7,7 +7,7 @@ import { StateDeque } from '../../../checker/search/state-deque.ts';
 import type { State } from '../../../checker/model/index.ts';
 import { makeSet, makeTuple, modelValue } from '../../../runtime/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
-import { toyCourier } from '../toy-courier.ts';
+import { toyCourier } from '../toy-transfer.ts';
 import { lattice, toyModel } from '../toy-models.ts';
 
 class MemoryStore implements BlockStore {

@@ -4,7 +4,7 @@ import type { Model, State, StepFairness, TemporalProperty } from '../../../chec
 import { StepFailure } from '../../../checker/index.ts';
 import { TlaAssertionError, hashOf, makeTupleFrom, sameValue, secondHashOf } from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
-import { toyCourier } from '../toy-courier.ts';
+import { toyCourier } from '../toy-transfer.ts';
 
 export interface ToyStep {
   readonly process: number;

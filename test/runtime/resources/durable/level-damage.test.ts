@@ -2,7 +2,7 @@ import { cp, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { StorageOperation } from '../../../../runtime/kernel/seams.ts';
+import type { StorageOperation } from '../../../../runtime/kernel/environment.ts';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 import { maskedCrc32c } from '../../../../runtime/resources/durable/leveldb/crc32c.ts';
 import { Damage } from '../../../../runtime/resources/durable/leveldb/damage.ts';

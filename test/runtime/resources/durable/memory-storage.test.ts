@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Storage, StorageOperation } from '../../../../runtime/kernel/seams.ts';
+import type { Storage, StorageOperation } from '../../../../runtime/kernel/environment.ts';
 import { newMemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
 
 const put = (key: string, ...bytes: number[]): StorageOperation => ({

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Storage, StorageOperation } from '../../../../runtime/kernel/seams.ts';
+import type { Storage, StorageOperation } from '../../../../runtime/kernel/environment.ts';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
 import { newMemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
 

@@ -1,4 +1,4 @@
-import { Hand } from './team.ts';
+import { Hand } from './worker-pool.ts';
 
 /** Threads that start while the main thread builds the model. The owner must call `end`, even if a search took them. */
 export class Crew {

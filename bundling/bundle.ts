@@ -1,11 +1,11 @@
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { build } from 'esbuild';
-import { bundleForBrowsers } from './bundling/browser.ts';
-import { includeChevrotain } from './bundling/chevrotain.ts';
-import { withClassNames } from './bundling/class-names.ts';
-import { withConstantBindings } from './bundling/constants.ts';
-import { bundleProgram, licencesOf } from './bundling/program.ts';
+import { bundleForBrowsers } from './browser.ts';
+import { includeChevrotain } from './chevrotain.ts';
+import { withClassNames } from './class-names.ts';
+import { withConstantBindings } from './constants.ts';
+import { bundleProgram, licencesOf } from './program.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry

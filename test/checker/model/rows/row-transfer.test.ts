@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { RowReceiver, RowSender } from '../../../../checker/model/rows/courier.ts';
+import { RowReceiver, RowSender } from '../../../../checker/model/rows/row-transfer.ts';
 import { RowLayout } from '../../../../checker/model/rows/row-layout.ts';
 import { heapOf, keys, states } from './generators.ts';
 

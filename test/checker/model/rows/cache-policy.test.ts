@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Worth, observationPrices } from '../../../../checker/model/rows/worth.ts';
+import { Worth, observationPrices } from '../../../../checker/model/rows/cache-policy.ts';
 
 /** Runs of which every `period`-th misses; how many were tried. */
 function tried(worth: Worth, runs: number, period: number): number {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { State } from '../../../checker/model/index.ts';
-import { PackedStates } from '../../../checker/search/packed-states.ts';
+import { PackedStates } from '../../../checker/search/state-buffer.ts';
 import { seededRandom } from '../../seeded-random.ts';
 
 const parts = [0, 1, -1, 2 ** 31 - 1, -(2 ** 31), 12345];
