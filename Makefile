@@ -24,7 +24,7 @@ $(MODULES): package.json package-lock.json
 
 install: $(MODULES) ## Install the dependencies
 
-$(DIST): $(MODULES) $(SOURCES) bundling/bundle.ts $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
+$(DIST): $(MODULES) $(SOURCES) $(wildcard bundling/*.ts) tsconfig.json tsconfig.build.json
 	npm run --silent build
 	@touch $(DIST)
 
@@ -58,10 +58,10 @@ oracle-orders: $(MODULES) ## Compare depth-first and parallel searches with TLC 
 	ORACLE=all npx vitest run test/checker/oracle.test.ts --testTimeout 900000
 
 random-specs: $(MODULES) ## Compare packed code with the generated code on 500 random specs of each kind (COUNT=n, SEED=n)
-	RANDOM_SPECS=$(or $(COUNT),500) RANDOM_SEED=$(or $(SEED),100) npx vitest run test/checker/model/packed/random-specs.test.ts
+	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),100) npx vitest run test/checker/model/packed/random-specs.test.ts
 
 mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mailboxes (COUNT=n, SEED=n)
-	MPCAL_MAILBOX_SCHEDULES=$(or $(COUNT),5000) MPCAL_MAILBOX_SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts
+	COUNT=$(or $(COUNT),5000) SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts
 
 racetest: $(DIST) ## Run raftkvs under seeded delays, kills, partitions and losses of data (SEED=n to replay)
 	npx vitest run --config vitest.long.config.ts .race.ts

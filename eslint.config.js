@@ -78,7 +78,7 @@ const doors = {
   'pino-pretty': ['systems'],
   'prom-client': ['systems'],
   'hdr-histogram-js': ['bench'],
-  esbuild: ['bundling/bundle.ts', 'bundling'],
+  esbuild: ['bundling'],
 };
 
 const ours = [

@@ -1,8 +1,10 @@
 /** `mpcal-ts/checker` in a browser or a web worker: everything that needs neither files nor threads. */
 export { Source, renderDiagnostics } from '../compiler/internals.ts';
 export { setOutputHook } from '../runtime/tla/index.ts';
-export { SpecProblem, checkModel, prepareModel } from './check.ts';
-export type { CheckOptions, Checked, PreparedModel, SpecTexts } from './check.ts';
+export { checkModel } from './check.ts';
+export { SpecProblem, prepareModel } from './prepare.ts';
+export type { CheckOptions, Checked } from './check.ts';
+export type { PreparedModel, SpecTexts } from './prepare.ts';
 export { memorySurroundings } from './memory-surroundings.ts';
 export { initialConfigText, requirementsOf } from './model/index.ts';
 export { placeText, reportToJson } from './report/report.ts';

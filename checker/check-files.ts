@@ -2,17 +2,19 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Source } from '../compiler/internals.ts';
 import { decodeText } from '../compiler/source/index.ts';
-import type { CheckOptions, SpecTexts } from './check.ts';
-import { SpecProblem, checkModel, prepareModel } from './check.ts';
-import { Crew, MemoryGuard, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
+import type { CheckOptions } from './check.ts';
+import type { SpecTexts } from './prepare.ts';
+import { checkModel } from './check.ts';
+import { SpecProblem, prepareModel } from './prepare.ts';
+import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
 import type { CheckReport } from './report/report.ts';
 
 /**
- * Starts the worker threads while this thread prepares the spec. Pass the crew to `checkModel`, and always end it.
+ * Starts the worker threads while this thread prepares the spec. Pass the pool to `checkModel`, and always end it.
  * Returns undefined if only one thread can search.
  */
-export function startCrew(texts: SpecTexts, workers: number): Crew | undefined {
-  return workers < 2 || texts.surroundings !== undefined ? undefined : new Crew(workers);
+export function startWorkers(texts: SpecTexts, workers: number): WorkerPool | undefined {
+  return workers < 2 || texts.surroundings !== undefined ? undefined : new WorkerPool(workers).spawn();
 }
 
 export interface CheckFilesOptions extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config'> {
@@ -35,19 +37,19 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
     findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
     config: options.config === undefined ? undefined : sourceIn(options.config),
   };
-  const crew =
+  const pool =
     options.order === 'depth-first' || !hasSpareProcessors()
       ? undefined
-      : startCrew(texts, options.workers ?? 1);
+      : startWorkers(texts, options.workers ?? 1);
   const workerSpill = spillPlanFor();
   const spill = new MemoryGuard(workerSpill);
   try {
     const { value, diagnostics } = prepareModel(texts);
     if (value === undefined) throw new SpecProblem(diagnostics);
-    return (await checkModel(value, { spill, workerSpill, ...options, crew })).report;
+    return (await checkModel(value, { spill, workerSpill, ...options, pool })).report;
   } finally {
     spill.close();
-    await crew?.end();
+    await pool?.end();
   }
 }
 

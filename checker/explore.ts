@@ -1,8 +1,8 @@
 import { checkProperties } from './liveness/index.ts';
 import type { CheckedModel, LivenessResult } from './liveness/index.ts';
-import type { Figures, Model, TemporalProperty } from './model/index.ts';
-import { asksFigures, figureOf, prints, setsRegisters } from './model/index.ts';
-import type { Crew, ModelRecipe, ParallelOptions } from './parallel/index.ts';
+import type { TlcStatistics, Model, TemporalProperty } from './model/index.ts';
+import { readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
+import type { WorkerPool, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
 import type { Finding } from './report/report.ts';
 import { findingOf, livenessFinding, livenessNotes } from './report/report.ts';
@@ -25,7 +25,7 @@ export interface ExploreOptions {
   readonly recipe: ModelRecipe;
   readonly workerSpill: ParallelOptions['spill'];
   /** Threads that are already running. */
-  readonly crew: Crew | undefined;
+  readonly pool: WorkerPool | undefined;
   /** Returns the state graph to the caller. */
   readonly keepGraph: boolean;
   /** Stops the search; its result is then `incomplete`. */
@@ -72,7 +72,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   const { graph } = outcome;
   if (graph === undefined || temporal.length === 0)
     return { finding, outcome, graph, workers, notes: ownNotes };
-  supplyFigures(model, () => figuresAfter(outcome, options.order, workers, undefined));
+  supplyStatistics(model, () => statisticsAfter(outcome, options.order, workers, undefined));
   const checked = await tellingMemory(
     () => `the liveness check of ${graph.stateCount} states`,
     () => checkTemporal(model, temporal, graph, finding, options.spill),
@@ -81,12 +81,12 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
 }
 
 /** The values of TLCGet once a search has ended. */
-export function figuresAfter(
+export function statisticsAfter(
   { statistics }: SearchOutcome,
   order: ExploreOptions['order'],
   workers: number,
   seconds: number | undefined,
-): Figures {
+): TlcStatistics {
   const { distinct, generated, depth, initial } = statistics;
   const mode = order === 'depth-first' ? 'dfs' : 'bfs';
   return {
@@ -105,7 +105,7 @@ export function figuresAfter(
 
 /** The reason that the search cannot run in parallel, or undefined if it can. */
 function whyOneThread(model: Model, options: ExploreOptions): string | undefined {
-  if (asksFigures(model)) return 'TLCGet would return different values in each thread.';
+  if (readsStatistics(model)) return 'TLCGet would return different values in each thread.';
   if (setsRegisters(model)) return 'TLCSet writes registers, and each thread would have its own.';
   if (prints(model)) return 'the printed output of several threads would be interleaved.';
   if (options.order === 'depth-first') return 'only a breadth-first search can use several.';
@@ -124,12 +124,12 @@ function supervisionOf({ signal, onProgress }: ExploreOptions): Supervision {
 }
 
 /** Lets TLCGet read `figures` for the rest of the run. */
-function supplyFigures(model: Model, figures: () => Figures): void {
+function supplyStatistics(model: Model, figures: () => TlcStatistics): void {
   if (model.context !== undefined)
-    model.context.hooks.statistics = (name) => figureOf(model, figures(), name);
+    model.context.hooks.statistics = (name) => statisticOf(model, figures(), name);
 }
 
-function figuresDuring(search: Search, order: ExploreOptions['order']): () => Figures {
+function figuresDuring(search: Search, order: ExploreOptions['order']): () => TlcStatistics {
   const begin = performance.now();
   return () => {
     const { distinct, generated, depth, queued } = search.progress;
@@ -153,10 +153,10 @@ async function searchByThreads(
   options: ExploreOptions,
   recordGraph: boolean,
 ): Promise<SearchOutcome> {
-  const { checkpoint, crew, maximumDepth, workerSpill, workers, recipe } = options;
+  const { checkpoint, pool, maximumDepth, workerSpill, workers, recipe } = options;
   // Only assumptions can call TLCGet here, and they run before the search starts.
   const nothing = { distinct: 0, generated: 0, queue: 0, diameter: 0, traces: 0, level: 0, seconds: 0 };
-  supplyFigures(model, () => ({ ...nothing, mode: 'bfs', workers }));
+  supplyStatistics(model, () => ({ ...nothing, mode: 'bfs', workers }));
   return parallelSearch(
     model,
     recipe,
@@ -165,7 +165,7 @@ async function searchByThreads(
       recordGraph,
       ...(maximumDepth === undefined ? {} : { maximumDepth }),
       ...(workerSpill === undefined ? {} : { spill: workerSpill }),
-      ...(crew === undefined ? {} : { crew }),
+      ...(pool === undefined ? {} : { pool }),
       ...(checkpoint === undefined ? {} : { checkpoint }),
     },
     supervisionOf(options),
@@ -185,7 +185,7 @@ async function searchAlone(
     ...(spill === undefined ? {} : { spill }),
   });
   if (checkpoint?.resumed !== undefined) search.resume(checkpoint.resumed, checkpoint.identity);
-  supplyFigures(model, figuresDuring(search, order));
+  supplyStatistics(model, figuresDuring(search, order));
   const outcome = await supervise(search, supervisionOf(options));
   if (outcome.verdict.kind === 'incomplete' && outcome.verdict.reason === 'stopped')
     await checkpoint?.save?.(search.save(checkpoint.identity));

@@ -2,15 +2,21 @@
  * `mpcal-ts/checker`: the model checker, the simulator and the log validator.
  *
  * Start reading at `check` in check-files.ts. It compiles a spec (`prepareModel`), explores it (explore.ts) and builds
- * a report (report.ts). The files in this folder connect the subfolders, which do the work. Add an option to
- * `CheckOptions` in check.ts, a report field to report.ts, and a caveat on an `ok` to limits-of-verdict.ts.
+ * a report (report/). The files in this folder connect the subfolders, which do the work. Add an option to
+ * `CheckOptions` in check.ts, a report field to report/report.ts, and a caveat on an `ok` to limits-of-verdict.ts there.
  */
 
 // Entry points.
-export { check, startCrew } from './check-files.ts';
+export { check, startWorkers } from './check-files.ts';
+export {
+  /** @deprecated Use `startWorkers`. */
+  startWorkers as startCrew,
+} from './check-files.ts';
 export type { CheckFilesOptions } from './check-files.ts';
-export { checkModel, prepareModel, SpecProblem, traceExpressions } from './check.ts';
-export type { CheckOptions, Checked, PreparedModel, SpecTexts } from './check.ts';
+export { checkModel, traceExpressions } from './check.ts';
+export { prepareModel, SpecProblem } from './prepare.ts';
+export type { CheckOptions, Checked } from './check.ts';
+export type { PreparedModel, SpecTexts } from './prepare.ts';
 export { memorySurroundings } from './memory-surroundings.ts';
 export { simulateModel } from './simulate-model.ts';
 export type { SimulateOptions } from './simulate-model.ts';

@@ -1,11 +1,12 @@
-import type { CheckOptions, PreparedModel } from './check.ts';
+import type { CheckOptions } from './check.ts';
+import type { PreparedModel } from './prepare.ts';
 import { traceExpressions } from './check.ts';
 import { explain } from './report/explain.ts';
 import type { CheckReport } from './report/report.ts';
 import { coverageOfSteps, findingOf, traceOfFinding } from './report/report.ts';
 import { counterexampleNotes, neverReached, withPostconditions } from './report/postcondition.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
-import type { Figures, Model } from './model/index.ts';
+import type { TlcStatistics, Model } from './model/index.ts';
 import { prints } from './model/index.ts';
 import { parallelSimulation, pause } from './host.ts';
 import { inOwnRun } from './run.ts';
@@ -55,7 +56,7 @@ async function simulated(
       ? await walkByThreads(prepared, { ...walk, workers }, options)
       : await walkAlone(model, walk, options);
   const found = findingOf(model, verdict);
-  const figures: Figures = {
+  const figures: TlcStatistics = {
     mode: 'simulate',
     settings: walk,
     distinct: 0,

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { FindModule, PhaseResult } from '../compiler/internals.ts';
 import { Source, hasErrors } from '../compiler/internals.ts';
 import { TlaEvaluationError, asEvaluationError } from '../runtime/tla/index.ts';
-import { SpecProblem } from './check.ts';
+import { SpecProblem } from './prepare.ts';
 import { emptyConfig, parseConfig, withConstants } from './config/index.ts';
 import type { Config } from './config/index.ts';
 import {

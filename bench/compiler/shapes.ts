@@ -11,7 +11,7 @@ export interface Shape {
 const depthIsLimited = 'every element stands in the one before, and depth has a limit';
 
 const times = (size: number, line: (number: number) => string): string =>
-  Array.from({ length: size }, (_, place) => line(place + 1)).join('\n');
+  Array.from({ length: size }, (_, index) => line(index + 1)).join('\n');
 
 const module = (units: string, algorithm = '', extended = 'Integers, Sequences, TLC'): string =>
   `---- MODULE Long ----\nEXTENDS ${extended}\n${units}\n${algorithm === '' ? '' : `(* --mpcal Long {\n${algorithm}\n} *)\n`}====\n`;

@@ -1,9 +1,10 @@
 /**
  * Validates the logs of programs against a spec.
  *
- * read-log.ts parses the lines. For recorded logs, validate.ts resolves names (bind-logs.ts), searches for an order of
- * the events (search.ts) and explains a failure (diagnosis.ts). Step logs have their own search in steps/. Add a log
- * format to formats/ and to `LineParser`, a kind of mismatch to mismatch.ts and reasons.ts, and a caveat to notes.ts.
+ * logs/ parses the lines. For recorded logs, search/ resolves names and looks for an order of the events, and report/
+ * explains a failure; validate.ts joins them. Step logs have their own search in steps/. Add a log format to
+ * logs/formats/ and to `LineParser`, a kind of mismatch to search/mismatch.ts and report/reasons.ts, and a caveat to
+ * report/notes.ts.
  */
 export { parseAssumptions } from './assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from './assumptions.ts';

@@ -5,7 +5,7 @@ import type { BoundLogs } from './search/bind-logs.ts';
 import type { BoundEvent } from './search/bound-event.ts';
 import type { LoggedSpec } from './logged-spec.ts';
 import { differencesAt } from './report/diagnosis.ts';
-import { Impasses } from './search/furthest-prefixes.ts';
+import { FurthestPrefixes } from './search/furthest-prefixes.ts';
 import type { Log } from './logs/log.ts';
 import { LogProblem, placeText } from './logs/log.ts';
 import {
@@ -21,7 +21,7 @@ import { attemptLimit } from './options.ts';
 import type { ConformanceReport } from './report/report.ts';
 import { reportOf } from './report/report.ts';
 import { Restarts } from './search/restarts.ts';
-import type { Move, SearchImpasse } from './search/search.ts';
+import type { Move, SearchPrefix } from './search/search.ts';
 import { Search } from './search/search.ts';
 import { StepRunner } from './search/step-runner.ts';
 
@@ -29,7 +29,7 @@ interface Decision {
   readonly result: 'conforms' | 'differs' | 'undecided';
   /** The last move of the behaviour, or of the longest prefix. */
   readonly last: Move | undefined;
-  readonly impasses: readonly SearchImpasse[];
+  readonly prefixes: readonly SearchPrefix[];
   /** The parts of the state that ruled out every behaviour. */
   readonly blamed: ReadonlySet<number>;
   /** The search with assumed steps ran out of attempts. */
@@ -52,14 +52,14 @@ export function validateLogs(
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
   const judged = bound.timeline.filter(isAttempt).length;
   const limit = attemptLimit(options, judged);
-  const { result, last, impasses, blamed, gaveUpAssuming = false } = decide(runner, bound, initial, limit);
+  const { result, last, prefixes, blamed, gaveUpAssuming = false } = decide(runner, bound, initial, limit);
   const moves: Move[] = [];
   for (let move = last; move !== undefined; move = move.previous) moves.push(move);
   moves.reverse();
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );
-  const differences = differencesAt(spec, bound.events, impasses);
+  const differences = differencesAt(spec, bound.events, prefixes);
   // Taking a message makes room in a queue without appearing in the sender's clock.
   const mayNeedUnjudged = bound.unjudgedReads.some(
     ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
@@ -144,19 +144,19 @@ function search(
   initial: readonly (readonly Value[])[],
   limit: number,
 ): Decision {
-  const impasses = new Impasses<SearchImpasse>();
+  const prefixes = new FurthestPrefixes<SearchPrefix>();
   const blamed = new Set<number>();
   const failure = (result: Decision['result']): Decision => ({
     result,
-    last: impasses.furthest[0]?.last,
-    impasses: impasses.furthest,
+    last: prefixes.furthest[0]?.last,
+    prefixes: prefixes.furthest,
     blamed,
   });
   const budget = { attempts: limit };
   for (const state of initial) {
     runner.begin(state);
-    const outcome = new Search(runner, events, parts, impasses).run(budget);
-    if (outcome.kind === 'explained') return { result: 'conforms', last: outcome.last, impasses: [], blamed };
+    const outcome = new Search(runner, events, parts, prefixes).run(budget);
+    if (outcome.kind === 'explained') return { result: 'conforms', last: outcome.last, prefixes: [], blamed };
     if (outcome.kind === 'undecided') return failure('undecided');
     for (const part of outcome.blamed) blamed.add(part);
   }

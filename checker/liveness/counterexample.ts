@@ -48,8 +48,8 @@ export function infiniteBehaviour(
   const repeated = changes.slice(0, periodOf(changes));
   // Rotate the cycle to shorten the prefix: u a (v a) (v a) ... equals u (a v) (a v) ...
   let turns = 0;
-  const fromEnd = (edges: readonly number[], place: number): number | undefined =>
-    edges[edges.length - 1 - (place % edges.length)];
+  const fromEnd = (edges: readonly number[], index: number): number | undefined =>
+    edges[edges.length - 1 - (index % edges.length)];
   while (turns < before.length && fromEnd(before, turns) === fromEnd(repeated, turns)) turns += 1;
   const split = repeated.length - (turns % repeated.length);
   const turned = [...repeated.slice(split), ...repeated.slice(0, split)];

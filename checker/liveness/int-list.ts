@@ -28,8 +28,8 @@ export class IntList {
   }
 
   /** The index must be below `length`. */
-  at(place: number): number {
-    return this.items[place] ?? 0;
+  at(index: number): number {
+    return this.items[index] ?? 0;
   }
 
   /** A view of the items, valid until the next `push`. */

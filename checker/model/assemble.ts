@@ -25,9 +25,9 @@ export function assemble(
   const spec = new CompiledSpec(lowered.bound, { source, bigIntegers, ...settings });
   const { bound, layout, levels, unfolding } = spec;
   const expressions = new Expressions();
-  const filled = roles.map((role, place) => ({
+  const filled = roles.map((role, index) => ({
     ...role,
-    definition: bound.added[place] as LoweredOperator,
+    definition: bound.added[index] as LoweredOperator,
   }));
   const plan = problems.taken(planOf(bound, filled, expressions, levels, unfolding, layout));
   const { all, transitions } = expressions;
@@ -51,9 +51,9 @@ export function assemble(
         program,
         population,
         plan,
-        reads: (kind, place) => {
-          const core = all[place]?.core;
-          if (core === undefined || !purity.ofExpression(place)) return undefined;
+        reads: (kind, index) => {
+          const core = all[index]?.core;
+          if (core === undefined || !purity.ofExpression(index)) return undefined;
           return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
         },
         impurities: { ...impurities, initialValues: [...drawn, ...impurities.initialValues] },

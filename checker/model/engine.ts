@@ -40,7 +40,7 @@ interface ValueEngine {
 interface RowEngine {
   readonly rows: RowLayout;
   readonly runner: RowRunner;
-  formula(place: number, bound: readonly Value[]): RowFormula;
+  formula(index: number, bound: readonly Value[]): RowFormula;
 }
 
 export type Engine = ValueEngine & RowEngine;
@@ -80,7 +80,7 @@ function rowEngineOf(
     return observed;
   };
   const steps = {
-    isPure: (step: number) => remembers && purity.ofStep(instances?.[step]?.place),
+    isPure: (step: number) => remembers && purity.ofStep(instances?.[step]?.index),
     observer: once(() => {
       const observed = observedMachine();
       const runner =
@@ -91,7 +91,7 @@ function rowEngineOf(
     }),
   };
   const formulas = new RememberedFormulas(rows, evaluator, {
-    isPure: (place) => remembers && purity.ofExpression(place),
+    isPure: (index) => remembers && purity.ofExpression(index),
     observer: once(() => {
       const observed = observedMachine();
       return { machine: observed, evaluator: new Evaluator(observed, observedProgram()) };
@@ -101,7 +101,7 @@ function rowEngineOf(
   return {
     rows,
     runner: new RowRunner(rows, stepping, packed, steps, labels),
-    formula: (place, bound) => new RowFormula(rows.heap, packed, formulas, formulas.add(place, bound)),
+    formula: (index, bound) => new RowFormula(rows.heap, packed, formulas, formulas.add(index, bound)),
   };
 }
 

@@ -113,10 +113,10 @@ export class ExecutableModel implements Model {
       span,
       formula: binder.formula(formula),
     }));
-    this.postconditions = plan.postconditions.map(({ name, span, place }) => ({
+    this.postconditions = plan.postconditions.map(({ name, span, index }) => ({
       name,
       span,
-      holds: () => asBoolean(this.constant(place), { ...siteOf(span), text: name }),
+      holds: () => asBoolean(this.constant(index), { ...siteOf(span), text: name }),
     }));
 
     const assumed = specification.assumptions.map((assumption) => binder.assumption(assumption));
@@ -124,27 +124,27 @@ export class ExecutableModel implements Model {
     this.assumedFormulas = assumed.flatMap((assumption) => assumption.formulas);
     this.initialFilters =
       specification.initial === undefined
-        ? specification.initialFilters.map((place) => predicates.test(place))
+        ? specification.initialFilters.map((index) => predicates.test(index))
         : [];
-    this.stepFilters = specification.stepFilters.map((place) => predicates.test(place));
+    this.stepFilters = specification.stepFilters.map((index) => predicates.test(index));
     this.allowed = allowedSteps(
       this.steps.length,
       specification.steps.map((steps) => binder.stepSet(steps)),
     );
 
-    this.view = plan.view && engine.formula(plan.view.place, []);
+    this.view = plan.view && engine.formula(plan.view.index, []);
     this.hasView = this.view !== undefined;
     this.hasSymmetry = plan.symmetry.length > 0;
     this.symmetry = this.hasSymmetry ? this.newSymmetry() : undefined;
   }
 
-  private constant(place: number): Value {
-    return this.engine.evaluator.evaluate(place, [], []);
+  private constant(index: number): Value {
+    return this.engine.evaluator.evaluate(index, [], []);
   }
 
   private newSymmetry(): RowSymmetry {
     const { layout, population, plan } = this.parts;
-    const sets = plan.symmetry.map(({ place, span }) => ({ span, value: this.constant(place) }));
+    const sets = plan.symmetry.map(({ index, span }) => ({ span, value: this.constant(index) }));
     return new RowSymmetry(
       this.engine.rows,
       symmetricImages(sets, layout, population.places, this.slots.length),
@@ -163,9 +163,9 @@ export class ExecutableModel implements Model {
   }
 
   violatedAssumption(): ViolatedAssumption | undefined {
-    for (const { place, span } of this.parts.plan.assumptions) {
+    for (const { index, span } of this.parts.plan.assumptions) {
       try {
-        if (this.constant(place) !== true) return { span };
+        if (this.constant(index) !== true) return { span };
       } catch (error) {
         if (!(error instanceof TlaEvaluationError)) throw error;
         return { span, failure: error.message };

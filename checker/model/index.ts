@@ -27,8 +27,8 @@ export { buildModel } from './build.ts';
 export type { BuildModelOptions, BuiltModel, ModelOverrides } from './build.ts';
 export { ExpressionProblem } from './compiled-spec.ts';
 export {
-  asksFigures,
-  figureOf,
+  readsStatistics,
+  statisticOf,
   isExitRequested,
   prints,
   retracing,
@@ -36,7 +36,7 @@ export {
   uses,
   withHooks,
 } from './tlc-statistics.ts';
-export type { Figures } from './tlc-statistics.ts';
+export type { TlcStatistics } from './tlc-statistics.ts';
 export { counterExampleValue, recordOfState, recordOfStep, traceValue } from './reflection.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';

@@ -55,7 +55,7 @@ export interface ModelParts {
   readonly purity: Purity;
   readonly tuning: Tuning;
   /** The variables that an expression reads. For an action `[A]_v`, those of v. */
-  reads(kind: 'state' | 'action', place: number): ReadVariables;
+  reads(kind: 'state' | 'action', index: number): ReadVariables;
   /** Loads a second copy of the program, which V8 optimises separately. */
   loadAgain(): Program;
 }

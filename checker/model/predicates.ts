@@ -3,7 +3,7 @@ import { variablesBeside } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { asBoolean } from '../../runtime/tla/index.ts';
 import type { Engine } from './engine.ts';
-import { asksFigures } from './tlc-statistics.ts';
+import { readsStatistics } from './tlc-statistics.ts';
 import { algorithmFairness } from './machine/fairness.ts';
 import { FormulaBinder } from './machine/formula-binder.ts';
 import type { ModelParts } from './model-parts.ts';
@@ -31,8 +31,8 @@ export class Predicates {
     this.engine = engine;
     this.slots = slots;
     this.binder = new FormulaBinder(engine.evaluator, {
-      test: ({ place, span, text }, bound) => this.test(place, { span, name: text }, bound),
-      untouched: (kind, place) => this.untouched(kind, place),
+      test: ({ index, span, text }, bound) => this.test(index, { span, name: text }, bound),
+      untouched: (kind, index) => this.untouched(kind, index),
       isTerminated: (state) => runner.isTerminated(asRow(state)),
       stepsNamed: (name, self) => oracle().stepsNamed(name, self),
       labelOf: (step) => stepping.steps[step]?.label ?? '',
@@ -45,29 +45,29 @@ export class Predicates {
   }
 
   ofStates(predicate: PlannedPredicate): StatePredicate {
-    const { name, span, place } = predicate;
-    const test = this.test(place, predicate);
-    return { name, span, holds: (state) => test(state, state), isUntouched: this.untouched('state', place) };
+    const { name, span, index } = predicate;
+    const test = this.test(index, predicate);
+    return { name, span, holds: (state) => test(state, state), isUntouched: this.untouched('state', index) };
   }
 
   ofSteps(predicate: PlannedPredicate): ActionPredicate {
-    return { name: predicate.name, span: predicate.span, holds: this.test(predicate.place, predicate) };
+    return { name: predicate.name, span: predicate.span, holds: this.test(predicate.index, predicate) };
   }
 
   /** `origin` is named in the error if the value is not a Boolean. */
   test(
-    place: number,
+    index: number,
     origin?: { readonly name: string; readonly span: Span },
     bound: readonly Value[] = [],
   ): Test {
-    const formula = this.engine.formula(place, bound);
+    const formula = this.engine.formula(index, bound);
     const test: Test = (before, after) => {
       const value = formula.value(asRow(before), asRow(after));
       return typeof value === 'boolean'
         ? value
         : asBoolean(value, origin && { ...siteOf(origin.span), text: origin.name });
     };
-    return asksFigures(this.parts)
+    return readsStatistics(this.parts)
       ? (before, after) => this.about(before === after ? before : undefined, () => test(before, after))
       : test;
   }
@@ -83,8 +83,8 @@ export class Predicates {
     }
   }
 
-  private untouched(kind: 'state' | 'action', place: number): (() => boolean) | undefined {
-    const read = this.parts.tuning.skipsUntouched === false ? undefined : this.parts.reads(kind, place);
+  private untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined {
+    const read = this.parts.tuning.skipsUntouched === false ? undefined : this.parts.reads(kind, index);
     return (
       read &&
       this.engine.runner.watch(this.slots.flatMap(({ variable }, slot) => (read.has(variable) ? [slot] : [])))

@@ -6,7 +6,7 @@ import type { Model } from './model.ts';
 import { recordOfSpec, traceValue } from './reflection.ts';
 
 /** What TLCGet tells of an exploration. */
-export interface Figures {
+export interface TlcStatistics {
   readonly mode: 'bfs' | 'dfs' | 'simulate';
   /** The options of a simulation. */
   readonly settings?: { readonly walks: number; readonly depth: number; readonly seed: number };
@@ -37,7 +37,7 @@ const revision = {
 };
 
 /** The value that TLCGet has for a name; undefined if it is none of those that are known. */
-export function figureOf(model: Model, figures: Figures, name: string): Value | undefined {
+export function statisticOf(model: Model, figures: TlcStatistics, name: string): Value | undefined {
   const { mode, distinct, generated, queue, diameter, traces, workers, level } = figures;
   const duration = figures.seconds === undefined ? undefined : Math.floor(figures.seconds);
   switch (name) {
@@ -77,7 +77,7 @@ export function figureOf(model: Model, figures: Figures, name: string): Value | 
   }
 }
 
-function settingsOf({ settings }: Figures): Readonly<Record<string, Value>> {
+function settingsOf({ settings }: TlcStatistics): Readonly<Record<string, Value>> {
   if (settings === undefined) return {};
   const { depth, walks, seed } = settings;
   return { depth, traces: walks === Infinity ? -1 : walks, seed: String(seed) };
@@ -116,7 +116,7 @@ export function setsRegisters(model: Model): boolean {
 }
 
 /** Whether a model asks TLCGet for anything while it is explored: a register, or one of these figures. */
-export function asksFigures(model: Pick<Model, 'impurities'>): boolean {
+export function readsStatistics(model: Pick<Model, 'impurities'>): boolean {
   return usesWhileExploring(model).some(
     ({ operator, impurity }) => impurity === 'remembers' && operator !== 'TLCSet',
   );

@@ -7,7 +7,7 @@
 export type { ModelRecipe, SpecRecipe } from './recipe.ts';
 export type { ParallelOptions } from './parallel-search.ts';
 export type { SpillPlan } from './messages.ts';
-export { Crew } from './worker-handle.ts';
+export { WorkerPool } from './worker-pool.ts';
 export { BlockStoreFailure, FileBlockStore } from './file-block-store.ts';
 export { MemoryGuard, spillPlanFor } from './memory-guard.ts';
 export { parallelSearch } from './parallel-search.ts';

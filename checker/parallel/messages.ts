@@ -93,6 +93,6 @@ export interface TaskMessage {
 
 /** A request to a finished worker: look up an index in its ancestry, send its next checkpoint piece, or exit. */
 export type WorkerQuestion =
-  | { readonly kind: 'origin'; readonly place: number }
+  | { readonly kind: 'origin'; readonly index: number }
   | { readonly kind: 'piece'; readonly part: SharePart }
   | { readonly kind: 'end' };

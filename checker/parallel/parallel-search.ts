@@ -18,7 +18,6 @@ import {
 } from '../search/index.ts';
 import type { Checkpoint, CheckpointHead, SearchOutcome, Supervision, Verdict } from '../search/index.ts';
 import { Control, newControlMemory } from './control.ts';
-import type { Crew } from './worker-handle.ts';
 import { MemoryGuard } from './memory-guard.ts';
 import type { DoneMessage, SpillPlan } from './messages.ts';
 import { joinedGraph } from './graph-share.ts';
@@ -28,7 +27,7 @@ import type { Member } from './saving.ts';
 import { savedByMany } from './saving.ts';
 import { Searcher } from './searcher.ts';
 import { aloneMillisecondsFor, startPolicy } from './starting.ts';
-import { Team } from './worker-pool.ts';
+import { WorkerPool } from './worker-pool.ts';
 
 export interface ParallelOptions {
   /** The number of threads, including this one. */
@@ -44,7 +43,7 @@ export interface ParallelOptions {
   /** The delay before the other threads start, so that small searches finish without them. */
   readonly aloneMilliseconds?: number;
   /** Threads that are already running. They are used if their number matches. */
-  readonly crew?: Crew;
+  readonly pool?: WorkerPool;
   /** Delays the search until all threads are ready. */
   readonly waitsForAll?: boolean;
   /** Saves the search when it is stopped, or resumes a saved search. */
@@ -85,8 +84,9 @@ export async function parallelSearch(
   const head = checkpoint && restoreFirst(checkpoint, mode, visited, earlier);
   const controlMemory = newControlMemory(options.workers, head?.depth);
   const control = new Control(controlMemory, 0);
-  const hands = options.crew?.take(options.workers);
-  const team = new Team({
+  const spawned = options.pool?.isFreeFor(options.workers) === true ? options.pool : undefined;
+  const pool = spawned ?? new WorkerPool(options.workers);
+  pool.assign({
     recipe,
     print: model.context?.hooks.output,
     control: controlMemory,
@@ -96,20 +96,19 @@ export async function parallelSearch(
     firstNumber: earlier.size,
     spill: options.spill,
     heapMegabytesPerWorker: options.heapMegabytesPerWorker,
-    hands,
   });
   const spill = options.spill && new MemoryGuard(options.spill);
   try {
-    const searcher = new Searcher(model, team.taskOf(0), spill);
+    const searcher = new Searcher(model, pool.taskOf(0), spill);
     const begin = (): void => {
       if (head === undefined) searcher.begin();
       else searcher.resume(head, checkpoint?.resumed as Iterator<Uint8Array>);
     };
     control.join();
-    if (hands !== undefined || options.waitsForAll === true) team.start();
-    if (options.waitsForAll === true) await assemble(team, control, supervision);
+    if (spawned !== undefined || options.waitsForAll === true) pool.start();
+    if (options.waitsForAll === true) await assemble(pool, control, supervision);
     const others = await searchHere(
-      { searcher, begin, team, control, visited },
+      { searcher, begin, pool, control, visited },
       options.aloneMilliseconds ?? aloneMillisecondsFor(recipe),
       supervision,
     );
@@ -117,7 +116,7 @@ export async function parallelSearch(
     const done = results.filter((result) => result !== undefined);
     visited.refresh();
     const numbering = new Numbering(earlier.size, options.workers);
-    const trace: Trace = (id) => ordinalsTo({ earlier, own: searcher.ancestry, team, numbering }, id);
+    const trace: Trace = (id) => ordinalsTo({ earlier, own: searcher.ancestry, pool, numbering }, id);
     const verdict = await verdictOf(model, trace, done, control.isStopped, visited.size);
     const counters = new Counters(model.steps.length);
     for (const { counters: counted } of done) counters.add(counted);
@@ -129,7 +128,7 @@ export async function parallelSearch(
       (result, worker) =>
         result && {
           ...result,
-          part: (part) => (worker === 0 ? searcher.part(part) : team.part(worker, part)),
+          part: (part) => (worker === 0 ? searcher.part(part) : pool.part(worker, part)),
         },
     );
     if (checkpoint?.save !== undefined && verdict.kind === 'incomplete' && verdict.reason === 'stopped') {
@@ -146,7 +145,7 @@ export async function parallelSearch(
     return { verdict, statistics, graph };
   } finally {
     control.stop();
-    await team.end();
+    await pool.end();
     spill?.close();
   }
 }
@@ -164,10 +163,10 @@ function restoreFirst(
   return head;
 }
 
-async function assemble(team: Team, control: Control, supervision: Supervision): Promise<void> {
+async function assemble(pool: WorkerPool, control: Control, supervision: Supervision): Promise<void> {
   while (control.joined < control.workers) {
     await supervision.pause();
-    team.throwIfFailed();
+    pool.throwIfFailed();
   }
 }
 
@@ -179,14 +178,14 @@ async function searchHere(
   search: {
     readonly searcher: Searcher;
     readonly begin: () => void;
-    readonly team: Team;
+    readonly pool: WorkerPool;
     readonly control: Control;
     readonly visited: FingerprintSet;
   },
   aloneMilliseconds: number,
   supervision: Supervision,
 ): Promise<readonly (DoneMessage | undefined)[]> {
-  const { searcher, begin, team, control, visited } = search;
+  const { searcher, begin, pool, control, visited } = search;
   const interval = supervision.progressIntervalMilliseconds ?? 1000;
   const needsHelp = startPolicy(aloneMilliseconds);
   const start = supervision.now();
@@ -210,14 +209,14 @@ async function searchHere(
     while (!searcher.advance(SLICE_STATES, SLICE_GENERATED, PATIENCE_MILLISECONDS)) {
       const now = supervision.now();
       if (now - pausedAt < SLICE_MILLISECONDS) continue;
-      if (!team.isStarted && needsHelp(now - start, control.published().queued)) team.start();
+      if (!pool.isStarted && needsHelp(now - start, control.published().queued)) pool.start();
       if (now - reportedAt >= interval) report(now);
       await supervision.pause();
-      team.throwIfFailed();
+      pool.throwIfFailed();
       if (supervision.stopIsRequested?.() === true) control.stop();
       pausedAt = supervision.now();
     }
-    return await team.results(control);
+    return await pool.results(control);
   } catch (error) {
     report(supervision.now());
     throw error;
@@ -231,21 +230,21 @@ interface Origins {
   /** The ancestry from the resumed checkpoint. `own` is that of this thread. */
   readonly earlier: Ancestry;
   readonly own: Ancestry;
-  readonly team: Team;
+  readonly pool: WorkerPool;
   readonly numbering: Numbering;
 }
 
 /** Collects the ordinals from the workers that discovered each state on the path. Worker 0 is this thread. */
-async function ordinalsTo({ earlier, own, team, numbering }: Origins, id: number): Promise<number[]> {
+async function ordinalsTo({ earlier, own, pool, numbering }: Origins, id: number): Promise<number[]> {
   const ordinals: number[] = [];
   for (let at = id; at !== NO_PARENT;) {
     const isEarlier = numbering.isEarlier(at);
     const worker = numbering.workerOf(at);
-    const place = isEarlier ? at : numbering.placeOf(at);
+    const index = isEarlier ? at : numbering.placeOf(at);
     const origin =
       isEarlier || worker === 0
-        ? (isEarlier ? earlier : own).originOf(place)
-        : await team.origin(worker, place);
+        ? (isEarlier ? earlier : own).originOf(index)
+        : await pool.origin(worker, index);
     ordinals.push(origin.ordinal);
     at = origin.parent;
   }

@@ -250,9 +250,9 @@ export class Searcher {
     const count = Math.min(MOST_GIVEN, Math.floor(this.#level.length / (hungry + 1)) || 1);
     const ids = new Uint32Array(count);
     const sender = this.#model.newSender();
-    for (let place = 0; place < count; place++) {
+    for (let index = 0; index < count; index++) {
       sender.add(this.#level.pop() as State);
-      ids[place] = this.#level.id;
+      ids[index] = this.#level.id;
     }
     const block: StateBlock = { ids, states: sender.message() };
     // The buffers are copied. After a transfer, V8 discards all code that uses typed arrays and makes slower code.
@@ -265,9 +265,9 @@ export class Searcher {
       const received = channel && (receiveMessageOnPort(channel) as { message: StateBlock } | undefined);
       if (received === undefined) continue;
       const { ids, states } = received.message;
-      let place = 0;
+      let index = 0;
       this.#model.newReceiver().receive(states, (state) => {
-        this.#level.push(state, ids[place++] as number);
+        this.#level.push(state, ids[index++] as number);
       });
       return;
     }

@@ -1,21 +1,74 @@
-import { Hand } from './worker-pool.ts';
+import type { Worker } from 'node:worker_threads';
+import { warn } from '../../runtime/tla/hooks.ts';
+import { printLine } from '../../runtime/tla/index.ts';
+import type {
+  DoneMessage,
+  TaskMessage,
+  WorkerAnswer,
+  WorkerMessage,
+  WorkerQuestion,
+  WorkerTask,
+} from './messages.ts';
+import { WorkerFailure, newThread } from './thread.ts';
 
-/** Threads that start while the main thread builds the model. The owner must call `end`, even if a search took them. */
-export class Crew {
-  readonly #hands: Hand[];
+const YOUNG_GENERATION_MEGABYTES = 64;
 
-  /** `workers` includes the calling thread. */
-  constructor(workers: number) {
-    this.#hands = Array.from({ length: workers - 1 }, (_, before) => new Hand(before + 1));
+function isHeapFull(error: Error): boolean {
+  return 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+}
+
+/** The main thread's handle on a worker thread. */
+export class WorkerHandle {
+  readonly worker: number;
+  readonly done: Promise<DoneMessage>;
+  readonly thread: Worker;
+  failure: WorkerFailure | undefined;
+  #print = printLine;
+  #asked:
+    | { readonly resolve: (answer: WorkerAnswer) => void; readonly reject: (failure: WorkerFailure) => void }
+    | undefined;
+
+  constructor(worker: number, heapMegabytes?: number) {
+    this.worker = worker;
+    this.thread = newThread('worker', {
+      resourceLimits: {
+        maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES,
+        ...(heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes }),
+      },
+    });
+    this.done = new Promise((resolve, reject) => {
+      const fail = (message: string, cause?: unknown, isForeseen = false): void => {
+        this.failure ??= new WorkerFailure(worker, message, { cause, isForeseen });
+        reject(this.failure);
+        this.#asked?.reject(this.failure);
+      };
+      this.thread.on('message', (message: WorkerMessage) => {
+        if (message.kind === 'done') resolve(message);
+        else if (message.kind === 'printed') this.#print(message.line);
+        else if (message.kind === 'warned') warn(() => message.message, message.at);
+        else if (message.kind === 'failed')
+          fail(`${message.name}: ${message.message}`, message.stack, message.isForeseen);
+        else this.#asked?.resolve(message);
+      });
+      this.thread.on('error', (error: Error) => fail(error.message, error, isHeapFull(error)));
+      this.thread.on('exit', (code) => fail(`it ended with code ${code}`));
+    });
+    // Avoid an unhandled rejection. The search polls `failure` until it awaits `done`.
+    this.done.catch(() => undefined);
   }
 
-  /** Hands the threads over. Returns undefined if their number does not match, or if they were already taken. */
-  take(workers: number): readonly Hand[] | undefined {
-    return workers > 1 && this.#hands.length === workers - 1 ? this.#hands.splice(0) : undefined;
+  begin(task: WorkerTask, recipe: Uint8Array, print = printLine): void {
+    this.#print = print;
+    const ports = task.channels.filter((port) => port !== undefined);
+    this.thread.postMessage({ kind: 'task', task, recipe } satisfies TaskMessage, ports);
   }
 
-  /** Terminates the threads unless they were taken. */
-  async end(): Promise<void> {
-    await Promise.all(this.#hands.map(({ thread }) => thread.terminate()));
+  /** Only one question may be pending at a time. Rejects with a WorkerFailure. */
+  ask(question: WorkerQuestion): Promise<WorkerAnswer> {
+    return new Promise((resolve, reject) => {
+      this.#asked = { resolve, reject };
+      if (this.failure !== undefined) reject(this.failure);
+      else this.thread.postMessage(question);
+    });
   }
 }

@@ -1,28 +1,15 @@
 import { MessageChannel } from 'node:worker_threads';
-import type { MessagePort, Worker } from 'node:worker_threads';
-import { warn } from '../../runtime/tla/hooks.ts';
-import { printLine } from '../../runtime/tla/index.ts';
+import type { MessagePort } from 'node:worker_threads';
 import type { FingerprintMemory } from '../search/index.ts';
 import type { Control, ControlMemory } from './control.ts';
-import type {
-  DoneMessage,
-  Origin,
-  SpillPlan,
-  TaskMessage,
-  WorkerAnswer,
-  WorkerMessage,
-  WorkerQuestion,
-  WorkerTask,
-} from './messages.ts';
+import type { DoneMessage, Origin, SpillPlan, WorkerTask } from './messages.ts';
 import type { ModelRecipe } from './recipe.ts';
 import { encodeRecipe } from './recipe-bytes.ts';
 import type { SharePart } from './saving.ts';
-import { WorkerFailure, newThread } from './thread.ts';
-
-const YOUNG_GENERATION_MEGABYTES = 64;
+import { WorkerHandle } from './worker-handle.ts';
 
 /** The parameters that all workers of a search share. */
-export interface TeamPlan {
+export interface PoolPlan {
   readonly recipe: ModelRecipe;
   /** Receives the lines that workers print. */
   readonly print?: ((line: string) => void) | undefined;
@@ -33,80 +20,37 @@ export interface TeamPlan {
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;
   readonly heapMegabytesPerWorker: number | undefined;
-  /** Threads that are already running, if any. */
-  readonly hands: readonly Hand[] | undefined;
-}
-
-function isHeapFull(error: Error): boolean {
-  return 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-}
-
-/** The main thread's handle on a worker thread. */
-export class Hand {
-  readonly worker: number;
-  readonly done: Promise<DoneMessage>;
-  readonly thread: Worker;
-  failure: WorkerFailure | undefined;
-  #print = printLine;
-  #asked:
-    | { readonly resolve: (answer: WorkerAnswer) => void; readonly reject: (failure: WorkerFailure) => void }
-    | undefined;
-
-  constructor(worker: number, heapMegabytes?: number) {
-    this.worker = worker;
-    this.thread = newThread('worker', {
-      resourceLimits: {
-        maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES,
-        ...(heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes }),
-      },
-    });
-    this.done = new Promise((resolve, reject) => {
-      const fail = (message: string, cause?: unknown, isForeseen = false): void => {
-        this.failure ??= new WorkerFailure(worker, message, { cause, isForeseen });
-        reject(this.failure);
-        this.#asked?.reject(this.failure);
-      };
-      this.thread.on('message', (message: WorkerMessage) => {
-        if (message.kind === 'done') resolve(message);
-        else if (message.kind === 'printed') this.#print(message.line);
-        else if (message.kind === 'warned') warn(() => message.message, message.at);
-        else if (message.kind === 'failed')
-          fail(`${message.name}: ${message.message}`, message.stack, message.isForeseen);
-        else this.#asked?.resolve(message);
-      });
-      this.thread.on('error', (error: Error) => fail(error.message, error, isHeapFull(error)));
-      this.thread.on('exit', (code) => fail(`it ended with code ${code}`));
-    });
-    // Avoid an unhandled rejection. The search polls `failure` until it awaits `done`.
-    this.done.catch(() => undefined);
-  }
-
-  begin(task: WorkerTask, recipe: Uint8Array, print = printLine): void {
-    this.#print = print;
-    const ports = task.channels.filter((port) => port !== undefined);
-    this.thread.postMessage({ kind: 'task', task, recipe } satisfies TaskMessage, ports);
-  }
-
-  /** Only one question may be pending at a time. Rejects with a WorkerFailure. */
-  ask(question: WorkerQuestion): Promise<WorkerAnswer> {
-    return new Promise((resolve, reject) => {
-      this.#asked = { resolve, reject };
-      if (this.failure !== undefined) reject(this.failure);
-      else this.thread.postMessage(question);
-    });
-  }
 }
 
 /** All workers of a search except worker 0, which is the calling thread. Each has its own thread and model. */
-export class Team {
-  readonly #plan: TeamPlan;
+export class WorkerPool {
+  readonly #workers: number;
+  #plan: PoolPlan | undefined;
   /** `#channels[a][b]` is worker a's port to worker b. */
-  readonly #channels: readonly (readonly (MessagePort | undefined)[])[];
-  #hands: readonly Hand[] = [];
+  #channels: readonly (readonly (MessagePort | undefined)[])[] = [];
+  readonly #handles: WorkerHandle[] = [];
+  #isStarted = false;
 
-  constructor(plan: TeamPlan) {
+  /** `workers` includes the calling thread. */
+  constructor(workers: number) {
+    this.#workers = workers;
+  }
+
+  /** Creates the threads, which can load their code while the calling thread builds the model. */
+  spawn(): this {
+    for (let worker = this.#handles.length + 1; worker < this.#workers; worker += 1)
+      this.#handles.push(new WorkerHandle(worker, this.#plan?.heapMegabytesPerWorker));
+    return this;
+  }
+
+  /** A pool serves one search. */
+  isFreeFor(workers: number): boolean {
+    return this.#plan === undefined && workers === this.#workers;
+  }
+
+  assign(plan: PoolPlan): void {
     this.#plan = plan;
-    const { workers } = plan.control;
+    const workers = this.#workers;
     const channels: (MessagePort | undefined)[][] = Array.from({ length: workers }, () =>
       Array.from({ length: workers }, () => undefined),
     );
@@ -120,11 +64,11 @@ export class Team {
   }
 
   get isStarted(): boolean {
-    return this.#hands.length > 0;
+    return this.#isStarted;
   }
 
   taskOf(worker: number): WorkerTask {
-    const { control, visited, maximumDepth, recordsGraph, firstNumber, spill } = this.#plan;
+    const { control, visited, maximumDepth, recordsGraph, firstNumber, spill } = this.#plan as PoolPlan;
     return {
       worker,
       control,
@@ -139,16 +83,16 @@ export class Team {
 
   /** Sends out the tasks. Each thread joins the search as soon as its model is ready. */
   start(): void {
-    const { recipe, heapMegabytesPerWorker, hands } = this.#plan;
-    const others = Array.from({ length: this.#channels.length - 1 }, (_, before) => before + 1);
-    this.#hands = hands ?? others.map((worker) => new Hand(worker, heapMegabytesPerWorker));
+    const { recipe, print } = this.#plan as PoolPlan;
     const sent = encodeRecipe(recipe);
-    for (const hand of this.#hands) hand.begin(this.taskOf(hand.worker), sent, this.#plan.print);
+    this.spawn();
+    this.#isStarted = true;
+    for (const handle of this.#handles) handle.begin(this.taskOf(handle.worker), sent, print);
   }
 
   /** @throws WorkerFailure if a thread has reported a failure */
   throwIfFailed(): void {
-    for (const { failure } of this.#hands) if (failure !== undefined) throw failure;
+    for (const { failure } of this.#handles) if (failure !== undefined) throw failure;
   }
 
   /**
@@ -156,15 +100,17 @@ export class Team {
    * @throws WorkerFailure
    */
   results(control: Control): Promise<(DoneMessage | undefined)[]> {
-    return Promise.all(this.#hands.map(({ worker, done }) => (control.hasJoined(worker) ? done : undefined)));
+    return Promise.all(
+      this.#handles.map(({ worker, done }) => (control.hasJoined(worker) ? done : undefined)),
+    );
   }
 
   /**
    * Looks up an index in a worker's ancestry.
    * @throws WorkerFailure
    */
-  async origin(worker: number, place: number): Promise<Origin> {
-    const answer = await this.#hand(worker).ask({ kind: 'origin', place });
+  async origin(worker: number, index: number): Promise<Origin> {
+    const answer = await this.#handle(worker).ask({ kind: 'origin', index });
     if (answer.kind !== 'origin')
       throw new Error(`a worker was asked for an origin and gave a ${answer.kind}`);
     return answer;
@@ -176,7 +122,7 @@ export class Team {
    */
   async *part(worker: number, part: SharePart): AsyncGenerator<Uint8Array> {
     for (;;) {
-      const answer = await this.#hand(worker).ask({ kind: 'piece', part });
+      const answer = await this.#handle(worker).ask({ kind: 'piece', part });
       if (answer.kind !== 'piece')
         throw new Error(`a worker was asked for a piece and gave an ${answer.kind}`);
       if (answer.piece === undefined) return;
@@ -184,14 +130,13 @@ export class Team {
     }
   }
 
-  #hand(worker: number): Hand {
-    return this.#hands[worker - 1] as Hand;
+  #handle(worker: number): WorkerHandle {
+    return this.#handles[worker - 1] as WorkerHandle;
   }
 
   /** Terminates the threads, even if they are busy. */
   async end(): Promise<void> {
-    const hands = this.isStarted ? this.#hands : (this.#plan.hands ?? []);
-    await Promise.all(hands.map(({ thread }) => thread.terminate()));
+    await Promise.all(this.#handles.map(({ thread }) => thread.terminate()));
     const unused = this.isStarted ? this.#channels.slice(0, 1) : this.#channels;
     for (const channels of unused) for (const channel of channels) channel?.close();
   }

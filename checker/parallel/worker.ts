@@ -39,7 +39,7 @@ const given = new Map<SharePart, Iterator<Uint8Array<ArrayBuffer>>>();
 
 function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'end' }>): void {
   if (question.kind === 'origin') {
-    say({ kind: 'origin', ...searcher.ancestry.originOf(question.place) });
+    say({ kind: 'origin', ...searcher.ancestry.originOf(question.index) });
     return;
   }
   const { part } = question;

@@ -5,13 +5,13 @@ import type { BuiltModel, Model, ModelStep, State } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import { Reasons } from '../model/reasons/reasons.ts';
 import type { CheckReport } from './report.ts';
-import type { Place } from '../trace/index.ts';
-import { figuresOnPath, placeOf } from '../trace/index.ts';
+import type { SourcePosition } from '../trace/index.ts';
+import { statisticsOnPath, placeOf } from '../trace/index.ts';
 
 /** The subformula that makes a formula FALSE, with the relevant values in TLA+ notation. */
 export interface ExplainedPart {
   readonly text: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   /** The value of the part: `~P` is FALSE because P is TRUE. */
   readonly value: boolean;
   readonly values: readonly { readonly name: string; readonly value: string }[];
@@ -29,7 +29,7 @@ export interface ExplainedProcess {
   readonly process: string;
   readonly self: string | null;
   readonly label: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   /** Empty if the algorithm could take the step but the specification excludes it. */
   readonly waitsFor: readonly ExplainedWait[];
 }
@@ -51,7 +51,7 @@ type Explainable = { readonly model: BuiltModel };
  */
 export function explain({ model }: Explainable, report: Explained): Explanation | undefined {
   const { path } = report;
-  const statistics = path && figuresOnPath(model, path, path.states.length);
+  const statistics = path && statisticsOnPath(model, path, path.states.length);
   try {
     return withHooks(model, { output: () => undefined, ...(statistics && { statistics }) }, () =>
       explained({ model }, report),

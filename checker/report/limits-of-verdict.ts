@@ -10,7 +10,7 @@ import { placeOf } from '../trace/index.ts';
  * Rejects random operators in steps and formulas, which an exhaustive search cannot cover. Initial values may be
  * random, because they are drawn once.
  */
-export function drawsWhereAllCount({ impurities }: Model): readonly Diagnostic[] {
+export function randomnessErrors({ impurities }: Model): readonly Diagnostic[] {
   if (impurities === undefined) return [];
   return [...impurities.steps, ...impurities.formulas].filter(isDraw).map(({ operator, span }) =>
     errorAt('MP801', span, `${operator} draws at random, so the search cannot be exhaustive.`, {
@@ -30,7 +30,7 @@ function placesOf(uses: readonly ImpureUse[]): string {
 type Counts = Pick<SearchStatistics, 'initial' | 'distinct' | 'generated'>;
 
 /** Adds caveats to an `ok`, and downgrades it to `incomplete` if initial values or constants were drawn at random. */
-export function established(
+export function qualifyVerdict(
   model: Model,
   finding: Finding,
   statistics: Counts,

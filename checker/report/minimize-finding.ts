@@ -1,5 +1,5 @@
 import type { Model } from '../model/index.ts';
-import { asksFigures } from '../model/index.ts';
+import { readsStatistics } from '../model/index.ts';
 import type { Finding } from './report.ts';
 import { safetyChecksOf } from '../search/index.ts';
 import { minimize } from '../trace/index.ts';
@@ -7,7 +7,7 @@ import type { Target } from '../trace/index.ts';
 
 /** Shortens the counterexample of a finding, keeping the same violation. Infinite behaviours are left unchanged. */
 export function minimizeFinding(model: Model, finding: Finding): Finding {
-  if (asksFigures(model)) return finding;
+  if (readsStatistics(model)) return finding;
   const { path } = finding;
   const target = targetOf(model, finding);
   if (path === undefined || path.states.length === 0 || target === undefined) return finding;
@@ -16,7 +16,7 @@ export function minimizeFinding(model: Model, finding: Finding): Finding {
 
 /** Explains why a trace was not shortened. */
 export function minimizeNotes(model: Model, { path }: Finding): readonly string[] {
-  if (path === undefined || !asksFigures(model)) return [];
+  if (path === undefined || !readsStatistics(model)) return [];
   return ['The trace was not minimized: TLCGet may have other values on a shorter one'];
 }
 

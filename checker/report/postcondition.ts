@@ -1,13 +1,13 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { Figures, Model, Possibility, Postcondition } from '../model/index.ts';
-import { counterExampleValue, figureOf, uses, withHooks } from '../model/index.ts';
+import type { TlcStatistics, Model, Possibility, Postcondition } from '../model/index.ts';
+import { counterExampleValue, statisticOf, uses, withHooks } from '../model/index.ts';
 import type { Finding } from './report.ts';
 import { placeText } from './report.ts';
 import { placeOf } from '../trace/index.ts';
 
 /** Evaluates the postconditions after a search or simulation that found no violation. Reports the first that fails. */
-export function withPostconditions(model: Model, finding: Finding, figures: Figures): Finding {
+export function withPostconditions(model: Model, finding: Finding, figures: TlcStatistics): Finding {
   return (model.postconditions ?? []).reduce(
     (judged, postcondition) =>
       judged === finding ? withPostcondition(model, finding, postcondition, figures) : judged,
@@ -19,7 +19,11 @@ export function withPostconditions(model: Model, finding: Finding, figures: Figu
  * After a violation, evaluates the postconditions for what they do with `CounterExample`, such as writing it to a file.
  * One that fails is noted, but the violation stays the result.
  */
-export function counterexampleNotes(model: Model, finding: Finding, figures: Figures): readonly string[] {
+export function counterexampleNotes(
+  model: Model,
+  finding: Finding,
+  figures: TlcStatistics,
+): readonly string[] {
   const { path } = finding;
   if (path === undefined || !uses(model, 'CounterExample')) return [];
   const lasso = path.end?.kind === 'lasso' ? path.end : undefined;
@@ -38,13 +42,13 @@ function withPostcondition(
   model: Model,
   finding: Finding,
   postcondition: Postcondition,
-  figures: Figures,
+  figures: TlcStatistics,
 ): Finding {
   const { name, span } = postcondition;
   const place = placeOf(span);
   const base = { ...finding, violated: name, place };
   try {
-    const statistics = (asked: string): Value | undefined => figureOf(model, figures, asked);
+    const statistics = (asked: string): Value | undefined => statisticOf(model, figures, asked);
     if (withHooks(model, { statistics }, () => postcondition.holds())) return finding;
     return {
       ...base,
@@ -77,5 +81,5 @@ export function withPossible(model: Model, finding: Finding, reached: readonly n
 }
 
 export function neverReached({ possible = [] }: Model, reached: readonly number[]): readonly Possibility[] {
-  return possible.filter((_, place) => !reached.includes(place));
+  return possible.filter((_, index) => !reached.includes(index));
 }

@@ -15,7 +15,7 @@ import type {
   JsonTrace,
   Path,
   PathEnd,
-  Place,
+  SourcePosition,
   Trace,
   TraceExpression,
   ViolationKind,
@@ -32,7 +32,7 @@ export interface Finding {
   readonly isLiveness: boolean;
   /** A one-sentence summary, including the evaluation error if there is one. */
   readonly message: string;
-  readonly place: Place | undefined;
+  readonly place: SourcePosition | undefined;
   readonly path: Path | undefined;
   readonly ranOutOfRoom?: boolean;
 }
@@ -42,7 +42,7 @@ export interface LabelCoverage {
   readonly process: string;
   readonly self: string | undefined;
   readonly label: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   /** The number of times the step was taken. `newStates` counts the states that it discovered. */
   readonly taken: number;
   readonly newStates: number;
@@ -58,7 +58,7 @@ export interface CheckReport {
   /** True if the search is incomplete because memory or disk ran out. */
   readonly ranOutOfRoom?: boolean;
   /** The source position of the violated assumption. */
-  readonly place: Place | undefined;
+  readonly place: SourcePosition | undefined;
   /** Undefined if there is no violation, or if evaluation failed before the first state. */
   readonly trace: Trace | undefined;
   /** The trace as model states and step indices, for further processing. */
@@ -236,7 +236,7 @@ function isAtEnd(model: Model, { states }: StatePath): boolean {
 }
 
 /** `raftkvs.tla:12:3` */
-export function placeText({ file, line, column }: Place): string {
+export function placeText({ file, line, column }: SourcePosition): string {
   return `${file}:${line}:${column}`;
 }
 

@@ -24,21 +24,21 @@ export class NumberList {
   }
 
   /** Returns 0 past the end. */
-  get(place: number): number {
-    return this.#chunks[place >>> CHUNK_BITS]?.[place & (CHUNK_LENGTH - 1)] ?? 0;
+  get(index: number): number {
+    return this.#chunks[index >>> CHUNK_BITS]?.[index & (CHUNK_LENGTH - 1)] ?? 0;
   }
 
-  set(place: number, value: number): void {
-    const chunk = this.#chunks[place >>> CHUNK_BITS];
-    if (chunk === undefined || place >= this.#length)
-      throw new RangeError(`place ${place} of ${this.#length}`);
-    chunk[place & (CHUNK_LENGTH - 1)] = value;
+  set(index: number, value: number): void {
+    const chunk = this.#chunks[index >>> CHUNK_BITS];
+    if (chunk === undefined || index >= this.#length)
+      throw new RangeError(`place ${index} of ${this.#length}`);
+    chunk[index & (CHUNK_LENGTH - 1)] = value;
   }
 
   toArray(): Uint32Array {
     const all = new Uint32Array(this.#length);
-    for (const [place, chunk] of this.#chunks.entries()) {
-      const start = place * CHUNK_LENGTH;
+    for (const [index, chunk] of this.#chunks.entries()) {
+      const start = index * CHUNK_LENGTH;
       all.set(chunk.subarray(0, Math.min(CHUNK_LENGTH, this.#length - start)), start);
     }
     return all;
@@ -46,8 +46,8 @@ export class NumberList {
 
   /** Yields copies of the chunks, trimmed to the length of the list. */
   *parts(): Generator<Uint8Array<ArrayBuffer>> {
-    for (const [place, chunk] of this.#chunks.entries()) {
-      const numbers = chunk.slice(0, this.#length - place * CHUNK_LENGTH);
+    for (const [index, chunk] of this.#chunks.entries()) {
+      const numbers = chunk.slice(0, this.#length - index * CHUNK_LENGTH);
       yield new Uint8Array(numbers.buffer);
     }
   }

@@ -144,7 +144,7 @@ export function restoreWaiting(
     const ids = new Uint32Array(idBytes.slice().buffer);
     const states = decodeStates(nextPiece(pieces), ids.length);
     collecting(() =>
-      states.forEach((values, place) => frontier.push(model.stateOf(values), ids[place] as number)),
+      states.forEach((values, index) => frontier.push(model.stateOf(values), ids[index] as number)),
     );
   }
 }

@@ -16,10 +16,10 @@ export class NondeterministicModel extends Error {
 }
 
 function initialStateAt(model: Model, ordinal: number): State {
-  let place = 0;
+  let index = 0;
   let found: State | undefined;
   model.initialStates((state) => {
-    if (place++ === ordinal) found = state.slice();
+    if (index++ === ordinal) found = state.slice();
   });
   if (found === undefined) throw new NondeterministicModel(`there is no initial state ${ordinal}`);
   return found;
@@ -27,11 +27,11 @@ function initialStateAt(model: Model, ordinal: number): State {
 
 /** The successor with the zero-based index `ordinal`, and the step that leads to it. */
 function successorAt(model: Model, state: State, ordinal: number): { state: State; step: number } {
-  let place = 0;
+  let index = 0;
   let found: { state: State; step: number } | undefined;
   try {
     model.successors(state, (next, step) => {
-      if (place++ === ordinal) found = { state: next.slice(), step };
+      if (index++ === ordinal) found = { state: next.slice(), step };
     });
   } catch (error) {
     if (!(error instanceof StepFailure) || found === undefined) throw error;

@@ -201,8 +201,8 @@ export class Explorer {
    */
   #isInside(next: State): boolean {
     const { actionConstraints } = this.#model;
-    for (let place = 0; place < actionConstraints.length; place += 1) {
-      const constraint = actionConstraints[place] as ActionPredicate;
+    for (let index = 0; index < actionConstraints.length; index += 1) {
+      const constraint = actionConstraints[index] as ActionPredicate;
       this.#evaluating = constraint.name;
       if (!constraint.holds(this.#state, next)) return false;
     }
@@ -246,12 +246,12 @@ export class Explorer {
   }
 
   #noteReached(state: State, ofStep: boolean): void {
-    for (const [place, predicate] of this.#possible.entries()) {
+    for (const [index, predicate] of this.#possible.entries()) {
       if ((predicate.isAction === true) !== ofStep) continue;
       // An untouched predicate has the same value as in the parent, which was already checked.
-      if (this.counters.reached.has(place) || predicate.isUntouched?.() === true) continue;
+      if (this.counters.reached.has(index) || predicate.isUntouched?.() === true) continue;
       this.#evaluating = predicate.name;
-      if (predicate.holds(ofStep ? this.#state : state, state)) this.counters.reached.add(place);
+      if (predicate.holds(ofStep ? this.#state : state, state)) this.counters.reached.add(index);
     }
   }
 
@@ -270,8 +270,8 @@ export class Explorer {
   }
 
   #check(checks: readonly StateCheck[], state: State, step: number): void {
-    for (let place = 0; place < checks.length; place += 1) {
-      const check = checks[place] as StateCheck;
+    for (let index = 0; index < checks.length; index += 1) {
+      const check = checks[index] as StateCheck;
       if (check.isUntouched?.() === true) continue;
       this.#evaluating = check.name;
       if (check.holds(state)) continue;
@@ -282,8 +282,8 @@ export class Explorer {
 
   #checkActions(next: State, step: number): void {
     const { actions } = this.#parts.checks;
-    for (let place = 0; place < actions.length; place += 1) {
-      const action = actions[place] as ActionPredicate;
+    for (let index = 0; index < actions.length; index += 1) {
+      const action = actions[index] as ActionPredicate;
       if (action.isUntouched?.() === true) continue;
       this.#evaluating = action.name;
       if (action.holds(this.#state, next)) continue;

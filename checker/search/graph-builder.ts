@@ -1,7 +1,7 @@
 import type { State } from '../model/index.ts';
 import { NumberList } from './ancestry.ts';
 import { lengthAfter } from './memory.ts';
-import { PackedStates } from './state-buffer.ts';
+import { StateBuffer } from './state-buffer.ts';
 import type { StateGraph } from './state-graph.ts';
 
 const STATES_PER_BLOCK = 1 << 10;
@@ -34,7 +34,7 @@ class Growing<T extends Uint32Array | Uint16Array> {
 /** Builds the state graph during a search. Each state is added once, and its outgoing edges are added together. */
 export class GraphBuilder {
   /** All blocks except the last are full. */
-  readonly #blocks: PackedStates[] = [];
+  readonly #blocks: StateBuffer[] = [];
   #stateCount = 0;
   readonly #initial: number[] = [];
   readonly #firstEdge = new NumberList();
@@ -64,7 +64,7 @@ export class GraphBuilder {
   addState(state: State, isInitial: boolean): void {
     if (isInitial) this.#initial.push(this.#stateCount);
     if (this.#stateCount % STATES_PER_BLOCK === 0)
-      this.#blocks.push(new PackedStates(STATES_PER_BLOCK, 'random'));
+      this.#blocks.push(new StateBuffer(STATES_PER_BLOCK, 'random'));
     this.#blocks[this.#blocks.length - 1]?.push(state);
     this.#stateCount++;
     this.#firstEdge.push(0);
@@ -97,7 +97,7 @@ export class GraphBuilder {
    * Records the queue length and the level after a state is expanded. Its new successors get provisional values until
    * their own expansion.
    */
-  noteFigures(id: number, queue: number, level: number): void {
+  noteStatistics(id: number, queue: number, level: number): void {
     for (; this.#withFigures < this.#stateCount; this.#withFigures++) {
       this.#queues.push(queue);
       this.#levels.push(level + 1);

@@ -127,8 +127,8 @@ export function allHold(
   state: State,
   evaluating: (name: string) => void,
 ): boolean {
-  for (let place = 0; place < predicates.length; place += 1) {
-    const predicate = predicates[place] as StatePredicate;
+  for (let index = 0; index < predicates.length; index += 1) {
+    const predicate = predicates[index] as StatePredicate;
     if (predicate.isUntouched?.() === true) continue;
     evaluating(predicate.name);
     if (!predicate.holds(state)) return false;

@@ -2,7 +2,7 @@ import type { StateCollector, Model, State } from '../model/index.ts';
 import { collectorOf, recordOfState, uses } from '../model/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { fail } from '../../runtime/tla/index.ts';
-import { asksFigures, isExitRequested, setsRegisters } from '../model/tlc-statistics.ts';
+import { readsStatistics, isExitRequested, setsRegisters } from '../model/tlc-statistics.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
 import type { CheckpointHead, FoundParts } from './checkpoint.ts';
 import {
@@ -79,7 +79,7 @@ export class Search {
     const isDepthFirst = options.order === 'depth-first';
     const revisits = isDepthFirst && this.#maximumDepth < Infinity;
     this.#mode = modeOf(options.order ?? 'breadth-first', this.#maximumDepth);
-    this.#usesRegisters = asksFigures(model) || setsRegisters(model);
+    this.#usesRegisters = readsStatistics(model) || setsRegisters(model);
     this.#records = uses(model, 'Trace') ? new Map() : undefined;
     this.checks = safetyChecksOf(model);
     this.#graph = options.recordGraph === true ? new GraphBuilder() : undefined;
@@ -250,7 +250,7 @@ export class Search {
     this.#expanding = id;
     this.#explorer.expand(state, id);
     if (!this.#usesRegisters) return;
-    this.#graph?.noteFigures(id, this.#queue.length, this.#level);
+    this.#graph?.noteStatistics(id, this.#queue.length, this.#level);
     if (isExitRequested(this.model)) this.stop();
   }
 

@@ -10,7 +10,7 @@ const WIDE = 40;
  * A fixed-capacity list of states. Most states consist only of small integers. These go into a `WordStore`, which
  * the garbage collector need not scan. Other states are stored as ordinary arrays.
  */
-export class PackedStates {
+export class StateBuffer {
   readonly capacity: number;
   readonly #access: 'random' | 'sequential';
   /** Made for the width of the first state. */
@@ -35,22 +35,22 @@ export class PackedStates {
   /** Appends a copy of the state. The list must not be full. */
   push(state: State): void {
     const store = (this.#store ??= this.#newStore(state.length));
-    const place = this.#length++;
-    if (!store.write(place, state) || state.length !== store.width) this.#others.set(place, state.slice());
+    const index = this.#length++;
+    if (!store.write(index, state) || state.length !== store.width) this.#others.set(index, state.slice());
   }
 
   /** Returns the state at an index. A packed state is unpacked into `into`. */
-  at(place: number, into: Value[] = []): State {
-    const other = this.#others.size === 0 ? undefined : this.#others.get(place);
+  at(index: number, into: Value[] = []): State {
+    const other = this.#others.size === 0 ? undefined : this.#others.get(index);
     if (other !== undefined) return other;
-    this.#store?.read(place, into);
+    this.#store?.read(index, into);
     return into;
   }
 
   /** Visits the states from index `first` on. The array is scratch. */
   forEach(first: number, visit: (state: State) => void): void {
     const scratch: Value[] = [];
-    for (let place = first; place < this.#length; place++) visit(this.at(place, scratch));
+    for (let index = first; index < this.#length; index++) visit(this.at(index, scratch));
   }
 
   /** Removes the last state. */

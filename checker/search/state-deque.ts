@@ -1,6 +1,6 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Model, State } from '../model/index.ts';
-import { PackedStates } from './state-buffer.ts';
+import { StateBuffer } from './state-buffer.ts';
 import type { BlockCodec } from './block-codec.ts';
 import { blockCodecOf } from './block-codec.ts';
 
@@ -30,7 +30,7 @@ export interface Spill {
 
 interface Block {
   /** Undefined while the block is spilled. */
-  states: PackedStates | undefined;
+  states: StateBuffer | undefined;
   readonly ids: Uint32Array;
   /** Index of the next state to shift. */
   first: number;
@@ -51,7 +51,7 @@ export class StateDeque {
   #head = 0;
   #length = 0;
   /** An exhausted block, kept for reuse. */
-  #spare: PackedStates | undefined;
+  #spare: StateBuffer | undefined;
   readonly #scratch: Value[] = [];
   /** The id of the state that `shift` or `pop` last returned. */
   id = 0;
@@ -75,7 +75,7 @@ export class StateDeque {
       this.#blocks.push(block);
       if (this.#spill?.memoryIsShort() === true) this.#relieve(this.#spill.store);
     }
-    const states = block.states as PackedStates;
+    const states = block.states as StateBuffer;
     block.ids[states.length] = id;
     states.push(state);
     this.#length++;
@@ -137,12 +137,12 @@ export class StateDeque {
   }
 
   #newBlock(): Block {
-    const states = this.#spare ?? new PackedStates(this.#blockLength, 'sequential');
+    const states = this.#spare ?? new StateBuffer(this.#blockLength, 'sequential');
     this.#spare = undefined;
     return { states, ids: new Uint32Array(this.#blockLength), first: 0, handle: 0 };
   }
 
-  #setAside(states: PackedStates): void {
+  #setAside(states: StateBuffer): void {
     states.clear();
     this.#spare = states;
   }
@@ -157,9 +157,9 @@ export class StateDeque {
     return states;
   }
 
-  #load(block: Block): PackedStates {
+  #load(block: Block): StateBuffer {
     const { store } = this.#spill as Spill;
-    const states = new PackedStates(this.#blockLength, 'sequential');
+    const states = new StateBuffer(this.#blockLength, 'sequential');
     this.#codec.decode(store.take(block.handle), (state) => states.push(state));
     block.states = states;
     return states;
@@ -175,15 +175,15 @@ export class StateDeque {
   /** Spills the blocks that will not be needed soon: all except the two oldest and the two newest. */
   #relieve(store: BlockStore): void {
     // Blocks before a spilled one were spilled earlier.
-    let place = this.#blocks.length - 3;
-    while (place > this.#head + 2 && this.#blocks[place - 1]?.states !== undefined) place--;
-    for (place = Math.max(place, this.#head + 2); place < this.#blocks.length - 2; place++)
-      this.#store(this.#blocks[place] as Block, store);
+    let index = this.#blocks.length - 3;
+    while (index > this.#head + 2 && this.#blocks[index - 1]?.states !== undefined) index--;
+    for (index = Math.max(index, this.#head + 2); index < this.#blocks.length - 2; index++)
+      this.#store(this.#blocks[index] as Block, store);
   }
 }
 
-function allFrom(states: PackedStates, first: number): State[] {
-  return Array.from({ length: states.length - first }, (_, place) => states.at(first + place));
+function allFrom(states: StateBuffer, first: number): State[] {
+  return Array.from({ length: states.length - first }, (_, index) => states.at(first + index));
 }
 
 /** A placeholder for an exhausted block. */

@@ -31,7 +31,7 @@ export class Counters {
       while (this.outDegrees.length <= degree) this.outDegrees.push(0);
       (this.outDegrees[degree] as number) += states;
     }
-    for (const place of other.reached ?? []) this.reached.add(place);
+    for (const index of other.reached ?? []) this.reached.add(index);
   }
 
   toData(): CounterData {

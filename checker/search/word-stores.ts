@@ -9,8 +9,8 @@ export interface WordStore {
    * Stores a state after those before `place`, and forgets any later ones. Returns false if some part is not a 32-bit
    * integer. That place must then not be read.
    */
-  write(place: number, state: State): boolean;
-  read(place: number, into: Value[]): void;
+  write(index: number, state: State): boolean;
+  read(index: number, into: Value[]): void;
 }
 
 /** Four bytes per part. States can be read in any order. */
@@ -23,10 +23,10 @@ export class FlatStore implements WordStore {
     this.#words = new Int32Array(width * capacity);
   }
 
-  write(place: number, state: State): boolean {
+  write(index: number, state: State): boolean {
     const { width } = this;
     const words = this.#words;
-    const start = place * width;
+    const start = index * width;
     for (let part = 0; part < width; part++) {
       const value = state[part];
       if (typeof value !== 'number' || (value | 0) !== value) return false;
@@ -35,10 +35,10 @@ export class FlatStore implements WordStore {
     return true;
   }
 
-  read(place: number, into: Value[]): void {
+  read(index: number, into: Value[]): void {
     const { width } = this;
     const words = this.#words;
-    const start = place * width;
+    const start = index * width;
     for (let part = 0; part < width; part++) into[part] = words[start + part] as number;
   }
 }
@@ -72,12 +72,12 @@ export class DifferenceStore implements WordStore {
     this.#writer = { words: new Int32Array(width), applied: 0 };
   }
 
-  write(place: number, state: State): boolean {
+  write(index: number, state: State): boolean {
     const { width } = this;
-    this.#move(this.#reader, Math.min(place, this.#reader.applied));
-    const last = this.#move(this.#writer, place);
-    let at = this.#starts[place] as number;
-    if (at + 2 * width > this.#differences.length) this.#grow(at, place);
+    this.#move(this.#reader, Math.min(index, this.#reader.applied));
+    const last = this.#move(this.#writer, index);
+    let at = this.#starts[index] as number;
+    if (at + 2 * width > this.#differences.length) this.#grow(at, index);
     const differences = this.#differences;
     let fits = true;
     for (let first = 0; first < width; first += MASK_BITS) {
@@ -99,8 +99,8 @@ export class DifferenceStore implements WordStore {
     return fits;
   }
 
-  read(place: number, into: Value[]): void {
-    const words = this.#move(this.#reader, place + 1);
+  read(index: number, into: Value[]): void {
+    const words = this.#move(this.#reader, index + 1);
     for (let part = 0; part < words.length; part++) into[part] = words[part] as number;
   }
 
@@ -114,9 +114,9 @@ export class DifferenceStore implements WordStore {
     return cursor.words;
   }
 
-  #apply(place: number, words: Int32Array): void {
+  #apply(index: number, words: Int32Array): void {
     const differences = this.#differences;
-    let at = this.#starts[place] as number;
+    let at = this.#starts[index] as number;
     for (let first = 0; first < words.length; first += MASK_BITS)
       for (let mask = differences[at++] as number; mask !== 0; mask &= mask - 1)
         (words[first + 31 - Math.clz32(mask ^ (mask - 1))] as number) ^= differences[at++] as number;

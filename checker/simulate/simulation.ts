@@ -1,10 +1,10 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { StateCollector, Figures, Model, State } from '../model/index.ts';
+import type { StateCollector, TlcStatistics, Model, State } from '../model/index.ts';
 import {
   collectorOf,
   Random,
-  figureOf,
+  statisticOf,
   isExitRequested,
   recordOfState,
   seedOfWalk,
@@ -94,7 +94,7 @@ export class Simulation {
   #walkSteps: number[] = [];
 
   /** Evaluates the assumptions. */
-  readonly #statistic = (name: string): Value | undefined => figureOf(this.#model, this.#figures(), name);
+  readonly #statistic = (name: string): Value | undefined => statisticOf(this.#model, this.#figures(), name);
 
   constructor(model: Model, options: SimulationOptions) {
     this.#model = model;
@@ -179,7 +179,7 @@ export class Simulation {
   }
 
   /** The statistics for TLCGet. They cover only this thread's walks. */
-  #figures(): Figures {
+  #figures(): TlcStatistics {
     return {
       mode: 'simulate',
       settings: this.#options,
@@ -217,11 +217,11 @@ export class Simulation {
   #noteReached(before: State | undefined, state: State): void {
     const { possible = [] } = this.#model;
     if (this.#reached.size === possible.length) return;
-    for (const [place, predicate] of possible.entries()) {
+    for (const [index, predicate] of possible.entries()) {
       const from = predicate.isAction === true ? before : state;
-      if (this.#reached.has(place) || from === undefined) continue;
+      if (this.#reached.has(index) || from === undefined) continue;
       this.#evaluating = predicate.name;
-      if (predicate.holds(from, state)) this.#reached.add(place);
+      if (predicate.holds(from, state)) this.#reached.add(index);
     }
   }
 
@@ -230,12 +230,12 @@ export class Simulation {
     const order = this.#order;
     this.#level = this.#walkStates.length;
     // Reset the order, so that a walk does not depend on earlier walks.
-    for (let place = 0; place < order.length; place++) order[place] = place;
+    for (let index = 0; index < order.length; index++) order[index] = index;
     let isStuck = true;
     for (let left = order.length; left > 0; left--) {
-      const place = this.#random.below(left);
-      const step = order[place] as number;
-      order[place] = order[left - 1] as number;
+      const index = this.#random.below(left);
+      const step = order[index] as number;
+      order[index] = order[left - 1] as number;
       this.#evaluating = undefined;
       const { state, violation, isEnabled } = this.#randomSuccessor(before, step);
       if (isEnabled) isStuck = false;

@@ -8,7 +8,7 @@ export type {
   ExpressionOutcome,
   Path,
   PathEnd,
-  Place,
+  SourcePosition,
   Trace,
   TraceChoice,
   TraceEnd,
@@ -36,4 +36,4 @@ export type { Agreement, ReplayOutcome } from './replay.ts';
 export { replay } from './replay.ts';
 export type { Minimized, Target } from './minimize.ts';
 export { minimize } from './minimize.ts';
-export { figuresOnPath } from './trace.ts';
+export { statisticsOnPath } from './trace.ts';

@@ -3,7 +3,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { JsonReader } from './json-reader.ts';
 import { readNotation } from './notation.ts';
 import type { RecordedEnd, RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
-import type { ExpressionOutcome, Place, Trace, TraceEnd, TraceStep } from './trace.ts';
+import type { ExpressionOutcome, SourcePosition, Trace, TraceEnd, TraceStep } from './trace.ts';
 import { violationKinds } from './trace.ts';
 
 /**
@@ -42,12 +42,12 @@ export interface JsonTraceStep {
   readonly self: string | null;
   readonly label: string;
   readonly owner: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   readonly choices: readonly {
     readonly kind: 'either' | 'with';
     readonly name: string | null;
     readonly value: string;
-    readonly place: Place;
+    readonly place: SourcePosition;
   }[];
 }
 

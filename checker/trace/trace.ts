@@ -7,7 +7,7 @@ import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
 
 /** A position in the spec. Lines and columns count from 1. */
-export interface Place {
+export interface SourcePosition {
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -18,7 +18,7 @@ export interface TraceChoice {
   readonly kind: 'either' | 'with';
   readonly name: string | undefined;
   readonly value: Value;
-  readonly place: Place;
+  readonly place: SourcePosition;
 }
 
 /** A transition between two states of a trace. */
@@ -30,7 +30,7 @@ export interface TraceStep {
   readonly label: string;
   /** The archetype, procedure or process that the label belongs to. */
   readonly owner: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   /** The source line, starting at the label. Later lines are appended if it has no informative statement. */
   readonly source?: string;
   readonly choices: readonly TraceChoice[];
@@ -115,7 +115,7 @@ export interface TraceExpression {
   evaluate(before: State, after: State): Value;
 }
 
-export function placeOf(span: Span): Place {
+export function placeOf(span: Span): SourcePosition {
   return { file: span.source.name, ...span.source.positionAt(span.start) };
 }
 
@@ -178,7 +178,7 @@ function loopedBack(path: Path): State | undefined {
 }
 
 /** The values of TLCGet and `Trace` in the state of a path whose one-based index is `level`. */
-export function figuresOnPath(
+export function statisticsOnPath(
   model: Model,
   { states, steps }: Path,
   level: number,
@@ -200,7 +200,7 @@ function outcomeOf(
   before: State,
   after: State,
 ): ExpressionOutcome {
-  const statistics = figuresOnPath(model, path, level);
+  const statistics = statisticsOnPath(model, path, level);
   try {
     return { name, value: withHooks(model, { statistics }, () => evaluate(before, after)) };
   } catch (error) {

@@ -1,4 +1,9 @@
-/** Emitting: a lowered spec as TypeScript, and single expressions as JavaScript. The only door to ts-morph. */
+/**
+ * Emitting: a lowered spec as TypeScript, and single expressions as JavaScript. The only door to ts-morph.
+ *
+ * expressions/ compiles TLA+, program/ the archetypes and their module, and model/ what only the checker runs. text/
+ * lays the code out.
+ */
 export { emitTypeScript } from './emit.ts';
 export type { EmitOptions, EmittedModule } from './emit.ts';
 export { emitExpression } from './standalone.ts';

@@ -1,4 +1,4 @@
-import { toldApart } from '../resolve/index.ts';
+import { disambiguate } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import { freeName } from './names.ts';
 import type { FreshNames } from './names.ts';
@@ -65,7 +65,7 @@ export class DeclaredNames {
     const entries = this.entries
       .filter(({ id }) => isUsed(id))
       .sort((a, b) => rank(a) - rank(b) || place(a) - place(b));
-    const names = toldApart(
+    const names = disambiguate(
       entries,
       (entry, name) =>
         taken.byAll.has(name) ||

@@ -23,14 +23,14 @@ import {
 import type { Location } from './trees.ts';
 
 /** The location that `$variable` denotes in one access. */
-export interface Place extends Location {
+export interface MappedLocation extends Location {
   readonly value: Expression;
 }
 
 /** One use of a mapping macro: how to rewrite its expressions, and where its variable is. */
 export interface Use {
   readonly rewriting: Rewriting;
-  readonly place: Place;
+  readonly place: MappedLocation;
   readonly fresh: FreshNames;
 }
 

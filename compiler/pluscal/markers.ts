@@ -50,9 +50,9 @@ export function withTranslation(
     const inner = isInComment ? form : `(*${newLine}${form}${newLine}*)`;
     return `${text.slice(0, region.start)}${inner}${newLine}${text.slice(region.end)}`;
   }
-  const place = algorithm.span.end;
-  const lines = [text.slice(0, place), '', begin, form, end];
-  const rest = text.slice(place).replace(/^[ \t]*(?:\r\n|\n|\r)?/, '');
+  const index = algorithm.span.end;
+  const lines = [text.slice(0, index), '', begin, form, end];
+  const rest = text.slice(index).replace(/^[ \t]*(?:\r\n|\n|\r)?/, '');
   return `${lines.join(newLine)}${newLine}${rest}`;
 }
 

@@ -45,6 +45,6 @@ export function extendedBy(text: string, modules: readonly NeededModule[]): stri
   return inserted(text, module.name.span.end + dashes.length, `\nEXTENDS ${names}`);
 }
 
-function inserted(text: string, place: number, added: string): string {
-  return text.slice(0, place) + added + text.slice(place);
+function inserted(text: string, index: number, added: string): string {
+  return text.slice(0, index) + added + text.slice(index);
 }

@@ -174,6 +174,6 @@ function namesAround(
 }
 
 function unitsAfter({ units }: Module, algorithm: Algorithm): readonly Unit[] {
-  const place = units.findIndex((unit) => unit.kind === 'algorithmUnit' && unit.algorithm === algorithm);
-  return units.slice(place + 1);
+  const index = units.findIndex((unit) => unit.kind === 'algorithmUnit' && unit.algorithm === algorithm);
+  return units.slice(index + 1);
 }

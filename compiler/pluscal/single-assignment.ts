@@ -399,8 +399,8 @@ class Remaining {
 
   putBack(statements: readonly Statement[]): void {
     for (const statement of statements) this.count(statement, 1);
-    for (let place = statements.length - 1; place >= 0; place -= 1)
-      this.reversed.push(statements[place] as Statement);
+    for (let index = statements.length - 1; index >= 0; index -= 1)
+      this.reversed.push(statements[index] as Statement);
   }
 
   assigns(variable: string): boolean {

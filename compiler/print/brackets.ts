@@ -11,7 +11,7 @@ export interface Neighbour {
 }
 
 /** The context of an expression: its neighbouring operators, and whether a CASE arm follows. */
-export interface Place {
+export interface Neighbours {
   readonly left: Neighbour | undefined;
   readonly right: Neighbour | undefined;
   /** True if `[]` and another CASE arm follow, which a nested CASE would absorb. */
@@ -21,7 +21,7 @@ export interface Place {
 }
 
 /** The context inside brackets or between keywords. */
-export const alone: Place = { left: undefined, right: undefined, beforeArm: false, inStatement: false };
+export const alone: Neighbours = { left: undefined, right: undefined, beforeArm: false, inStatement: false };
 
 /** Binds tighter than every operator. */
 export const suffix: Neighbour = {
@@ -82,7 +82,7 @@ function isOpenEnded({ kind }: Expression): boolean {
 }
 
 /** True if an expression needs parentheses to parse back to the same tree (Specifying Systems, section 15.2.1). */
-export function needsBrackets(expression: Expression, place: Place): boolean {
+export function needsBrackets(expression: Expression, place: Neighbours): boolean {
   const { left, right } = place;
   if (isOpenEnded(expression)) return right !== undefined || (place.beforeArm && expression.kind === 'case');
   if (expression.kind === 'junction') return right?.kind === 'suffix' || right?.kind === 'postfix';

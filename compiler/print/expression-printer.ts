@@ -16,7 +16,7 @@ import type {
 } from '../syntax/index.ts';
 import { infixOperators, postfixOperators, prefixOperators } from '../syntax/index.ts';
 import { alone, endsInJunction, leadingJunction, needsBrackets, operatorOf, suffix } from './brackets.ts';
-import type { Place } from './brackets.ts';
+import type { Neighbours } from './brackets.ts';
 import { align, alignStrictly, concat, fill, group, hardLine, join, line, nest } from './document.ts';
 import type { Doc } from './document.ts';
 import { numberText, operatorText, stringText } from './spelling.ts';
@@ -25,7 +25,7 @@ import { numberText, operatorText, stringText } from './spelling.ts';
 const tight = new Set(['..']);
 
 /** The document for an expression, with parentheses wherever precedence requires them. */
-export function expressionDoc(expression: Expression, place: Place = alone): Doc {
+export function expressionDoc(expression: Expression, place: Neighbours = alone): Doc {
   return needsBrackets(expression, place)
     ? concat('(', align(plainDoc(expression, alone)), ')')
     : plainDoc(expression, place);
@@ -41,7 +41,7 @@ function listDoc(expressions: readonly Expression[]): Doc {
   );
 }
 
-function plainDoc(expression: Expression, place: Place): Doc {
+function plainDoc(expression: Expression, place: Neighbours): Doc {
   switch (expression.kind) {
     case 'number':
       return numberText(expression);
@@ -243,11 +243,11 @@ function leading(expression: Expression): Expression {
 }
 
 /** Prints the last operand of an open-ended expression. Only a following CASE arm can affect it. */
-function openDoc(expression: Expression, place: Place): Doc {
+function openDoc(expression: Expression, place: Neighbours): Doc {
   return expressionDoc(expression, { ...alone, beforeArm: place.beforeArm, inStatement: place.inStatement });
 }
 
-function inner(place: Place): Place {
+function inner(place: Neighbours): Neighbours {
   return { ...alone, inStatement: place.inStatement };
 }
 
@@ -256,11 +256,11 @@ function inner(place: Place): Place {
 interface Link {
   readonly operator: string;
   readonly operand: Expression;
-  readonly place: Place;
+  readonly place: Neighbours;
 }
 
 /** A chain `a + b + c`, all of its operators in one column if it takes several lines. */
-function infixDoc(expression: Extract<Expression, { kind: 'infix' | 'product' }>, place: Place): Doc {
+function infixDoc(expression: Extract<Expression, { kind: 'infix' | 'product' }>, place: Neighbours): Doc {
   const own = operatorOf(expression);
   const links: Link[] = [];
   let first: Expression = expression;
@@ -324,7 +324,7 @@ function hugs({ kind }: Expression): boolean {
 // --- IF, LET ---
 
 /** `IF a THEN b ELSE IF c THEN d ELSE e` */
-function conditionalDoc(expression: Extract<Expression, { kind: 'ifExpression' }>, place: Place): Doc {
+function conditionalDoc(expression: Extract<Expression, { kind: 'ifExpression' }>, place: Neighbours): Doc {
   const parts: Doc[] = [];
   let current: Expression = expression;
   while (current.kind === 'ifExpression') {
@@ -343,7 +343,7 @@ function conditionalDoc(expression: Extract<Expression, { kind: 'ifExpression' }
   return group(align(...parts));
 }
 
-function letDoc(expression: LetExpression, place: Place): Doc {
+function letDoc(expression: LetExpression, place: Neighbours): Doc {
   const { definitions } = expression;
   const body = align(openDoc(expression.body, place));
   const docs = definitions.map((definition) => commentedDoc(definition));
@@ -368,7 +368,7 @@ function applicationDoc({ steps, name, args }: Application): Doc {
 }
 
 /** `a M!+ b`, `M!- a` or `a M!^+` */
-function throughInstanceDoc(application: Application, place: Place): Doc {
+function throughInstanceDoc(application: Application, place: Neighbours): Doc {
   const { steps, name, args, fixity } = application;
   const own = operatorOf(application);
   const text = operatorText(name.text, name.span);
@@ -378,7 +378,7 @@ function throughInstanceDoc(application: Application, place: Place): Doc {
     text.startsWith('!') ? ` ${text}` : text,
   );
   const [first, second] = args.filter((argument) => argument.kind !== 'lambda');
-  const operand = (argument: typeof first, sides: Partial<Place>): Doc =>
+  const operand = (argument: typeof first, sides: Partial<Neighbours>): Doc =>
     argument === undefined || argument.kind === 'operatorSymbol'
       ? ''
       : align(expressionDoc(argument, { ...place, ...sides }));

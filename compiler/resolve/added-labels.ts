@@ -32,14 +32,14 @@ export function withAddedLabels(algorithm: Algorithm): Algorithm {
 }
 
 /** The state of the current step after a statement. */
-interface Place {
+interface StepState {
   /** Variables that have been assigned to since the last label. */
   readonly assigned: ReadonlySet<string>;
   /** True if the next statement needs a label in any case. */
   readonly needsLabel: boolean;
 }
 
-interface Labelled extends Place {
+interface Labelled extends StepState {
   readonly statements: readonly Statement[];
 }
 
@@ -67,7 +67,7 @@ class LabelAdder {
     return this.sequence(statements, { assigned: nothing, needsLabel: true }).statements;
   }
 
-  private sequence(statements: readonly Statement[], start: Place): Labelled {
+  private sequence(statements: readonly Statement[], start: StepState): Labelled {
     const result: Statement[] = [];
     let place = start;
     statements.forEach((statement, index) => {
@@ -80,9 +80,9 @@ class LabelAdder {
 
   private statement(
     statement: Statement,
-    before: Place,
+    before: StepState,
     next: Statement | undefined,
-  ): Place & { readonly statement: Statement } {
+  ): StepState & { readonly statement: Statement } {
     if (statement.kind === 'block') {
       const inner = this.sequence(
         statement.body,
@@ -103,7 +103,7 @@ class LabelAdder {
     statement: Statement,
     assigned: ReadonlySet<string>,
     next: Statement | undefined,
-  ): Place & { readonly statement: Statement } {
+  ): StepState & { readonly statement: Statement } {
     const start = { assigned, needsLabel: false };
     switch (statement.kind) {
       case 'if': {
@@ -174,7 +174,7 @@ class LabelAdder {
 }
 
 /** Merges branches. A label must follow if any branch left the step that entered it. */
-function joined(branches: readonly Labelled[], before: ReadonlySet<string>): Place {
+function joined(branches: readonly Labelled[], before: ReadonlySet<string>): StepState {
   return {
     assigned: new Set([...before, ...branches.flatMap((branch) => [...branch.assigned])]),
     needsLabel: branches.some((branch) => branch.needsLabel || branch.statements.some(leavesStep)),

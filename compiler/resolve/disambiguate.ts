@@ -10,7 +10,7 @@ export interface Declared {
  * `declared` is in ascending priority, so the last of several keeps its name. `isTaken` identifies reserved names, and
  * `otherwise` supplies a name when the letters run out.
  */
-export function toldApart<T extends Declared>(
+export function disambiguate<T extends Declared>(
   declared: readonly T[],
   isTaken: (one: T, name: string) => boolean,
   otherwise: (one: T, isFree: (name: string) => boolean) => string,

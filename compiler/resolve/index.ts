@@ -26,7 +26,7 @@ export { assignedByJump } from './assigned-by-jumps.ts';
 export { modulesNeededBy } from './missing-modules.ts';
 export type { NeededModule } from './missing-modules.ts';
 export { hasActions, neverEnds } from './never-ends.ts';
-export { toldApart } from './disambiguate.ts';
+export { disambiguate } from './disambiguate.ts';
 export type { Declared } from './disambiguate.ts';
 export { labelsIn } from './labels.ts';
 export { levelOf, levelOfConstruct } from './levels.ts';

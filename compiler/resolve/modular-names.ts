@@ -7,7 +7,7 @@ import type {
 } from '../syntax/index.ts';
 import { byName } from '../syntax/index.ts';
 import type { ArchetypeParameterSymbol, VariableSymbol } from './symbols.ts';
-import { toldApart } from './disambiguate.ts';
+import { disambiguate } from './disambiguate.ts';
 import type { Declared } from './disambiguate.ts';
 
 type Declaration = Parameter | StateVariable;
@@ -33,7 +33,7 @@ export function modularNames(
     ...algorithm.procedures.flatMap(({ name, variables }) => localsOf(name.text, variables)),
     ...processLocals(algorithm),
   ];
-  const names = toldApart(
+  const names = disambiguate(
     locals.toReversed(),
     (_, name) => isDefined(name),
     ({ written, owner }, isFree) => {

@@ -107,9 +107,9 @@ export class ModuleLoader {
   }
 
   private isCircular(isWanted: (module: Module) => boolean, name: Name, scope: Scope): boolean {
-    const place = this.underWay.findIndex(isWanted);
-    if (place < 0) return false;
-    const way = this.underWay.slice(place).map((module) => module.name.text);
+    const index = this.underWay.findIndex(isWanted);
+    if (index < 0) return false;
+    const way = this.underWay.slice(index).map((module) => module.name.text);
     this.findings.report(
       errorAt('MP205', name.span, `Module ${name.text} depends on itself.`, {
         hint: `Break the cycle ${[...way, name.text].join(' -> ')}.`,

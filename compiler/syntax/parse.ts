@@ -82,8 +82,8 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     if (begin !== undefined) {
       const read = parseAlgorithm(source, regions.text, begin, ofAlgorithm);
       // The algorithm takes effect at the markers, so it sees the definitions between itself and them.
-      const place = inside === undefined ? 0 : begin.start;
-      algorithm = { ...read, start: Math.max(place, translation?.start ?? 0) };
+      const index = inside === undefined ? 0 : begin.start;
+      algorithm = { ...read, start: Math.max(index, translation?.start ?? 0) };
     }
   }
   const reader = new ModuleReader(text, diagnostics, algorithm);

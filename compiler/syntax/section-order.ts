@@ -3,20 +3,20 @@ import type { Token } from './lexer.ts';
 import * as t from './tokens.ts';
 
 interface Section {
-  readonly place: number;
+  readonly index: number;
   readonly name: string;
   readonly isSingle: boolean;
 }
 
-const processes: Section = { place: 4, name: 'processes', isSingle: false };
-const body: Section = { place: 4, name: 'the body', isSingle: false };
+const processes: Section = { index: 4, name: 'processes', isSingle: false };
+const body: Section = { index: 4, name: 'the body', isSingle: false };
 
 /** The sections, by their first keyword. */
 const sections: ReadonlyMap<TokenType, Section> = new Map([
-  [t.VariablesWord, { place: 0, name: 'the variables', isSingle: true }],
-  [t.DefineWord, { place: 1, name: 'the define section', isSingle: true }],
-  [t.MacroWord, { place: 2, name: 'macros', isSingle: false }],
-  [t.ProcedureWord, { place: 3, name: 'procedures', isSingle: false }],
+  [t.VariablesWord, { index: 0, name: 'the variables', isSingle: true }],
+  [t.DefineWord, { index: 1, name: 'the define section', isSingle: true }],
+  [t.MacroWord, { index: 2, name: 'macros', isSingle: false }],
+  [t.ProcedureWord, { index: 3, name: 'procedures', isSingle: false }],
   [t.FairWord, processes],
   [t.ProcessWord, processes],
   [t.BeginWord, body],
@@ -32,11 +32,11 @@ export class SectionOrder {
     const section = sections.get(tokenType);
     const { last } = this;
     if (section === undefined) return undefined;
-    if (last === undefined || section.place > last.place) {
+    if (last === undefined || section.index > last.index) {
       this.last = section;
       return undefined;
     }
-    if (section.place < last.place)
+    if (section.index < last.index)
       return {
         message: `pcal.trans requires ${section.name} before ${last.name}.`,
         hint: 'Use this order: variables, define, macros, procedures, then processes or the body.',

@@ -3,7 +3,7 @@ import { TlaValueError, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
-import { Belongings } from './owned-resources.ts';
+import { OwnedResources } from './owned-resources.ts';
 import { bindConstants, bindParameters, bindStore } from './binding.ts';
 import { FairChooser } from './chooser.ts';
 import type { Chooser } from './chooser.ts';
@@ -14,7 +14,7 @@ import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
-import { Obligations } from './pending-effects.ts';
+import { PendingEffects } from './pending-effects.ts';
 import type { Outlet } from './outlet.ts';
 import type { Attempt, CommitScope, DurableParticipant, Resource } from './resource.ts';
 import { Run } from './run.ts';
@@ -85,8 +85,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private lastWarning = '';
   private stopRequested = false;
   private readonly refParams: ReadonlyMap<string, Resource>;
-  private readonly belongings: Belongings;
-  private readonly obligations = new Obligations((error) => this.failOutside(error));
+  private readonly owned: OwnedResources;
+  private readonly pending = new PendingEffects((error) => this.failOutside(error));
   private underWay: Run | undefined = undefined;
   private closing: Promise<void> | undefined = undefined;
 
@@ -107,7 +107,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       throw new ContextConfigError(`${archetype.name}: the jump table has no label ${archetype.label}`);
     this.frame = bindParameters(archetype, settings);
     this.refParams = settings.refParams;
-    this.belongings = new Belongings([...settings.refParams.values()]);
+    this.owned = new OwnedResources([...settings.refParams.values()]);
   }
 
   /**
@@ -123,7 +123,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       throw new ContextConfigError(`${this.archetype.name}: a context runs only once`);
     const run = new Run({
       environment: this.scheduler.environment,
-      obligations: this.obligations,
+      pending: this.pending,
       isTolerant: () => this.store !== undefined,
       deadlock: () => this.refusal ?? new DeadlockError(this.archetype.name, this.currentLabel, this.self),
     });
@@ -147,7 +147,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
    * to close, the rest are still closed and the promise rejects. Safe to call at any time, and more than once.
    */
   close(): Promise<void> {
-    this.closing ??= this.stop().then(() => this.belongings.close());
+    this.closing ??= this.stop().then(() => this.owned.close());
     return this.closing;
   }
 
@@ -187,7 +187,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     if (this.phase === 'ended') return;
     this.unparkAll();
     this.phase = 'ended';
-    this.belongings.giveUp();
+    this.owned.giveUp();
     if (error === undefined) this.underWay?.finish();
     else this.underWay?.fail(error);
   }
@@ -203,7 +203,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   /** Checks that the resources use the context's database. A context without a store adopts theirs. */
   private joinStore(resources: Iterable<readonly [name: string, resource: Resource]>): void {
     this.store = bindStore(this.archetype, this.store, resources);
-    if (this.store !== undefined) this.obligations.dependOn(this.store.alone);
+    if (this.store !== undefined) this.pending.dependOn(this.store.alone);
   }
 
   // --- evaluation of a section ---
@@ -321,7 +321,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       for (let i = 0; i < this.touched.length; i++) {
         const resource = this.touched[i] as Resource;
         const stores = resource.dependsOnStores;
-        if (stores !== undefined && stores !== this.obligations.stores) this.meet(resource, stores);
+        if (stores !== undefined && stores !== this.pending.stores) this.meet(resource, stores);
         const verdict = resource.preCommit(this);
         if (verdict === false) agreed = false;
         else if (verdict !== true) (pending ??= []).push(verdict);
@@ -385,14 +385,14 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   /** Runs after all resources have committed, so that effects wait for every durable change of their section. */
   private releaseEffects(): void {
-    for (const { run, lost } of this.effects) this.obligations.release(run, lost);
+    for (const { run, lost } of this.effects) this.pending.release(run, lost);
     clear(this.effects);
   }
 
   /** Takes on the store dependencies of a touched resource, which another context may have written. */
   private meet(resource: Resource, stores: readonly DurableStore[]): void {
     this.joinStore([['a resource', resource]]);
-    this.obligations.dependOn(stores);
+    this.pending.dependOn(stores);
   }
 
   private advanceTo(next: number): void {
@@ -473,11 +473,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   follow(outlet: Outlet): void {
-    this.obligations.follow(outlet);
+    this.pending.follow(outlet);
   }
 
   get dependsOnStores(): readonly DurableStore[] | undefined {
-    return this.obligations.stores;
+    return this.pending.stores;
   }
 
   // --- called by section bodies ---

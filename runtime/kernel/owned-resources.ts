@@ -9,7 +9,7 @@ const users = new WeakMap<object, Set<object>>();
  * Everything that closes with a context: first its resources, then the stores, then the hubs. Anything that another
  * live context uses stays open, and closes with its last user.
  */
-export class Belongings {
+export class OwnedResources {
   private readonly resources: readonly Resource[];
   /** The resources, their inner resources and their carriers. */
   private readonly used = new Set<object>();

@@ -9,7 +9,7 @@ import type { Outlet } from './outlet.ts';
  * A context depends on its own database. It also inherits the dependencies of the last writer of any variable it
  * touches, because its messages could reveal that writer's unsynced changes.
  */
-export class Obligations {
+export class PendingEffects {
   private dependencies: readonly DurableStore[] | undefined = undefined;
   private readonly outlets = new Set<Outlet>();
   private readonly listening: (() => void)[] = [];

@@ -1,11 +1,11 @@
 import { errorOf } from './errors.ts';
-import type { Obligations } from './pending-effects.ts';
+import type { PendingEffects } from './pending-effects.ts';
 import { RunPromise } from './run-promise.ts';
 import type { Environment } from './environment.ts';
 
 export interface RunOptions {
   readonly environment: Environment;
-  readonly obligations: Obligations;
+  readonly pending: PendingEffects;
   /** True if an unhandled error should be a warning instead of ending the process. */
   readonly isTolerant: () => boolean;
   /** Creates the error to report when the host is waiting but nothing more can happen. */
@@ -38,14 +38,14 @@ export class Run {
 
   /** Called when the archetype ends. The promise resolves once its output has been released and consumed. */
   finish(): void {
-    const { obligations } = this.options;
-    if (obligations.isEmpty) this.settle(this.resolve);
+    const { pending } = this.options;
+    if (pending.isEmpty) this.settle(this.resolve);
     else {
-      obligations
+      pending
         .released()
         .then(() => {
           this.leave();
-          return obligations.settled();
+          return pending.settled();
         })
         .then(
           () => this.settle(this.resolve),
@@ -74,7 +74,7 @@ export class Run {
     if (this.isSettled) return;
     this.isSettled = true;
     this.stopListening?.();
-    this.options.obligations.end();
+    this.options.pending.end();
     this.leave();
     outcome();
   }

@@ -12,7 +12,7 @@ import type { Connection } from './transport.ts';
 import { protocols } from './wire/wire.ts';
 import type { Protocol } from './wire/wire.ts';
 
-export interface ReceptionOptions {
+export interface AcceptorOptions {
   readonly connectionLimit: number;
   readonly handshakeTimeoutMilliseconds: number;
 }
@@ -32,9 +32,9 @@ export interface CallerListener {
 const sessionLimit = 65_536;
 
 /** The incoming side of a hub. It accepts connections, identifies peers and keeps the sessions of reliable senders. */
-export class Reception {
+export class Acceptor {
   private readonly context: HubContext;
-  private readonly options: ReceptionOptions;
+  private readonly options: AcceptorOptions;
   private readonly listener: CallerListener;
   private readonly sessions = new Map<string, ReliableSession>();
   private readonly accepted = new Set<Duplex>();
@@ -42,7 +42,7 @@ export class Reception {
   private readonly callers = new Map<string, Duplex>();
   private isClosed = false;
 
-  constructor(context: HubContext, options: ReceptionOptions, listener: CallerListener) {
+  constructor(context: HubContext, options: AcceptorOptions, listener: CallerListener) {
     this.context = context;
     this.options = options;
     this.listener = listener;

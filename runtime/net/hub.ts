@@ -17,7 +17,7 @@ import { LocalChannel, RelaxedLocalChannel } from './local-channel.ts';
 import type { Inbox, Letter, OutgoingChannel } from './mail.ts';
 import { Peers } from './peers.ts';
 import { dataOverheadBytes, randomId } from './wire/protocol.ts';
-import { Reception } from './acceptor.ts';
+import { Acceptor } from './acceptor.ts';
 import type { RelaxedLink } from './relaxed/link.ts';
 import { RelaxedLinks } from './relaxed/links.ts';
 import { ReliableLink, undelivered } from './reliable/link.ts';
@@ -85,7 +85,7 @@ export class Hub {
   private readonly options: HubOptions;
   private readonly context: HubContext;
   private readonly directory: Directory;
-  private readonly reception: Reception;
+  private readonly acceptor: Acceptor;
   private readonly reliableLinks = new Map<string, ReliableLink>();
   private readonly relaxedLinks: RelaxedLinks;
   private readonly localChannels = new ValueMap<LocalChannel>();
@@ -120,10 +120,10 @@ export class Hub {
       peers: new Peers({ address: '', features }),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
-      receive: (duplex) => this.reception.receive(duplex),
-      introduced: (duplex, introduction) => this.reception.introduced(duplex, introduction),
+      receive: (duplex) => this.acceptor.receive(duplex),
+      introduced: (duplex, introduction) => this.acceptor.introduced(duplex, introduction),
     };
-    this.reception = new Reception(
+    this.acceptor = new Acceptor(
       this.context,
       { connectionLimit, handshakeTimeoutMilliseconds },
       {
@@ -169,7 +169,7 @@ export class Hub {
     if (this.options.listenAddress === undefined) return;
     const address = parseAddress(this.options.listenAddress);
     this.listener = await this.context.transport.listen(address, (connection) =>
-      this.reception.accept(connection),
+      this.acceptor.accept(connection),
     );
     // Peers cannot dial a wildcard address.
     if (['', '0.0.0.0', '::'].includes(address.host)) return;
@@ -183,17 +183,17 @@ export class Hub {
    * @param addressOf The address that local senders use for this mailbox. Called only if the hub does not listen.
    */
   register(id: Value, inbox: Inbox, addressOf?: () => string | undefined): Registration {
-    const place = this.directory.register(id, inbox);
+    const slot = this.directory.register(id, inbox);
     this.context.announcements.changed(id, true);
     if (addressOf !== undefined) this.ownAddresses.set(id, addressOf);
     return {
       end: (unread = []) => {
-        if (place.inbox === inbox) {
+        if (slot.inbox === inbox) {
           this.ownAddresses.delete(id);
           this.context.announcements.changed(id, false);
-          place.change(undefined);
+          slot.change(undefined);
         }
-        place.takeBack(unread);
+        slot.takeBack(unread);
       },
       noteDropped: () => {
         this.context.counters.messagesDroppedMailboxFull += 1;
@@ -219,7 +219,7 @@ export class Hub {
       link = new ReliableLink(this.context, this.name, target, options);
       this.reliableLinks.set(key, link);
       this.context.peers.hold(key);
-      const caller = this.reception.callerOf(protocols.reliable, key);
+      const caller = this.acceptor.callerOf(protocols.reliable, key);
       if (caller !== undefined) link.offer(caller);
     }
     return link.open(id, options.bufferMessages, options.bufferBytes);
@@ -232,7 +232,7 @@ export class Hub {
     const channel = this.isHere(key, id)
       ? new RelaxedLocalChannel(this.directory, id)
       : this.relaxedLinks
-          .to(target, options, () => this.reception.callerOf(protocols.relaxed, key, options.isUrgent))
+          .to(target, options, () => this.acceptor.callerOf(protocols.relaxed, key, options.isUrgent))
           .open(id);
     return options.blockWhenUnreachable === true ? gated(channel) : channel;
   }
@@ -306,13 +306,13 @@ export class Hub {
   }
 
   private async shutDown(): Promise<void> {
-    this.reception.stopAccepting();
+    this.acceptor.stopAccepting();
     await this.listener?.close();
     await this.linger();
-    this.reception.takeLeave();
+    this.acceptor.takeLeave();
     for (const link of this.reliableLinks.values()) link.close();
     this.relaxedLinks.close();
-    this.reception.close();
+    this.acceptor.close();
   }
 
   /** Waits until all messages are delivered, or the linger time passes without progress. */

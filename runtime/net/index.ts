@@ -1,9 +1,9 @@
 /**
  * The network layer carries encoded messages between processes. It knows nothing about sections.
  *
- * From the bottom up: a Transport moves bytes, a Wire frames them, a link sends messages, a session receives them, and
- * a Hub connects these to mailboxes. A new transport implements transport.ts. A new frame goes in protocol.ts and must
- * be harmless to older versions. The monitor-* files serve the failure detector.
+ * From the bottom up: a Transport moves bytes, and wire/ frames them. In reliable/ and relaxed/, a link sends messages
+ * and a session receives them. A Hub connects these to mailboxes, and monitor/ serves the failure detector. A new
+ * transport implements transport.ts. A new frame goes in wire/protocol.ts and must be harmless to older versions.
  */
 export { formatAddress, parseAddress } from './address.ts';
 export type { Address } from './address.ts';

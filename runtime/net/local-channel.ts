@@ -1,17 +1,17 @@
 import type { Value } from '../tla/index.ts';
-import { Deque } from './deque.ts';
+import { Deque } from '../deque.ts';
 import type { Directory } from './directory.ts';
 import type { ProbedChannel } from './relaxed/gated-channel.ts';
 import { SendBuffer } from './mail.ts';
 import type { MessageOrigin, OutgoingChannel } from './mail.ts';
-import type { Deliverer, Place } from './mailbox-slot.ts';
+import type { Deliverer, MailboxSlot } from './mailbox-slot.ts';
 
 /**
  * A reliable channel to a mailbox on the same hub, bypassing the network. Messages queue here while the mailbox does
  * not exist or has reached its per-sender capacity.
  */
 export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
-  private readonly place: Place;
+  private readonly slot: MailboxSlot;
   private readonly buffer: SendBuffer;
   private readonly queue = new Deque<Uint8Array>();
   /** Messages that the mailbox has received from this channel and not consumed. */
@@ -20,7 +20,7 @@ export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
 
   constructor(directory: Directory, id: Value, bufferMessages: number, bufferBytes: number) {
     this.buffer = new SendBuffer(bufferMessages, bufferBytes);
-    this.place = directory.attach(id, this);
+    this.slot = directory.attach(id, this);
   }
 
   hasRoom(): boolean {
@@ -59,13 +59,13 @@ export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
       const payload = this.queue.shift() as Uint8Array;
       this.unreadMessages += 1;
       this.unreadBytes += payload.length;
-      this.place.deliver(payload, this);
+      this.slot.deliver(payload, this);
       this.buffer.remove(payload.length);
     }
   }
 
   private get mailboxHasRoom(): boolean {
-    const { inbox } = this.place;
+    const { inbox } = this.slot;
     if (inbox === undefined) return false;
     return this.unreadMessages < inbox.capacityMessages && this.unreadBytes < inbox.capacityBytes;
   }
@@ -77,10 +77,10 @@ export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
  */
 export class RelaxedLocalChannel implements ProbedChannel, Deliverer {
   private readonly watchers = new Set<() => void>();
-  private readonly place: Place;
+  private readonly slot: MailboxSlot;
 
   constructor(directory: Directory, id: Value) {
-    this.place = directory.attach(id, this);
+    this.slot = directory.attach(id, this);
   }
 
   hasRoom(): boolean {
@@ -100,7 +100,7 @@ export class RelaxedLocalChannel implements ProbedChannel, Deliverer {
   }
 
   send(payload: Uint8Array): void {
-    this.place.deliver(payload, undefined);
+    this.slot.deliver(payload, undefined);
   }
 
   inboxChanged(): void {
@@ -108,7 +108,7 @@ export class RelaxedLocalChannel implements ProbedChannel, Deliverer {
   }
 
   probe(): boolean {
-    return this.place.inbox !== undefined;
+    return this.slot.inbox !== undefined;
   }
 
   watch(listener: () => void): () => void {

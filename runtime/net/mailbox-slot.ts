@@ -9,18 +9,18 @@ import type { NetEnvironment } from './transport.ts';
 export interface Deliverer {
   /** Called whenever the mailbox is registered or unregistered. */
   inboxChanged(): void;
-  /** Called when room frees up after `Place.roomFor` returned less than the mailbox's capacity. */
+  /** Called when room frees up after `MailboxSlot.roomFor` returned less than the mailbox's capacity. */
   roomMade?(): void;
 }
 
 /** State that all places of one hub share. */
-export interface PlaceContext {
+export interface SlotContext {
   readonly counters: MutableCounters;
   readonly environment: NetEnvironment;
-  /** Reports a change in the bytes held at `place`. */
-  noteKept(place: Place, bytes: number): void;
-  /** Reports that `place` may no longer be in use. */
-  noteIdle(place: Place): void;
+  /** Reports a change in the bytes held at `slot`. */
+  noteKept(slot: MailboxSlot, bytes: number): void;
+  /** Reports that `slot` may no longer be in use. */
+  noteIdle(slot: MailboxSlot): void;
 }
 
 /** A mailbox's first refusal is reported immediately, and later ones at most this often. */
@@ -30,11 +30,11 @@ const warningIntervalMilliseconds = 60_000;
  * The destination of every message to one mailbox id. It outlives the mailbox. Reliable messages that arrive while
  * there is no mailbox, or that a closed one left unread, are held for the next one.
  */
-export class Place {
+export class MailboxSlot {
   readonly id: Value;
   inbox: Inbox | undefined = undefined;
   readonly deliverers = new Set<Deliverer>();
-  private readonly context: PlaceContext;
+  private readonly context: SlotContext;
   private kept: Letter[] = [];
   private keptBytes = 0;
   /** Unread messages from disconnected senders. */
@@ -44,12 +44,12 @@ export class Place {
   private refusals = 0;
   private warnedMilliseconds = -Infinity;
 
-  constructor(context: PlaceContext, id: Value) {
+  constructor(context: SlotContext, id: Value) {
     this.context = context;
     this.id = id;
   }
 
-  /** Nothing would be lost if this place were forgotten. */
+  /** Nothing would be lost if this slot were forgotten. */
   get isIdle(): boolean {
     return (
       this.inbox === undefined &&

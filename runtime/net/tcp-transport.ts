@@ -2,7 +2,7 @@ import { createConnection, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { formatAddress } from './address.ts';
 import type { Address } from './address.ts';
-import { Deque } from './deque.ts';
+import { Deque } from '../deque.ts';
 import { NetworkError } from './errors.ts';
 import type { NetworkErrorCode } from './errors.ts';
 import type { Connection, ConnectionHandler, Listener, Transport } from './transport.ts';

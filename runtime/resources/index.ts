@@ -1,7 +1,7 @@
 /**
  * The resources that archetypes' reference parameters are bound to. docs/resources.md describes each one.
  *
- * A new resource needs a file here, an export below, a test that runs `resourceSuite`, and an entry on that page.
+ * A new resource needs a file in one of the folders, an export below, a test that runs `resourceSuite`, and an entry on that page.
  * docs/writing-resources.md explains the contract.
  */
 

@@ -2,8 +2,8 @@
  * TLA+ values and operators, used by generated code, the kernel and host programs. Every operator that can fail takes
  * the Site of its expression as an optional last parameter.
  *
- * Value classes and built-in operators live in this folder. An operator of a standard or community module goes in that
- * module's file under modules/, and is exported below.
+ * sets/ and functions/ have the value classes with their built-in operators, and codec/ the binary format. An operator
+ * of a standard or community module goes in that module's file under modules/, and is exported below.
  */
 
 // ---- values

@@ -21,20 +21,20 @@ function checksum(given: Value): number {
   if (value instanceof TlaSet)
     return value.size <= mostHashedElements
       ? hashOf(value)
-      : sampled(value.size, (place) => hashOf(value.elementAt(place)));
+      : sampled(value.size, (index) => hashOf(value.elementAt(index)));
   if (!(value instanceof TlaFunctionLike)) return hashOf(value);
   const { size } = value;
   if (size > mostHashedElements)
-    return sampled(size, (place) => {
-      if (!(value instanceof TlaFunction)) return hashOf(value.valueAt(place));
-      const entry = value.entryAt(place);
+    return sampled(size, (index) => {
+      if (!(value instanceof TlaFunction)) return hashOf(value.valueAt(index));
+      const entry = value.entryAt(index);
       return combined(hashOf(entry.key), hashOfSample(entry.value));
     });
   if (!(value instanceof TlaRecord)) return hashOf(value);
   // The fields of a record may be large collections.
   let sum = size;
-  for (let place = 0; place < size; place += 1)
-    sum = combined(combined(sum, value.shape.nameHash(place, 0)), checksum(value.valueAt(place)));
+  for (let index = 0; index < size; index += 1)
+    sum = combined(combined(sum, value.shape.nameHash(index, 0)), checksum(value.valueAt(index)));
   return sum;
 }
 
@@ -52,7 +52,7 @@ function hashOfSample(value: Value): number {
   return hash;
 }
 
-function sampled(size: number, hashAt: (place: number) => number): number {
+function sampled(size: number, hashAt: (index: number) => number): number {
   return combined(combined(combined(size, hashAt(0)), hashAt(size >> 1)), hashAt(size - 1));
 }
 

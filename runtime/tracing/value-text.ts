@@ -38,9 +38,9 @@ export function flattened(text: string): string {
 function prefixesOf(record: TlaRecord): readonly string[] | null {
   let prefixes = fieldPrefixes.get(record.shape);
   if (prefixes === undefined) {
-    const names = Array.from({ length: record.size }, (_, place) => String(record.keyAt(place)));
+    const names = Array.from({ length: record.size }, (_, index) => String(record.keyAt(index)));
     prefixes = names.every((name) => fieldName.test(name))
-      ? names.map((name, place) => flattened(`${place === 0 ? '[' : ', '}${name} |-> `))
+      ? names.map((name, index) => flattened(`${index === 0 ? '[' : ', '}${name} |-> `))
       : null;
     fieldPrefixes.set(record.shape, prefixes);
   }
@@ -62,7 +62,7 @@ function remaining(value: Value, budget: number): number {
   if (!isFunction && !(value instanceof TlaSet && value.kind !== Kind.LazySet)) return budget;
   const { size } = value;
   let left = budget - size * partCharacters;
-  for (let place = 0; place < size && left >= 0; place += 1)
-    left = remaining(isFunction ? value.valueAt(place) : value.elementAt(place), left);
+  for (let index = 0; index < size && left >= 0; index += 1)
+    left = remaining(isFunction ? value.valueAt(index) : value.elementAt(index), left);
   return left;
 }

@@ -11,7 +11,7 @@ import { StepFailure } from '../../checker/model/model.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { hashOf, secondHashOf, TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import { seededRandom } from '../seeded-random.ts';
-import { toyCourier } from './toy-transfer.ts';
+import { toyTransfer } from './toy-transfer.ts';
 
 const nowhere: ModelStep['span'] = { source: { name: 'toy.tla', text: '' }, start: 0, end: 0 } as never;
 
@@ -116,7 +116,7 @@ export function toyModel(toy: Toy): Model {
     choicesOf: () => [],
     valuesOf: (state) => state,
     stateOf: (values) => values,
-    ...toyCourier(toy.variables.length),
+    ...toyTransfer(toy.variables.length),
     variableValue: (state, variable) => state[toy.variables.indexOf(variable)] as Value,
     traceExpression: () => () => true,
   };
@@ -207,7 +207,7 @@ export const lattice = (dimensions: number, side: number): Toy => ({
   steps: Array.from({ length: dimensions }, (_, i) => ({
     label: `inc${i}`,
     next: (state: readonly number[]) =>
-      (state[i] ?? 0) < side ? [state.map((x, place) => (place === i ? x + 1 : x))] : [],
+      (state[i] ?? 0) < side ? [state.map((x, index) => (index === i ? x + 1 : x))] : [],
   })),
   terminated: (state: readonly number[]) => state.every((x) => x === side),
 });

@@ -3,7 +3,7 @@ import { RowLayout } from '../../checker/model/rows/row-layout.ts';
 import { RowReceiver, RowSender } from '../../checker/model/rows/index.ts';
 
 /** Sends states between threads for toy models, whose states are plain slot values. */
-export function toyCourier(slotCount: number): Pick<Model, 'newSender' | 'newReceiver'> {
+export function toyTransfer(slotCount: number): Pick<Model, 'newSender' | 'newReceiver'> {
   const rows = new RowLayout(slotCount, new Map());
   return {
     newSender: () => {

@@ -12,7 +12,7 @@ import {
 import type { Diagnostic } from '../../compiler/index.ts';
 
 const times = (count: number, text: (number: number) => string): string =>
-  Array.from({ length: count }, (_, place) => text(place + 1)).join('\n');
+  Array.from({ length: count }, (_, index) => text(index + 1)).join('\n');
 
 const algorithm = (body: string, variables = 'v = 0'): string => `---- MODULE Long ----
 EXTENDS Integers

@@ -47,7 +47,7 @@ export async function recordSimulation(
   });
   const constants = [
     ...processSets(logs),
-    `Founders = {${Array.from({ length: options.numServers }, (_, place) => place + 1).join(', ')}}`,
+    `Founders = {${Array.from({ length: options.numServers }, (_, index) => index + 1).join(', ')}}`,
     ...(options.upgradeStep === undefined ? [] : ['EmptiedServers = {}']),
     'Fitting <- TwoEntries',
     'SnapshotPart <- OneElement',

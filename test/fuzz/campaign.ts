@@ -34,13 +34,13 @@ function drawn(
   random: Random,
 ): { readonly subject: SubjectName; readonly seeds: readonly Seed[] } {
   const spec = below(400, random) === 0 ? longSpecs : specs;
-  const place = below(100, random);
-  if (place < 30) return { subject: 'compile', seeds: spec };
-  if (place < 40) return { subject: 'format', seeds: spec };
-  if (place < 50) return { subject: 'pluscal', seeds: spec };
-  if (place < 60) return { subject: 'model', seeds: spec };
-  if (place < 80) return { subject: 'expression', seeds: expressions };
-  if (place < 90) return { subject: 'config', seeds: configs };
+  const index = below(100, random);
+  if (index < 30) return { subject: 'compile', seeds: spec };
+  if (index < 40) return { subject: 'format', seeds: spec };
+  if (index < 50) return { subject: 'pluscal', seeds: spec };
+  if (index < 60) return { subject: 'model', seeds: spec };
+  if (index < 80) return { subject: 'expression', seeds: expressions };
+  if (index < 90) return { subject: 'config', seeds: configs };
   return { subject: 'trace', seeds: traces };
 }
 

@@ -9,13 +9,13 @@ import { subjects } from './subjects.ts';
 const count = 400;
 
 const seeds = await corpus();
-const inputs = Array.from({ length: count }, (_, place) => inputOf(place + 1, seeds));
+const inputs = Array.from({ length: count }, (_, index) => inputOf(index + 1, seeds));
 
 describe('a mutated input', () => {
   it(`gives a result or diagnostics, never an exception (${count} inputs)`, async () => {
     const problems: { readonly seed: number; readonly what: string | undefined }[] = [];
-    for (const [place, input] of inputs.entries())
-      problems.push({ seed: place + 1, what: await problemOf(input) });
+    for (const [index, input] of inputs.entries())
+      problems.push({ seed: index + 1, what: await problemOf(input) });
     expect(problems.filter(({ what }) => what !== undefined)).toEqual([]);
   });
 

@@ -52,8 +52,8 @@ function placeWhere(
 ): number | undefined {
   const start = below(words.length, random);
   for (let step = 0; step < words.length; step++) {
-    const place = (start + step) % words.length;
-    if (test(words[place] ?? '')) return place;
+    const index = (start + step) % words.length;
+    if (test(words[index] ?? '')) return index;
   }
   return undefined;
 }

@@ -208,9 +208,9 @@ class ScriptedChooser implements Chooser {
 
   /** The script of the next run, which advances the last choice that has an untried alternative. */
   next(): readonly number[] | undefined {
-    for (let place = this.chosen.length - 1; place >= 0; place -= 1) {
-      const choice = (this.chosen[place] as number) + 1;
-      if (choice < (this.ceilings[place] as number)) return [...this.chosen.slice(0, place), choice];
+    for (let index = this.chosen.length - 1; index >= 0; index -= 1) {
+      const choice = (this.chosen[index] as number) + 1;
+      if (choice < (this.ceilings[index] as number)) return [...this.chosen.slice(0, index), choice];
     }
     return undefined;
   }

@@ -148,8 +148,8 @@ const operators: Readonly<Record<string, Operator>> = {
     const isBefore = (a: Naive, b: Naive): boolean => asTruth(operatorOf(before)(a, b));
     const sorted: Naive[] = [];
     for (const x of itemsOf(valueOf(s))) {
-      const place = sorted.findIndex((y) => isBefore(x, y) && !isBefore(y, x));
-      sorted.splice(place < 0 ? sorted.length : place, 0, x);
+      const index = sorted.findIndex((y) => isBefore(x, y) && !isBefore(y, x));
+      sorted.splice(index < 0 ? sorted.length : index, 0, x);
     }
     return tupleOf(sorted);
   },

@@ -20,9 +20,9 @@ function answers(text: string): { readonly naive: string; readonly generated: st
   return { naive: shown(naive), generated: shown(generated) };
 }
 
-/** Set NAIVE_RUNS=10000 for more cases, or NAIVE_SEED=7 for different ones. */
-const runs = Number(process.env['NAIVE_RUNS'] ?? 150);
-const firstSeed = Number(process.env['NAIVE_SEED'] ?? 1);
+/** Set COUNT=10000 for more cases, or SEED=7 for different ones. */
+const runs = Number(process.env['COUNT'] ?? 150);
+const firstSeed = Number(process.env['SEED'] ?? 1);
 
 describe('generated code and the naive evaluator agree on random expressions', () => {
   it.each([

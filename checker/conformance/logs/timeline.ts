@@ -56,7 +56,7 @@ export function timelineOf(
       started.add(process);
       numbered.set(
         history.context,
-        new Map(events.map((event, place) => [ownCount(event.logged) ?? place + 1, event])),
+        new Map(events.map((event, index) => [ownCount(event.logged) ?? index + 1, event])),
       );
     }
   }

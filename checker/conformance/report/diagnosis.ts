@@ -6,21 +6,21 @@ import type { Difference, Reason } from './report.ts';
 import { mergedDifferences } from './report.ts';
 import { distanceOf, reasonOf } from './reasons.ts';
 import type { Mismatch } from '../search/mismatch.ts';
-import type { Impasse } from '../search/furthest-prefixes.ts';
+import type { StuckPrefix } from '../search/furthest-prefixes.ts';
 import { StepRunner } from '../search/step-runner.ts';
 
 /** Explains the stuck events at the furthest points of a search. */
 export function differencesAt(
   spec: LoggedSpec,
   events: readonly (readonly BoundEvent[])[],
-  impasses: readonly Impasse[],
+  prefixes: readonly StuckPrefix[],
 ): readonly Difference[] {
-  if (impasses.length === 0) return [];
+  if (prefixes.length === 0) return [];
   const detailed = spec.detailed();
   const runner = new StepRunner(spec, detailed.program);
   runner.acceptsKnownDifferences = true;
-  const points = impasses.map((impasse) => diagnose(runner, detailed, events, impasse));
-  // A wrong guess may be the longest impasse, only because unrelated processes ran further in it.
+  const points = prefixes.map((prefix) => diagnose(runner, detailed, events, prefix));
+  // A wrong guess may be the longest prefix, only because unrelated processes ran further in it.
   const best = points.filter(
     (point) => !points.some((other) => overcomes(other, point) && !overcomes(point, other)),
   );
@@ -42,7 +42,7 @@ function diagnose(
   runner: StepRunner,
   detailed: LoadedProgram,
   events: readonly (readonly BoundEvent[])[],
-  { explained, state, count }: Impasse,
+  { explained, state, count }: StuckPrefix,
 ): Diagnosis {
   const order = new Order(events);
   order.explained.set(explained);

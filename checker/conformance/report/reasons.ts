@@ -3,7 +3,7 @@ import { spanText } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError, toTlaString } from '../../../runtime/tla/index.ts';
 import { differences, placeOf } from '../../trace/index.ts';
-import type { Place } from '../../trace/index.ts';
+import type { SourcePosition } from '../../trace/index.ts';
 import type { BoundEvent } from '../search/bound-event.ts';
 import type { LoadedProgram } from '../../model/internals.ts';
 import type { LoggedValue } from '../logs/log.ts';
@@ -133,11 +133,11 @@ export function shortened(text: string): string {
   return text.length <= longestValue ? text : `${text.slice(0, longestValue - 1)}…`;
 }
 
-export function quoted(span: Span): { readonly text: string; readonly place: Place } {
+export function quoted(span: Span): { readonly text: string; readonly place: SourcePosition } {
   return { text: spanText(span).replace(/\s+/g, ' '), place: placeOf(span) };
 }
 
-function failurePlace(mismatch: Mismatch): Place | undefined {
+function failurePlace(mismatch: Mismatch): SourcePosition | undefined {
   if (mismatch.kind !== 'failure' || !(mismatch.error instanceof TlaEvaluationError)) return undefined;
   const { site } = mismatch.error;
   return site && { file: site.file, line: site.line, column: site.column };

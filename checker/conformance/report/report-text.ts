@@ -1,4 +1,4 @@
-import type { Painter, Place } from '../../trace/index.ts';
+import type { Painter, SourcePosition } from '../../trace/index.ts';
 import { plainPainter } from '../../trace/index.ts';
 import { placeText } from '../logs/log.ts';
 import type { ConformanceReport, Difference, Reason } from './report.ts';
@@ -84,7 +84,7 @@ function adviceLines({ reasons: [closest] }: Difference): readonly string[] {
   );
 }
 
-function inSpec({ file, line, column }: Place): string {
+function inSpec({ file, line, column }: SourcePosition): string {
   return `${file}:${line}:${column}`;
 }
 

@@ -1,6 +1,6 @@
 import type { ModelStep } from '../../model/index.ts';
 import { placeOf } from '../../trace/index.ts';
-import type { Place } from '../../trace/index.ts';
+import type { SourcePosition } from '../../trace/index.ts';
 import type { KnownDifference } from '../assumptions.ts';
 import type { LogPlace } from '../logs/log.ts';
 import { placeText } from '../logs/log.ts';
@@ -18,7 +18,7 @@ export type ConformanceResult =
 /** A false condition or an empty set in the spec, with the values that it reads. */
 export interface Condition {
   readonly text: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   readonly values: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -26,12 +26,12 @@ export interface Condition {
 export interface Reason {
   readonly message: string;
   /** The position in the spec. */
-  readonly place: Place | undefined;
+  readonly place: SourcePosition | undefined;
   readonly condition: Condition | undefined;
   /** The choices of this alternative: `x = 3`, `branch 2 of either (line 7)`. */
   readonly choices: readonly string[];
   /** The mapping macro that disagrees with the program's resource. */
-  readonly macro?: { readonly name: string; readonly place: Place } | undefined;
+  readonly macro?: { readonly name: string; readonly place: SourcePosition } | undefined;
 }
 
 /** An event that the spec does not allow. */
@@ -48,7 +48,7 @@ export interface Difference extends LogPlace {
 export interface LabelEvents {
   readonly process: string;
   readonly label: string;
-  readonly place: Place;
+  readonly place: SourcePosition;
   readonly events: number;
 }
 
@@ -171,7 +171,7 @@ function coverageOf({ steps, explained }: Findings): readonly LabelEvents[] {
   return [...labels.values()];
 }
 
-/** Joins the differences of several impasses, so that each event and each reason appears once. */
+/** Joins the differences of several prefixes, so that each event and each reason appears once. */
 export function mergedDifferences(differences: readonly Difference[]): readonly Difference[] {
   const merged = new Map<string, Difference>();
   for (const difference of differences) {

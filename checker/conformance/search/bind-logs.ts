@@ -88,7 +88,7 @@ class Binder {
     const { judged, unjudged } = withoutUnjudged(histories);
     const ordered = timelineOf(judged, this.processes.length, (history) => this.processOf(history));
     const drafts = ordered.map((event) => this.draftOf(event));
-    const timeline = ordered.map((event, place) => this.bound(event, drafts[place] as Draft));
+    const timeline = ordered.map((event, index) => this.bound(event, drafts[index] as Draft));
     const events = this.processes.map((): BoundEvent[] => []);
     for (const event of timeline) events[event.process]?.push(event);
     return {

@@ -2,7 +2,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 import type { KnownDifference } from '../assumptions.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
-import type { Impasse, Impasses } from './furthest-prefixes.ts';
+import type { StuckPrefix, FurthestPrefixes } from './furthest-prefixes.ts';
 import { DeadEnds } from './dead-ends.ts';
 import { Order } from './order.ts';
 import type { Parts } from './parts.ts';
@@ -15,7 +15,7 @@ export interface Move {
   readonly previous: Move | undefined;
 }
 
-export interface SearchImpasse extends Impasse {
+export interface SearchPrefix extends StuckPrefix {
   readonly last: Move | undefined;
 }
 
@@ -51,7 +51,7 @@ export class Search {
   private last: Move | undefined = undefined;
   /** All processes, the most recently stuck first. */
   private readonly suspects: number[];
-  private readonly impasses: Impasses<SearchImpasse>;
+  private readonly prefixes: FurthestPrefixes<SearchPrefix>;
   /** The parts that decided the last dead end. */
   private focus: ReadonlySet<number> | undefined;
   private readonly parts: Parts;
@@ -62,9 +62,9 @@ export class Search {
     runner: StepRunner,
     events: readonly (readonly BoundEvent[])[],
     parts: Parts,
-    impasses: Impasses<SearchImpasse>,
+    prefixes: FurthestPrefixes<SearchPrefix>,
   ) {
-    this.impasses = impasses;
+    this.prefixes = prefixes;
     this.runner = runner;
     this.parts = parts;
     this.order = new Order(events);
@@ -212,7 +212,7 @@ export class Search {
     const { count, last } = this;
     const { explained } = this.order;
     const { state } = this.runner;
-    this.impasses.add({ explained, count, state }, () => ({
+    this.prefixes.add({ explained, count, state }, () => ({
       explained: explained.slice(),
       count,
       state: state.slice(),
@@ -257,7 +257,7 @@ export class Search {
   /** After a dead end, events on the blamed parts go first. This soon shows whether the new order helps. */
   private isInFocus({ touched }: BoundEvent): boolean {
     const { focus } = this;
-    const [furthest] = this.impasses.furthest;
+    const [furthest] = this.prefixes.furthest;
     return (
       focus !== undefined &&
       this.count <= (furthest?.count ?? 0) &&

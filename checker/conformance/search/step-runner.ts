@@ -64,8 +64,8 @@ export class StepRunner {
   /** Applies a change and returns its inverse. */
   apply({ slots, values }: Change): Change {
     const before = slots.map((slot) => this.state[slot] as Value);
-    slots.forEach((slot, place) => {
-      const value = values[place] as Value;
+    slots.forEach((slot, index) => {
+      const value = values[index] as Value;
       this.state[slot] = value;
       this.next[slot] = value;
     });
@@ -195,8 +195,8 @@ function add(outcomes: Change[], change: Change): void {
     ({ slots, values }) =>
       slots.length === change.slots.length &&
       slots.every(
-        (slot, place) =>
-          slot === change.slots[place] && sameValue(values[place] as Value, change.values[place] as Value),
+        (slot, index) =>
+          slot === change.slots[index] && sameValue(values[index] as Value, change.values[index] as Value),
       ),
   );
   if (!isKnown) outcomes.push(change);

@@ -19,7 +19,7 @@ const mostAlternatives = 20;
 /** The distance of a step without successors: further than any wrong values. */
 const disabled = 1000;
 
-/** Explains why no line can follow an impasse. `search` must be unused. */
+/** Explains why no line can follow a stuck prefix. `search` must be unused. */
 export function stuckLines(
   model: Model,
   waits: Reasons | undefined,
@@ -67,10 +67,10 @@ export function stuckLines(
       label: logged.label ?? 'any step',
       explained: point.count,
       reasons: reasons.filter(
-        (reason, place) =>
+        (reason, index) =>
           reasons.findIndex(
             (other) => other.message === reason.message && other.condition?.text === reason.condition?.text,
-          ) === place,
+          ) === index,
       ),
     }));
 }

@@ -1,13 +1,13 @@
 import type { Model, State } from '../../model/index.ts';
 import { StepFailure } from '../../model/index.ts';
-import type { Impasse } from '../search/furthest-prefixes.ts';
-import { Impasses } from '../search/furthest-prefixes.ts';
+import type { StuckPrefix } from '../search/furthest-prefixes.ts';
+import { FurthestPrefixes } from '../search/furthest-prefixes.ts';
 import type { ExplainedEvent } from '../report/report.ts';
 import type { BoundStep, BoundSteps } from './bind-steps.ts';
 import { contradicted } from './bind-steps.ts';
 
 /** A state that explains a prefix of each file. */
-export interface Point extends Impasse {
+export interface Point extends StuckPrefix {
   readonly event: ExplainedEvent | undefined;
   readonly previous: Point | undefined;
   /** The number of unlogged steps on the way here. */
@@ -22,7 +22,7 @@ interface Reached {
 
 /** Searches depth-first for a behaviour that explains step logs. Before each line it tries the fewest unlogged steps first. */
 export class StepSearch {
-  readonly impasses = new Impasses<Point>();
+  readonly prefixes = new FurthestPrefixes<Point>();
   /** The bound on unlogged steps has cut off a path. */
   wasBounded = false;
   /** The files whose lines were all explained on some path. */
@@ -67,7 +67,7 @@ export class StepSearch {
         continue;
       }
       if (next.value.count === total) return next.value;
-      this.impasses.add(next.value, () => next.value);
+      this.prefixes.add(next.value, () => next.value);
       stack.push(this.continuations(next.value));
     }
     return undefined;

@@ -51,8 +51,8 @@ function validate(model: BuiltModel, logs: readonly Log[], options: ValidationOp
     search = newSearch(true);
     end = search.run();
   }
-  const impasses = end === undefined ? search.impasses.furthest : [];
-  const last = end ?? impasses[0];
+  const prefixes = end === undefined ? search.prefixes.furthest : [];
+  const last = end ?? prefixes[0];
   if (last === undefined)
     throw new LogProblem(model.name, 'The spec has no initial state. Check its constants.');
   const explained: ExplainedEvent[] = [];
@@ -86,7 +86,7 @@ function validate(model: BuiltModel, logs: readonly Log[], options: ValidationOp
     steps: model.steps,
     listed,
     differences: mergedDifferences(
-      impasses.flatMap((point) => stuckLines(model, waits, newSearch(true), point)),
+      prefixes.flatMap((point) => stuckLines(model, waits, newSearch(true), point)),
     ),
     notes,
     seconds: (performance.now() - begin) / 1000,

@@ -17,12 +17,12 @@ export class Evaluator {
 
   /** For a state predicate, `after` is `before`. For a constant, both are empty. */
   evaluate(
-    place: number,
+    index: number,
     before: readonly Value[],
     after: readonly Value[],
     bound: readonly Value[] = nothingBound,
   ): Value {
-    const code = this.program.expressions[place];
+    const code = this.program.expressions[index];
     if (code === undefined) throw new Error('model: an expression that was not compiled');
     const { machine } = this;
     if (bound.length === 0) return machine.evaluate(code, before, after);

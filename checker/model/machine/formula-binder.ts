@@ -10,7 +10,7 @@ export interface StepNames {
   /** Compiles a leaf of a formula. For a state predicate, `after` is `before`. */
   test(leaf: Leaf, bound: readonly Value[]): (before: State, after: State) => boolean;
   /** Tests whether a step leaves a predicate unaffected. See StatePredicate and ActionPredicate. */
-  untouched(kind: 'state' | 'action', place: number): (() => boolean) | undefined;
+  untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined;
   isTerminated(state: State): boolean;
   /** The steps with this pcal.trans name, restricted to process `self` if it is given. */
   stepsNamed(name: string, self: Value | undefined): readonly number[];
@@ -26,7 +26,7 @@ export interface StepNames {
   algorithmFairness(): readonly StepFairness[];
 }
 
-type Leaf = Extract<FormulaPlan, { readonly place: number }>;
+type Leaf = Extract<FormulaPlan, { readonly index: number }>;
 
 /** Nested quantifiers multiply, and each instance of a formula is compiled. */
 const mostInstances = 200_000;
@@ -53,7 +53,7 @@ export class FormulaBinder {
           kind: 'state',
           text: plan.text,
           holds: (state) => test(state, state),
-          isUntouched: this.steps.untouched('state', plan.place),
+          isUntouched: this.steps.untouched('state', plan.index),
         };
       }
       case 'action':
@@ -61,7 +61,7 @@ export class FormulaBinder {
           kind: 'action',
           text: plan.text,
           holds: this.steps.test(plan, bound),
-          isUntouched: this.steps.untouched('action', plan.place),
+          isUntouched: this.steps.untouched('action', plan.index),
         };
       case 'terminated':
         return { kind: 'state', text: 'Termination', holds: (state) => this.steps.isTerminated(state) };

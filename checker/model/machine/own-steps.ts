@@ -80,12 +80,12 @@ export class OwnSteps {
 
   private find(
     state: SlotValues,
-    { place }: PlannedAction,
+    { index }: PlannedAction,
     own: number,
     sink: (next: Value[], step: number | undefined) => void,
   ): void {
     const { machine } = this;
-    const code = this.code[place];
+    const code = this.code[index];
     if (code === undefined) throw new Error('model: an action that was not compiled');
     try {
       machine.evaluate(

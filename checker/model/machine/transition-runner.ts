@@ -72,10 +72,10 @@ export function runTransition(
   step: number,
   visit: (next: NextState) => void,
 ): void {
-  const { place, ranges, site } = instances[step] as TransitionInstance;
+  const { index, ranges, site } = instances[step] as TransitionInstance;
   let isVisiting = false;
   try {
-    machine.actions.successors(program.transitions[place] as Action, ranges, site, (next) => {
+    machine.actions.successors(program.transitions[index] as Action, ranges, site, (next) => {
       isVisiting = true;
       visit(next);
       isVisiting = false;
@@ -87,14 +87,14 @@ export function runTransition(
 
 /** Visits the states of `size` slots that an initial predicate allows, possibly more than once. */
 export function visitInitialStates(
-  { place, span }: PlannedInitial,
+  { index, span }: PlannedInitial,
   program: Program,
   machine: Machine,
   size: number,
   visit: (state: SlotValues) => void,
 ): void {
   try {
-    machine.actions.initialStates(program.transitions[place] as Action, size, siteOf(span), visit);
+    machine.actions.initialStates(program.transitions[index] as Action, size, siteOf(span), visit);
   } catch (error) {
     throw asEvaluationError(error);
   }

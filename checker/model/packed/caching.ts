@@ -1,6 +1,6 @@
 /** Caches the values of costly expressions by their inputs, across states. */
 import type { CoreArgument } from '../../../compiler/internals.ts';
-import { Worth } from '../rows/index.ts';
+import { CachePolicy } from '../rows/index.ts';
 import { ABSENT, LOW, MEMO } from '../words/word.ts';
 import { inputsOf } from './inputs.ts';
 import { fromWord, pushAll, toScalar, wordText } from './operands.ts';
@@ -26,7 +26,7 @@ export function cached(core: CoreArgument, scope: Scope, compile: () => Operand)
   const hit = Math.min(inputs.cost / lookup - 1, 30);
   return memoised(
     inputs.words,
-    new Worth({ hit: Math.round(hit), miss: LOOKUPS_PER_MISS, firstMisses: FIRST_MISSES }),
+    new CachePolicy({ hit: Math.round(hit), miss: LOOKUPS_PER_MISS, firstMisses: FIRST_MISSES }),
     scope,
     compile,
   );
@@ -51,14 +51,14 @@ export function constant(scope: Scope, compile: () => Operand): Scalar {
 /** Looks an expression up by `inputs` before evaluating it. Without a `worth`, the cache is never switched off. */
 export function memoised(
   inputs: readonly string[],
-  worth: Worth | undefined,
+  policy: CachePolicy | undefined,
   scope: Scope,
   compile: () => Operand,
 ): Scalar {
   const { code, subject } = scope;
   const result = code.declare(String(ABSENT));
   const entry = code.declare('0');
-  const judge = worth && code.external(worth);
+  const judge = policy && code.external(policy);
   code.block(judge === undefined ? '' : `if (${judge}.isTried())`, () => {
     code.add(
       `${entry} = heap.intern(${MEMO}, ${subject.rows.heap.newComputation()}, ${pushAll(inputs, scope)});`,

@@ -60,7 +60,7 @@ export class PackedCompiler implements PackedCode {
   initialStates(): Speculation<StepCode> | undefined {
     const { layout, plan, population } = this.parts;
     const { initial } = plan.specification;
-    if (initial !== undefined) return this.transition(initial.place, [], 'initial');
+    if (initial !== undefined) return this.transition(initial.index, [], 'initial');
     const isPlain =
       layout.procedures.length === 0 && layout.declarations.every(({ instance }) => instance === undefined);
     if (!isPlain || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside))
@@ -72,7 +72,7 @@ export class PackedCompiler implements PackedCode {
 
   step(step: number): Speculation<StepCode> | undefined {
     const instance = this.instances?.[step];
-    if (instance !== undefined) return this.transition(instance.place, instance.ranges.flat(), 'step');
+    if (instance !== undefined) return this.transition(instance.index, instance.ranges.flat(), 'step');
     const { layout, population, sections } = this.parts;
     const { process, label } = this.steps[step] as ModelStep;
     const { declaration, base, self = false } = population.places[process] as ProcessPlace;
@@ -92,11 +92,11 @@ export class PackedCompiler implements PackedCode {
     );
   }
 
-  formula(place: number, values: readonly Value[]): Speculation<FormulaCode> | undefined {
-    const { core, bound } = this.parts.expressions[place] as ModelExpression;
-    return this.compile(`formula ${place}`, 'after', values.slice(0, bound.length), (outer, args) => {
+  formula(index: number, values: readonly Value[]): Speculation<FormulaCode> | undefined {
+    const { core, bound } = this.parts.expressions[index] as ModelExpression;
+    return this.compile(`formula ${index}`, 'after', values.slice(0, bound.length), (outer, args) => {
       const scope = bound.reduce<Scope>(
-        (inner, symbol, index) => withName(inner, symbol, word(args[index] as string)),
+        (inner, symbol, at) => withName(inner, symbol, word(args[at] as string)),
         { ...outer, next: 'after' },
       );
       scope.code.add(`return ${wordOf(core, scope)};`);
@@ -105,12 +105,12 @@ export class PackedCompiler implements PackedCode {
 
   /** `elements` fix the outermost ranges. The others become loops. */
   private transition(
-    place: number,
+    index: number,
     elements: readonly Value[],
     purpose: Purpose,
   ): Speculation<StepCode> | undefined {
-    const { core, ranges } = this.parts.transitions[place] as Transition;
-    return this.compile(`transition ${place} ${elements.length}`, 'out', elements, (outer, args) => {
+    const { core, ranges } = this.parts.transitions[index] as Transition;
+    return this.compile(`transition ${index} ${elements.length}`, 'out', elements, (outer, args) => {
       const within = (depth: number, scope: Scope): void => {
         const range = ranges[depth];
         const fixed = args[depth];

@@ -15,7 +15,7 @@ export interface Range {
  */
 export type FormulaPlan =
   | { readonly kind: 'constant'; readonly value: boolean }
-  | { readonly kind: 'state' | 'action'; readonly text: string; readonly span: Span; readonly place: number }
+  | { readonly kind: 'state' | 'action'; readonly text: string; readonly span: Span; readonly index: number }
   /** Every process has ended. */
   | { readonly kind: 'terminated' }
   | { readonly kind: 'not' | 'always' | 'eventually'; readonly operand: FormulaPlan }

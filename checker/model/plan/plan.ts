@@ -45,7 +45,7 @@ export interface NamedRole {
 export interface PlannedPredicate {
   readonly name: string;
   readonly span: Span;
-  readonly place: number;
+  readonly index: number;
   readonly isAction?: boolean;
 }
 export interface PlannedProperty {
@@ -158,7 +158,7 @@ class Planner {
     const assumptions = this.spec.assumptions.map((core, number) => ({
       name: `assumption ${number + 1}`,
       span: core.span,
-      place: this.expressions.addOnce(core),
+      index: this.expressions.addOnce(core),
     }));
     const specification = this.specification();
     this.diagnostics.push(...this.formulas.diagnostics);
@@ -206,13 +206,13 @@ class Planner {
       const level = this.levels.of(core);
       if (level <= highest) {
         const unfolded = this.unfolding.actions(core);
-        const place =
+        const index =
           role === 'postcondition' ? this.expressions.addOnce(unfolded) : this.expressions.add(unfolded);
         return [
           {
             name: expression.name,
             span: definitionSpan(definition),
-            place,
+            index,
             isAction: level === levelOf.action,
           },
         ];

@@ -7,7 +7,7 @@ import type { Unfolding } from './unfold.ts';
  * random or uses registers.
  */
 export interface Purity {
-  readonly ofExpression: (place: number) => boolean;
+  readonly ofExpression: (index: number) => boolean;
   /** `transition` is undefined for the steps of an algorithm. */
   readonly ofStep: (transition: number | undefined) => boolean;
 }
@@ -25,7 +25,7 @@ export function purityOf(
   const expressions = all.map(isPure);
   const actions = transitions.map(isPure);
   return {
-    ofExpression: (place) => expressions[place] === true,
+    ofExpression: (index) => expressions[index] === true,
     ofStep: (transition) => (transition === undefined ? isAlgorithmPure : actions[transition] === true),
   };
 }

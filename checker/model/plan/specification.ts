@@ -49,14 +49,14 @@ export interface SpecificationPlan {
 /** The initial predicate. `place` is its index in the program's transitions. */
 export interface PlannedInitial {
   readonly span: Span;
-  readonly place: number;
+  readonly index: number;
 }
 
 /** An action that is more than a set of algorithm steps. `place` is its index in the program's transitions. */
 export interface PlannedAction {
   readonly name: string;
   readonly span: Span;
-  readonly place: number;
+  readonly index: number;
   /** True if every step of the action is also a step of the algorithm. */
   readonly isOfAlgorithm: boolean;
 }
@@ -205,8 +205,8 @@ export class SpecificationPlanner {
       return;
     }
     const whole: Core = { kind: 'primitive', operator: '/\\', args, span };
-    const place = this.expressions.addTransition({ core: whole, ranges: [], isInitial: true });
-    this.initial = { span, place };
+    const index = this.expressions.addTransition({ core: whole, ranges: [], isInitial: true });
+    this.initial = { span, index };
   }
 
   private missing(span: Span, missing: readonly ModelVariable[]): void {
@@ -306,8 +306,8 @@ export class SpecificationPlanner {
     }
     const named = nameOf(core) ?? name;
     const action = this.unfolding.actions(core);
-    const place = this.expressions.addTransition({ core: action, ranges: [] });
-    this.actions.push({ name: named, span: core.span, place, isOfAlgorithm: isOfAlgorithm(action) });
+    const index = this.expressions.addTransition({ core: action, ranges: [] });
+    this.actions.push({ name: named, span: core.span, index, isOfAlgorithm: isOfAlgorithm(action) });
   }
 
   private isRecursive(core: Extract<Core, { kind: 'apply' }>): boolean {

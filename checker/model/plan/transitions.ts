@@ -8,7 +8,7 @@ import type { Unfolding } from './unfold.ts';
 export interface PlannedTransition {
   readonly name: string;
   readonly span: Span;
-  readonly place: number;
+  readonly index: number;
 }
 
 /** A disjunct, or several under `\E` over a constant range. */
@@ -64,12 +64,12 @@ export class TransitionPlanner {
       return this.within(unfolded, { ...around, name: core.operator.name });
     const { span } = core;
     const guarded: Core = { kind: 'primitive', operator: '/\\', args: [...around.guards, core], span };
-    const place = this.expressions.addTransition({
+    const index = this.expressions.addTransition({
       core: this.unfolding.actions(guarded),
       ranges: around.ranges,
     });
     const isNamed = around.isDisjunct && this.unfolding.isBodyOfDefinition(span);
-    return [{ name: (isNamed ? undefined : appliedIn(core)) ?? around.name, span, place }];
+    return [{ name: (isNamed ? undefined : appliedIn(core)) ?? around.name, span, index }];
   }
 
   private ranged(

@@ -106,11 +106,11 @@ export class Explainer {
   /** The index of the first expression that evaluates to `value`. */
   private firstThatIs(value: boolean, cores: readonly Core[], scope: Scope): number | undefined {
     // Evaluate from left to right, because earlier operands may guard later ones.
-    const place = cores.findIndex((core) => {
+    const index = cores.findIndex((core) => {
       // A conjunct []P of a property is FALSE if P is FALSE here.
       return this.evaluate([isAlways(core) ? (core.args[0] as Core) : core], scope)[0] === value;
     });
-    return place < 0 ? undefined : place;
+    return index < 0 ? undefined : index;
   }
 
   /** The one part on which the value depends; undefined if there is none, or more than one. */
@@ -160,8 +160,8 @@ export class Explainer {
     // Conjuncts about the first state do not matter in later states.
     const always = this.place === 'initial' || value ? [] : args.filter(isAlways);
     const parts = always.length === 0 ? args : always;
-    const place = this.firstThatIs(value, parts, scope);
-    const decisive = place === undefined ? undefined : parts[place];
+    const index = this.firstThatIs(value, parts, scope);
+    const decisive = index === undefined ? undefined : parts[index];
     return decisive && { core: decisive, value, scope };
   }
 
@@ -239,8 +239,8 @@ function* combinations(
   bounds: readonly CoreBound[],
   sets: readonly (Value | undefined)[],
 ): Generator<readonly Value[]> {
-  const patterns = bounds.flatMap((bound, place) =>
-    bound.patterns.map((pattern) => ({ pattern, set: sets[place] })),
+  const patterns = bounds.flatMap((bound, index) =>
+    bound.patterns.map((pattern) => ({ pattern, set: sets[index] })),
   );
   function* from(position: number, chosen: readonly Value[]): Generator<readonly Value[]> {
     const next = patterns[position];
@@ -252,7 +252,7 @@ function* combinations(
     const { pattern } = next;
     for (const element of elements(next.set)) {
       const values = isPatternTuple(pattern)
-        ? pattern.map((_, place) => applyFunction(element, place + 1))
+        ? pattern.map((_, index) => applyFunction(element, index + 1))
         : [element];
       yield* from(position + 1, [...chosen, ...values]);
     }

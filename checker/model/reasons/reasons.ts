@@ -121,8 +121,8 @@ export class Reasons {
       machine.base = base;
       return (bound) => {
         machine.bound = bound as readonly Value[];
-        return expressions.map((_, place) => {
-          const code = program?.expressions[place];
+        return expressions.map((_, index) => {
+          const code = program?.expressions[index];
           return code && valueOr(undefined, () => machine.evaluate(code, state, next));
         });
       };

@@ -16,7 +16,7 @@ const LONGEST_REST = 1 << 29;
 const FOR_EVER = -1;
 
 /** Decides whether a cache pays. One that does not is rested, each time twice as long. */
-export class Worth {
+export class CachePolicy {
   private readonly prices: Prices;
   private readonly mostCredit: number;
   private credit: number;

@@ -68,12 +68,12 @@ export class Decisions {
       this.roots[root] = node;
     }
     const last = parts.length - 1;
-    for (let place = 0; place < last; place += 1) {
-      if (node < 0 || this.parts[node] !== parts[place]) return false;
-      const id = found[place] as number;
+    for (let index = 0; index < last; index += 1) {
+      if (node < 0 || this.parts[node] !== parts[index]) return false;
+      const id = found[index] as number;
       let next = this.edge(node, id);
       if (next === UNKNOWN) {
-        next = this.node(parts[place + 1] as number);
+        next = this.node(parts[index + 1] as number);
         this.addEdge(node, id, next);
       }
       node = next;

@@ -17,4 +17,4 @@ export type { Row } from './row.ts';
 export { Speculation } from './speculation.ts';
 export type { FormulaCode, PackedCode, StepCode } from './speculation.ts';
 export { splitKeys } from './split-keys.ts';
-export { Worth } from './cache-policy.ts';
+export { CachePolicy } from './cache-policy.ts';

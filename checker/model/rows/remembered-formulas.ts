@@ -6,21 +6,21 @@ import { Inflater } from './inflater.ts';
 import type { ObservedMachine } from './observed-machine.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
-import { Worth, observationPrices } from './cache-policy.ts';
+import { CachePolicy, observationPrices } from './cache-policy.ts';
 
 export interface FormulaObservation {
   /** False for an expression that must be evaluated every time. */
-  isPure(place: number): boolean;
+  isPure(index: number): boolean;
   /** Loads the observed copy of the program on first use. */
   observer(): { readonly machine: ObservedMachine; readonly evaluator: Evaluator };
 }
 
 /** An expression of the program, with values for its bound names. */
 export interface RememberedFormula {
-  readonly place: number;
+  readonly index: number;
   readonly bound: readonly Value[];
   readonly root: number;
-  readonly worth: Worth;
+  readonly policy: CachePolicy;
 }
 
 /** Evaluates expressions with the generated code, and remembers their values by the parts that they read. */
@@ -41,29 +41,29 @@ export class RememberedFormulas {
     this.after = new Inflater(rows);
   }
 
-  add(place: number, bound: readonly Value[]): RememberedFormula {
-    const worth = new Worth(observationPrices);
-    if (!this.observation.isPure(place)) worth.giveUp();
-    return { place, bound, root: this.decisions.add(), worth };
+  add(index: number, bound: readonly Value[]): RememberedFormula {
+    const policy = new CachePolicy(observationPrices);
+    if (!this.observation.isPure(index)) policy.giveUp();
+    return { index, bound, root: this.decisions.add(), policy };
   }
 
   evaluate(formula: RememberedFormula, before: Row, after: Row): Value {
-    const { root, worth } = formula;
-    if (!worth.isTried()) return this.run(formula, before, after);
+    const { root, policy } = formula;
+    if (!policy.isTried()) return this.run(formula, before, after);
     const answer = this.decisions.find(root, before, after);
     if (answer !== UNKNOWN) {
-      worth.found();
+      policy.found();
       return this.answers[answer] as Value;
     }
-    if (worth.missed()) this.decisions.forget(root);
+    if (policy.missed()) this.decisions.forget(root);
     return this.observe(formula, before, after);
   }
 
   /** Evaluates without observing. */
-  private run({ place, bound }: RememberedFormula, before: Row, after: Row): Value {
+  private run({ index, bound }: RememberedFormula, before: Row, after: Row): Value {
     const values = this.before.valuesOf(before);
     return this.evaluator.evaluate(
-      place,
+      index,
       values,
       after === before ? values : this.after.valuesOf(after),
       bound,
@@ -76,7 +76,7 @@ export class RememberedFormulas {
     machine.beginFormula(before, after);
     let value: Value;
     try {
-      value = machine.settled(evaluator.evaluate(formula.place, machine.state, machine.next, formula.bound));
+      value = machine.settled(evaluator.evaluate(formula.index, machine.state, machine.next, formula.bound));
     } catch (error) {
       if (!(error instanceof TlaEvaluationError)) throw error;
       // Observed code sees stand-ins for functions, so its error messages differ. Report the real one.
@@ -85,7 +85,7 @@ export class RememberedFormulas {
     const footprint = decisions.hasRoom ? machine.footprint() : undefined;
     if (footprint === undefined) return value;
     const answer = typeof value === 'boolean' ? Number(value) : this.answers.push(value) - 1;
-    if (!decisions.learn(formula.root, footprint.parts, footprint.words, answer)) formula.worth.giveUp();
+    if (!decisions.learn(formula.root, footprint.parts, footprint.words, answer)) formula.policy.giveUp();
     return value;
   }
 }

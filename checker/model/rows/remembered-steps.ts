@@ -10,7 +10,7 @@ import type { ObservedStepping } from './observed-sections.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
 import type { Successors } from './successors.ts';
-import { Worth, observationPrices } from './cache-policy.ts';
+import { CachePolicy, observationPrices } from './cache-policy.ts';
 
 /** A step with more successors is not remembered. */
 const MOST_OUTCOMES = 1 << 12;
@@ -33,7 +33,7 @@ export class RememberedSteps {
   private readonly inflater: Inflater;
   /** The root of a step's diagram is the number of the step. */
   private readonly decisions: Decisions;
-  private readonly worths: readonly Worth[];
+  private readonly policies: readonly CachePolicy[];
   /** Indexed by the answer of a diagram. The first is that of a blocked step. */
   private readonly outcomes: (readonly Outcome[])[] = [[]];
 
@@ -44,23 +44,23 @@ export class RememberedSteps {
     this.out = out;
     this.inflater = new Inflater(rows);
     this.decisions = new Decisions(rows.size);
-    this.worths = runner.steps.map((_, step) => {
+    this.policies = runner.steps.map((_, step) => {
       this.decisions.add();
-      const worth = new Worth(observationPrices, Math.floor(EARLY_MISSES / runner.steps.length));
-      if (!observation.isPure(step)) worth.giveUp();
-      return worth;
+      const policy = new CachePolicy(observationPrices, Math.floor(EARLY_MISSES / runner.steps.length));
+      if (!observation.isPure(step)) policy.giveUp();
+      return policy;
     });
   }
 
   take(step: number, row: Row): void {
-    const worth = this.worths[step] as Worth;
-    if (!worth.isTried()) return this.finish(step, row);
+    const policy = this.policies[step] as CachePolicy;
+    if (!policy.isTried()) return this.finish(step, row);
     const answer = this.decisions.find(step, row, row);
     if (answer === UNKNOWN) {
-      if (worth.missed()) this.decisions.forget(step);
-      return this.observe(step, row, worth);
+      if (policy.missed()) this.decisions.forget(step);
+      return this.observe(step, row, policy);
     }
-    worth.found();
+    policy.found();
     const outcomes = this.outcomes[answer] as readonly Outcome[];
     for (let index = 0; index < outcomes.length; index += 1) this.give(outcomes[index] as Outcome);
   }
@@ -86,7 +86,7 @@ export class RememberedSteps {
     out.give();
   }
 
-  private observe(step: number, row: Row, worth: Worth): void {
+  private observe(step: number, row: Row, policy: CachePolicy): void {
     const { machine, runner } = this.observation.observer();
     const { decisions } = this;
     const outcomes: Outcome[] = [];
@@ -105,6 +105,6 @@ export class RememberedSteps {
     if (footprint === undefined) return;
     for (const { words } of outcomes) for (const word of words) this.rows.heap.pin(word);
     const answer = outcomes.length === 0 ? 0 : this.outcomes.push(outcomes) - 1;
-    if (!decisions.learn(step, footprint.parts, footprint.words, answer)) worth.giveUp();
+    if (!decisions.learn(step, footprint.parts, footprint.words, answer)) policy.giveUp();
   }
 }

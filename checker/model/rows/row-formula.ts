@@ -49,7 +49,7 @@ export class RowFormula {
   /** Returns ABSENT if packed code cannot give the value. */
   private speculate(before: Row, after: Row): Word {
     if (this.speculation === undefined)
-      this.speculation = this.packed?.formula(this.formula.place, this.formula.bound) ?? null;
+      this.speculation = this.packed?.formula(this.formula.index, this.formula.bound) ?? null;
     const { speculation } = this;
     if (speculation === null) return ABSENT;
     speculation.runs += 1;

@@ -13,7 +13,7 @@ export type FormulaCode = (row: Row, after: Row, args: readonly Word[]) => Word;
 export interface PackedCode {
   initialStates(): Speculation<StepCode> | undefined;
   step(step: number): Speculation<StepCode> | undefined;
-  formula(place: number, bound: readonly Value[]): Speculation<FormulaCode> | undefined;
+  formula(index: number, bound: readonly Value[]): Speculation<FormulaCode> | undefined;
 }
 
 /** A bailout costs about as much as this many successful runs save. */

@@ -54,12 +54,13 @@ async function checkAsAsked(request: CheckRequest, terminal: Terminal): Promise<
   if (checkpoint !== undefined) refuseCheckpointFile(pathOf(checkpoint, terminal), checkpoint);
   if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
   const texts = await textsOf(request, terminal);
-  const { hasSpareProcessors, startCrew } = await import('../../../checker/index.ts');
-  const crew = mayUseThreads(request) && hasSpareProcessors() ? startCrew(texts, request.workers) : undefined;
+  const { hasSpareProcessors, startWorkers } = await import('../../../checker/index.ts');
+  const pool =
+    mayUseThreads(request) && hasSpareProcessors() ? startWorkers(texts, request.workers) : undefined;
   try {
-    return await checkTexts(texts, { ...request, crew }, terminal);
+    return await checkTexts(texts, { ...request, pool }, terminal);
   } finally {
-    await crew?.end();
+    await pool?.end();
   }
 }
 
@@ -69,9 +70,9 @@ function mayUseThreads({ engine, replay, depthFirst, dump }: CheckRequest): bool
 }
 
 /** A request with the threads that have been started for it. */
-type CrewedRequest = CheckRequest & Pick<CheckOptions, 'crew'>;
+type PooledRequest = CheckRequest & Pick<CheckOptions, 'pool'>;
 
-async function checkTexts(texts: SpecTexts, request: CrewedRequest, terminal: Terminal): Promise<ExitCode> {
+async function checkTexts(texts: SpecTexts, request: PooledRequest, terminal: Terminal): Promise<ExitCode> {
   const prepared = await prepareTexts(texts, request, terminal);
   if (prepared === undefined) return exitCode.inputProblem;
   if (request.replay !== undefined) return followTrace(prepared, request, request.replay, terminal);
@@ -93,7 +94,7 @@ async function checkTexts(texts: SpecTexts, request: CrewedRequest, terminal: Te
 
 async function search(
   prepared: PreparedModel,
-  request: CrewedRequest,
+  request: PooledRequest,
   checkpoint: Pick<CheckOptions, 'checkpoint'>,
   terminal: Terminal,
 ): Promise<{ readonly checked: Checked; readonly wasInterrupted: boolean }> {
@@ -125,7 +126,7 @@ async function search(
         ...(depth === undefined ? {} : { maximumDepth: depth }),
         ...checkpoint,
         workers: request.workers,
-        crew: request.crew,
+        pool: request.pool,
         spill,
         workerSpill,
         traceExpressions: request.traceExpr,

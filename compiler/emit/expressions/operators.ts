@@ -63,20 +63,20 @@ export class OperatorEmitter {
     const block = new Block(undefined, module.isTaken);
     const isPlain = definition.kind === 'operator' && isLiteral(definition.body);
     const memoised = isConstant && !isPlain && !module.isImpure(definition);
-    const place = memoised ? this.memoised.length : 0;
+    const index = memoised ? this.memoised.length : 0;
     if (memoised) {
       this.memoised.push(definition.symbol);
       block.use('iface');
     }
     this.bodyOf(definition, block, (value, target) => {
-      const result: Doc = memoised ? [`(iface.memo[${place}] ??= `, value, ')'] : value;
+      const result: Doc = memoised ? [`(iface.memo[${index}] ??= `, value, ')'] : value;
       target.add(['return ', result, this.memoType(definition, memoised), ';']);
     });
     if (memoised && block.statements.length > 1) {
       // The cache also skips the statements that precede the result.
       const type = this.memoType(definition, true);
       block.statements.unshift(
-        `if (iface.memo[${place}] !== undefined) return iface.memo[${place}]${docText(type)};`,
+        `if (iface.memo[${index}] !== undefined) return iface.memo[${index}]${docText(type)};`,
       );
     }
     return this.function(definition, module.operator(definition.symbol).name, [], block, isExported);

@@ -266,7 +266,7 @@ class LayoutBuilder {
       new Set(globals.map(({ name }) => name)),
       this.locals.map((entry) => entry.local),
     );
-    for (const [place, { variable }] of this.locals.entries()) variable.name = names[place] ?? variable.name;
+    for (const [index, { variable }] of this.locals.entries()) variable.name = names[index] ?? variable.name;
   }
 
   private common(

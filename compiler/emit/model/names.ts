@@ -1,5 +1,5 @@
 import type { Declared } from '../../resolve/index.ts';
-import { toldApart } from '../../resolve/index.ts';
+import { disambiguate } from '../../resolve/index.ts';
 
 /** The kinds of locals, lowest priority first. In a name clash the earlier kind is renamed, as in pcal.trans. */
 const kinds = ['process variable', 'procedure variable', 'parameter'] as const;
@@ -14,7 +14,7 @@ export interface LocalName extends Declared {
  */
 export function distinctNames(globals: ReadonlySet<string>, locals: readonly LocalName[]): readonly string[] {
   const rankOf = ({ kind }: LocalName): number => kinds.indexOf(kind);
-  const names = toldApart(
+  const names = disambiguate(
     locals.toSorted((a, b) => rankOf(a) - rankOf(b)),
     (_, name) => globals.has(name),
     ({ written, owner }, isFree) => {

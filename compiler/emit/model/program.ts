@@ -238,9 +238,9 @@ class ProgramEmitter {
     const accessor = (constant: ConstantSymbol, params: string, value: string): Doc =>
       `function ${module.constantAccessor(constant)}(iface${params}) { return ${value}; }`;
     return [
-      ...module.constants.map((constant, place) => accessor(constant, '', `iface.constants[${place}]`)),
-      ...module.constantOperators.map((constant, place) =>
-        accessor(constant, ', ...args', `iface.constantOperators[${place}](...args)`),
+      ...module.constants.map((constant, index) => accessor(constant, '', `iface.constants[${index}]`)),
+      ...module.constantOperators.map((constant, index) =>
+        accessor(constant, ', ...args', `iface.constantOperators[${index}](...args)`),
       ),
     ];
   }

@@ -55,13 +55,13 @@ export interface ChoiceRecording {
 }
 
 /** The block that receives code, and the statement that abandons the current branch. */
-interface Place {
+interface Branch {
   readonly block: Block;
   readonly exit: string;
 }
 
 /** Emits the conjuncts to the right. It is called once, unless it comes from `shared`. */
-type Rest = (place: Place) => void;
+type Rest = (place: Branch) => void;
 
 /** Parameters of the emitted function. Names in a spec have no `$`. */
 export const next = 'next$';
@@ -95,7 +95,7 @@ export class TransitionEmitter {
 
   /** `(iface, next, found, ranges) => boolean`, a closure within `outer`. */
   emit(transition: Transition, outer: Block): Doc {
-    const within = (position: number, place: Place): void => {
+    const within = (position: number, place: Branch): void => {
       const range = transition.ranges[position];
       if (range === undefined) {
         this.action(transition.core, place, this.calling(`${found}()`));
@@ -111,7 +111,7 @@ export class TransitionEmitter {
     });
   }
 
-  private action(core: Core, place: Place, rest: Rest): void {
+  private action(core: Core, place: Branch, rest: Rest): void {
     if (!this.determination.determines(core)) {
       this.guard(core, place);
       rest(place);
@@ -140,7 +140,7 @@ export class TransitionEmitter {
     }
   }
 
-  private primitive(core: CorePrimitive, place: Place, rest: Rest): void {
+  private primitive(core: CorePrimitive, place: Branch, rest: Rest): void {
     const [left, right] = core.args as readonly [Core, Core];
     switch (core.operator) {
       case '/\\':
@@ -169,7 +169,7 @@ export class TransitionEmitter {
   // --- next values ---
 
   /** `x' = e`, `x' \in S` and `x' \subseteq S`. They are tests if x' has a value already. */
-  private assignment({ operator, args, span }: CorePrimitive, place: Place, rest: Rest): void {
+  private assignment({ operator, args, span }: CorePrimitive, place: Branch, rest: Rest): void {
     const [left, right] = args as readonly [Core, Core];
     const { block } = place;
     const target = this.determination.target(left);
@@ -191,7 +191,7 @@ export class TransitionEmitter {
     });
   }
 
-  private unchanged(operand: Core, place: Place): void {
+  private unchanged(operand: Core, place: Branch): void {
     for (const part of this.determination.unchangedParts(operand))
       if (isVariable(part)) exitUnless(`${next}.keep(${part.index})`, place);
       else this.test({ kind: 'primitive', operator: 'UNCHANGED', args: [part], span: part.span }, place);
@@ -200,7 +200,7 @@ export class TransitionEmitter {
   // --- guards ---
 
   /** A conjunct that determines nothing. The rest of the action runs once, however many of its disjuncts hold. */
-  private guard(core: Core, place: Place): void {
+  private guard(core: Core, place: Branch): void {
     for (const part of conjunctsOf(core)) {
       if (part.kind === 'let') {
         this.within(part, place, (inner) => this.guard(part.body, inner));
@@ -221,12 +221,12 @@ export class TransitionEmitter {
     }
   }
 
-  private test(core: Core, place: Place): void {
+  private test(core: Core, place: Branch): void {
     this.require(atLeast(this.emitter.condition(core, place.block), level.unary), core.span, place);
   }
 
   /** Abandons the branch unless the condition holds. Recording code reports the guard, to explain deadlocks. */
-  private require(condition: Doc, span: Span, place: Place): void {
+  private require(condition: Doc, span: Span, place: Branch): void {
     const number = this.options.recording?.guard(span);
     exitUnless(number === undefined ? condition : callOf(`${next}.passes`, [`${number}`, condition]), place);
   }
@@ -234,7 +234,7 @@ export class TransitionEmitter {
   // --- branches ---
 
   /** `\/` or `\E`. Once all variables have values, TLC evaluates what is left as a Boolean, so it stops at the first branch that holds. */
-  private branching(core: CorePrimitive | CoreQuantifier, place: Place, rest: Rest): void {
+  private branching(core: CorePrimitive | CoreQuantifier, place: Branch, rest: Rest): void {
     const { block } = place;
     const isTest = block.declare('isTest');
     const isDecided = block.declare('isDecided');
@@ -262,13 +262,13 @@ export class TransitionEmitter {
   }
 
   /** `\E`. Leading guards move out of the loops whose names they do not mention. They are not evaluated if a set is empty. */
-  private some(core: CoreQuantifier, isDecided: string, place: Place, rest: Rest): void {
+  private some(core: CoreQuantifier, isDecided: string, place: Branch, rest: Rest): void {
     const { module } = this.emitter;
     const all = rangesOf(core);
     const sets = all.map(({ set }) =>
       this.constant('range', this.emitter.value(set, place.block), place.block),
     );
-    const within = (position: number, conjuncts: readonly Core[], outer: Place): void => {
+    const within = (position: number, conjuncts: readonly Core[], outer: Branch): void => {
       const range = all[position];
       if (range === undefined) {
         this.action(
@@ -304,7 +304,7 @@ export class TransitionEmitter {
   }
 
   /** `\A`: the conjunction of the body for all elements. */
-  private every([range, ...others]: readonly TransitionRange[], body: Core, place: Place, rest: Rest): void {
+  private every([range, ...others]: readonly TransitionRange[], body: Core, place: Branch, rest: Rest): void {
     if (range === undefined) {
       this.action(body, place, rest);
       return;
@@ -324,14 +324,14 @@ export class TransitionEmitter {
     this.calling(`${each}(0)`)(place);
   }
 
-  private conditional(condition: Core, then: Core, otherwise: Core, place: Place, rest: Rest): void {
+  private conditional(condition: Core, then: Core, otherwise: Core, place: Branch, rest: Rest): void {
     const after = this.shared(rest, place);
     const holds = this.emitter.condition(condition, place.block).doc;
     const branch = (core: Core): Doc => this.nested(place, (inner) => this.action(core, inner, after));
     place.block.add(['if (', holds, ') ', branch(then), ' else ', branch(otherwise)]);
   }
 
-  private firstArm({ arms, other, span }: CoreCase, place: Place, rest: Rest): void {
+  private firstArm({ arms, other, span }: CoreCase, place: Branch, rest: Rest): void {
     const [first, ...others] = arms;
     if (first !== undefined)
       this.conditional(
@@ -347,7 +347,7 @@ export class TransitionEmitter {
   // --- applications ---
 
   /** A step of the algorithm, or a recursive action. The checker has unfolded all other definitions. */
-  private application({ operator, args }: CoreApply, place: Place, rest: Rest): void {
+  private application({ operator, args }: CoreApply, place: Branch, rest: Rest): void {
     const { block } = place;
     const calls = new CallEmitter(this.emitter);
     if (operator.kind !== 'operator') {
@@ -385,7 +385,7 @@ export class TransitionEmitter {
   }
 
   /** Lets a method of the checker's `Actions` enumerate the branches. */
-  private delegate(method: string, args: readonly Doc[], place: Place, rest: Rest): void {
+  private delegate(method: string, args: readonly Doc[], place: Branch, rest: Rest): void {
     const then = this.function([], new Block(place.block), rest);
     this.calling(callOf(`iface.actions.${method}`, [next, ...args, then]))(place);
   }
@@ -397,7 +397,7 @@ export class TransitionEmitter {
     return callOf(`${next}.${method}`, [value, quote(names.join(', ')), this.emitter.module.site(set.span)]);
   }
 
-  private loop(range: TransitionRange, elements: Doc, place: Place, emitBody: Rest): void {
+  private loop(range: TransitionRange, elements: Doc, place: Branch, emitBody: Rest): void {
     this.forEach(elements, place, (inner, element) => {
       const values = this.bind(range, element, inner.block);
       patternSymbols(range.pattern).forEach(({ name }, position) => {
@@ -407,7 +407,11 @@ export class TransitionEmitter {
     });
   }
 
-  private forEach(elements: Doc, { block }: Place, emitBody: (place: Place, element: string) => void): void {
+  private forEach(
+    elements: Doc,
+    { block }: Branch,
+    emitBody: (place: Branch, element: string) => void,
+  ): void {
     const undo = undoTo(block);
     const element = block.declare('element');
     const body = this.nested({ block, exit: 'continue;' }, (inner) => {
@@ -432,7 +436,7 @@ export class TransitionEmitter {
     return name ?? (core.kind === 'quantifier' ? this.definitionOf(core.body) : undefined);
   }
 
-  private record(choice: NotedChoice, value: string, { block }: Place): void {
+  private record(choice: NotedChoice, value: string, { block }: Branch): void {
     const { recording } = this.options;
     if (recording !== undefined) block.add(`${next}.record(${recording.number(choice)}, ${value});`);
   }
@@ -445,19 +449,19 @@ export class TransitionEmitter {
     return name;
   }
 
-  private nested(place: Place, emitBody: Rest): Doc {
+  private nested(place: Branch, emitBody: Rest): Doc {
     const block = new Block(place.block);
     emitBody({ block, exit: place.exit });
     return blockOf(block.statements);
   }
 
-  private within(core: CoreLet, place: Place, emitBody: Rest): void {
+  private within(core: CoreLet, place: Branch, emitBody: Rest): void {
     const lets = new LetEmitter(this.emitter);
     place.block.add(this.nested(place, (inner) => lets.around(core, inner.block, () => emitBody(inner))));
   }
 
   /** A labelled block. Abandoning the branch continues after it. */
-  private labelled({ block }: Place, emitBody: Rest): void {
+  private labelled({ block }: Branch, emitBody: Rest): void {
     const label = block.declare('branch');
     block.add([`${label}: `, this.nested({ block, exit: `break ${label};` }, emitBody)]);
   }
@@ -474,13 +478,13 @@ export class TransitionEmitter {
   }
 
   /** Turns a continuation that several branches reach into a function. */
-  private shared(rest: Rest, { block }: Place): Rest {
+  private shared(rest: Rest, { block }: Branch): Rest {
     if (this.short.has(rest)) return rest;
     return this.calling(`${this.constant('then', this.function([], new Block(block), rest), block)}()`);
   }
 }
 
-function exitUnless(condition: Doc, { block, exit }: Place): void {
+function exitUnless(condition: Doc, { block, exit }: Branch): void {
   block.add(['if (!', condition, `) ${exit}`]);
 }
 

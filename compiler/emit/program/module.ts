@@ -234,9 +234,9 @@ class ModuleEmitter {
     const { usedLabels } = this.module;
     const constants = this.bodies
       .flatMap(({ sectionNames }) => sectionNames)
-      .map((section, place) => [`label$${section}`, place] as const)
+      .map((section, index) => [`label$${section}`, index] as const)
       .filter(([name]) => usedLabels.has(name))
-      .map(([name, place]) => `const ${name} = ${place};`);
+      .map(([name, index]) => `const ${name} = ${index};`);
     return constants.length === 0 ? [] : [join(constants, hardLine)];
   }
 
@@ -248,16 +248,16 @@ class ModuleEmitter {
       this.needed.has(constant)
         ? `(${place} as ${type})`
         : `(${place} ?? ${module.use('fail')}('no-value', ${quote(`the constant ${constant.name} has no value`)}))`;
-    const values = module.constants.map((constant, place) => ({
+    const values = module.constants.map((constant, index) => ({
       constant,
       text: `(${iface}): ${value} {`,
-      body: () => `return ${bound(constant, `iface.constants[${place}]`, value).slice(1, -1)};`,
+      body: () => `return ${bound(constant, `iface.constants[${index}]`, value).slice(1, -1)};`,
     }));
-    const operators = module.constantOperators.map((constant, place) => ({
+    const operators = module.constantOperators.map((constant, index) => ({
       constant,
       text: `(${iface}, ...args: ${value}[]): ${value} {`,
       body: () =>
-        `return ${bound(constant, `iface.constantOperators[${place}]`, `(...args: ${value}[]) => ${value}`)}(...args);`,
+        `return ${bound(constant, `iface.constantOperators[${index}]`, `(...args: ${value}[]) => ${value}`)}(...args);`,
     }));
     return [...values, ...operators]
       .filter(

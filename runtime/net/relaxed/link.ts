@@ -4,7 +4,7 @@ import type { Address } from '../address.ts';
 import { setLongTimer } from '../../timers.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
-import { Deque } from '../deque.ts';
+import { Deque } from '../../deque.ts';
 import { Dialer, shortestSilenceMilliseconds } from '../wire/dialer.ts';
 import type { LinkLimits } from '../wire/dialer.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
@@ -174,7 +174,7 @@ export class RelaxedLink {
     const unopened: RelaxedChannel[] = [];
     let bytes = 0;
     for (;;) {
-      const payloadBytes = this.queue.get(0)?.payload.length;
+      const payloadBytes = this.queue.at(0)?.payload.length;
       if (payloadBytes === undefined || (batch.length > 0 && bytes + payloadBytes > comfortableBodyBytes))
         break;
       const message = this.takeOldest();

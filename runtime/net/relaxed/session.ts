@@ -6,7 +6,7 @@ import type { Directory } from '../directory.ts';
 import type { Duplex, Half } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionId, readIntroductionId } from '../wire/introduction.ts';
-import type { Deliverer, Place } from '../mailbox-slot.ts';
+import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import { frameKinds, idLimitBytes, introductionChannel, readId } from '../wire/protocol.ts';
 import { channelLimit } from '../reliable/session.ts';
 import type { NetTimer } from '../transport.ts';
@@ -138,7 +138,7 @@ export class RelaxedSession implements Half {
       const channel = this.channels.get(reader.integer());
       if (channel === undefined) return 'malformed';
       const payload = reader.block(this.context.frameLimitBytes);
-      const answer = channel.place.deliver(payload, undefined);
+      const answer = channel.slot.deliver(payload, undefined);
       if (answer === 'taken') this.hasAccepted = true;
       else if (answer === 'refused') hasRefused = true;
     }
@@ -147,16 +147,16 @@ export class RelaxedSession implements Half {
 }
 
 class RelaxedIncoming implements Deliverer {
-  readonly place: Place;
+  readonly slot: MailboxSlot;
   private readonly directory: Directory;
 
   constructor(directory: Directory, id: Value) {
     this.directory = directory;
-    this.place = directory.attach(id, this);
+    this.slot = directory.attach(id, this);
   }
 
   detach(): void {
-    this.directory.detach(this.place, this);
+    this.directory.detach(this.slot, this);
   }
 
   inboxChanged(): void {

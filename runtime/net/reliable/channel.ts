@@ -1,4 +1,4 @@
-import { Deque } from '../deque.ts';
+import { Deque } from '../../deque.ts';
 import type { OutgoingChannel, SendBuffer } from '../mail.ts';
 
 /** One mailbox at the other end of a reliable link. */
@@ -62,7 +62,7 @@ export class ReliableChannel implements OutgoingChannel {
   }
 
   get next(): Uint8Array {
-    return this.queue.get(0) as Uint8Array;
+    return this.queue.at(0) as Uint8Array;
   }
 
   take(): void {

@@ -5,7 +5,7 @@ import { formatAddress } from '../address.ts';
 import type { Address } from '../address.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
-import { Deque } from '../deque.ts';
+import { Deque } from '../../deque.ts';
 import { Dialer, shortestSilenceMilliseconds } from '../wire/dialer.ts';
 import type { LinkTimeouts } from '../wire/dialer.ts';
 import type { Duplex } from '../wire/duplex.ts';
@@ -286,7 +286,7 @@ export class ReliableLink {
   private hasNext(): boolean {
     if (this.nextOnWire < this.nextNumber) return true;
     for (;;) {
-      const channel = this.order.get(0);
+      const channel = this.order.at(0);
       if (channel === undefined) return false;
       if (channel.hasGrant) return true;
       this.order.shift();
@@ -303,8 +303,8 @@ export class ReliableLink {
     frame.integer(this.nextOnWire);
     for (let isFirst = true; this.hasNext(); isFirst = false) {
       const isRepeated = this.nextOnWire < this.nextNumber;
-      const again = isRepeated ? this.inFlight.get(this.nextOnWire - this.firstUnacknowledged) : undefined;
-      const channel = again?.channel ?? (this.order.get(0) as ReliableChannel);
+      const again = isRepeated ? this.inFlight.at(this.nextOnWire - this.firstUnacknowledged) : undefined;
+      const channel = again?.channel ?? (this.order.at(0) as ReliableChannel);
       const payload = again?.payload ?? channel.next;
       if (!isFirst && frame.bodyBytes + payload.length > comfortableBodyBytes) break;
       if (isRepeated) {

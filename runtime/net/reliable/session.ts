@@ -6,7 +6,7 @@ import type { Duplex, Half } from '../wire/duplex.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
 import type { MessageOrigin } from '../mail.ts';
-import type { Deliverer, Place } from '../mailbox-slot.ts';
+import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
 import { buildWelcome, frameKinds, idLimitBytes, readId } from '../wire/protocol.ts';
 import type { NetTimer } from '../transport.ts';
 import type { Wire } from '../wire/wire.ts';
@@ -253,7 +253,7 @@ class IncomingChannel implements Deliverer, MessageOrigin {
   private readonly session: ReliableSession;
   private readonly directory: Directory;
   private readonly encodedId: Uint8Array;
-  private readonly place: Place;
+  private readonly slot: MailboxSlot;
   private receivedMessages = 0;
   private receivedBytes = 0;
   private consumedMessages = 0;
@@ -274,7 +274,7 @@ class IncomingChannel implements Deliverer, MessageOrigin {
     this.directory = directory;
     this.number = number;
     this.encodedId = encodedId;
-    this.place = directory.attach(id, this);
+    this.slot = directory.attach(id, this);
   }
 
   isFor(encodedId: Uint8Array): boolean {
@@ -282,24 +282,24 @@ class IncomingChannel implements Deliverer, MessageOrigin {
   }
 
   detach(): void {
-    this.directory.detach(this.place, this);
+    this.directory.detach(this.slot, this);
   }
 
   inboxChanged(): void {
-    if (this.place.inbox !== undefined) this.session.noteGrant(this);
+    if (this.slot.inbox !== undefined) this.session.noteGrant(this);
   }
 
   roomMade(): void {
     this.session.noteGrant(this);
   }
 
-  /** While the sender is disconnected, its unread messages are charged to the mailbox's place. */
+  /** While the sender is disconnected, its unread messages are charged to the mailbox's slot. */
   setPresent(isPresent: boolean): void {
     if (this.isPresent === isPresent) return;
     this.isPresent = isPresent;
     const messages = this.receivedMessages - this.consumedMessages;
     const bytes = this.receivedBytes - this.consumedBytes;
-    if (messages > 0) this.place.noteAbsent(isPresent ? -messages : messages, isPresent ? -bytes : bytes);
+    if (messages > 0) this.slot.noteAbsent(isPresent ? -messages : messages, isPresent ? -bytes : bytes);
   }
 
   get hasGrant(): boolean {
@@ -310,17 +310,17 @@ class IncomingChannel implements Deliverer, MessageOrigin {
   deliver(payload: Uint8Array): boolean {
     this.receivedMessages += 1;
     this.receivedBytes += payload.length;
-    return this.place.deliver(payload, this) === 'taken';
+    return this.slot.deliver(payload, this) === 'taken';
   }
 
   consumed(bytes: number): void {
     this.consumedMessages += 1;
     this.consumedBytes += bytes;
     if (!this.isPresent) {
-      this.place.noteAbsent(-1, -bytes);
+      this.slot.noteAbsent(-1, -bytes);
       return;
     }
-    const { inbox } = this.place;
+    const { inbox } = this.slot;
     if (inbox === undefined) return;
     const { capacityMessages, capacityBytes } = inbox;
     // Granting half the capacity at a time keeps grants rare, and never starves the sender of a reader that keeps up.
@@ -337,7 +337,7 @@ class IncomingChannel implements Deliverer, MessageOrigin {
   /** Returns the updated limits. They do not grow while the mailbox is closed. */
   grant(): { readonly limitMessages: number; readonly limitBytes: number } {
     this.isRead = false;
-    const room = this.place.roomFor(this);
+    const room = this.slot.roomFor(this);
     this.limitMessages = Math.max(this.limitMessages, this.consumedMessages + room.messages);
     this.limitBytes = Math.max(this.limitBytes, this.consumedBytes + room.bytes);
     return { limitMessages: this.limitMessages, limitBytes: this.limitBytes };

@@ -2,7 +2,7 @@ import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
-import { Fifo } from '../fifo.ts';
+import { Deque } from '../../deque.ts';
 
 /**
  * A bounded queue between archetypes in one process. A read takes the oldest value and blocks if there is none. A write
@@ -12,7 +12,7 @@ import { Fifo } from '../fifo.ts';
  */
 export class Channel extends Resource {
   readonly capacity: number;
-  private readonly queue = new Fifo<Value>();
+  private readonly queue = new Deque<Value>();
   /** The number of values the current section has taken, first from `queue` and then from its own writes. */
   private taken = 0;
   private written: Value[] = [];

@@ -3,7 +3,7 @@ import type { Outlet } from '../../kernel/outlet.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
-import { Fifo } from '../fifo.ts';
+import { Deque } from '../../deque.ts';
 
 /** The host's callback for each output value. If it returns a promise, the next value waits for it. */
 export type Consumer = (value: Value) => unknown;
@@ -12,9 +12,9 @@ export type Consumer = (value: Value) => unknown;
 export class ConsumerFeed implements Outlet {
   private readonly consumer: Consumer;
   private readonly consumed: () => void;
-  private readonly waiting = new Fifo<Value>();
+  private readonly waiting = new Deque<Value>();
   private readonly signal = new FailureSignal<ResourceError>();
-  private readonly idleListeners = new Fifo<{ readonly after: number; readonly resolve: () => void }>();
+  private readonly idleListeners = new Deque<{ readonly after: number; readonly resolve: () => void }>();
   private isBusy = false;
   private pushedCount = 0;
   private consumedCount = 0;

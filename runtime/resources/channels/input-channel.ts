@@ -3,7 +3,7 @@ import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import { requireValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
-import { Fifo } from '../fifo.ts';
+import { Deque } from '../../deque.ts';
 
 interface WaitingSender {
   readonly value: Value;
@@ -19,8 +19,8 @@ export interface InputChannelOptions {
 /** Carries values from the host program to an archetype. A read takes the oldest value and blocks if there is none. */
 export class InputChannel extends Resource {
   readonly capacity: number;
-  private readonly queue = new Fifo<Value>();
-  private readonly senders = new Fifo<WaitingSender>();
+  private readonly queue = new Deque<Value>();
+  private readonly senders = new Deque<WaitingSender>();
   private taken = 0;
   private closed = false;
 

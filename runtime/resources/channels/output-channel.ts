@@ -4,7 +4,7 @@ import type { Value } from '../../tla/index.ts';
 import { ConsumerFeed } from './consumer-feed.ts';
 import type { Consumer } from './consumer-feed.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
-import { Fifo } from '../fifo.ts';
+import { Deque } from '../../deque.ts';
 
 interface Receiver {
   readonly resolve: (value: Value) => void;
@@ -34,8 +34,8 @@ export class OutputChannel extends Resource {
   private written: Value[] = [];
   /** The number of committed values that are waiting for a sync, queued, or being consumed. */
   private outstanding = 0;
-  private readonly arrived = new Fifo<Value>();
-  private readonly receivers = new Fifo<Receiver>();
+  private readonly arrived = new Deque<Value>();
+  private readonly receivers = new Deque<Receiver>();
   /** The failure that lost committed values, if any. */
   private lossCause: Error | undefined = undefined;
   private closed = false;

@@ -6,7 +6,7 @@ import type { Value } from '../../tla/index.ts';
 import { unsealed } from '../../tracing/index.ts';
 import type { Clock, Listener, Witness } from '../../tracing/index.ts';
 import { closedError } from '../errors.ts';
-import { Fifo } from '../fifo.ts';
+import { Deque } from '../../deque.ts';
 
 interface Received {
   readonly value: Value;
@@ -30,7 +30,7 @@ export class LocalMailbox extends Resource implements Inbox {
   private readonly dropsOverflow: boolean;
   private readonly isAcceptable: (message: Value) => boolean;
   private readonly hub: Hub;
-  private queue = new Fifo<Received>();
+  private queue = new Deque<Received>();
   private queueBytes = 0;
   private readonly registration: Registration;
   /** The number of messages the current section has taken from the queue, and then from its own writes. */
@@ -165,7 +165,7 @@ export class LocalMailbox extends Resource implements Inbox {
   /** Passes unread messages to the next mailbox with this id. A committing section keeps the ones it has taken. */
   private handOver(): void {
     const all = this.queue;
-    this.queue = new Fifo();
+    this.queue = new Deque();
     this.queueBytes = 0;
     while (this.queue.length < this.taken) this.push(all.shift() as Received);
     const unread: Letter[] = [];

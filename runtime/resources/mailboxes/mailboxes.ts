@@ -7,7 +7,7 @@ import type { Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { LocalMailbox } from './local-mailbox.ts';
-import { MailboxesElsewhere } from './remote-mailboxes.ts';
+import { RemoteMailboxes } from './remote-mailboxes.ts';
 import type { OpenWay } from './remote-mailboxes.ts';
 import type { RemoteMailbox } from './remote-mailbox.ts';
 
@@ -94,8 +94,8 @@ export class Mailboxes extends Resource {
   private readonly options: MailboxesOptions;
   private readonly isRelaxed: boolean;
   private readonly locals = new ValueMap<LocalMailbox>();
-  private readonly usual: MailboxesElsewhere;
-  private readonly urgent: MailboxesElsewhere;
+  private readonly usual: RemoteMailboxes;
+  private readonly urgent: RemoteMailboxes;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
   private closed = false;
@@ -217,7 +217,7 @@ export class Mailboxes extends Resource {
     yield* this.urgent.values();
   }
 
-  private openRemote(id: Value, group: MailboxesElsewhere): RemoteMailbox {
+  private openRemote(id: Value, group: RemoteMailboxes): RemoteMailbox {
     if (this.closed) throw closedError('mailbox set');
     const { addressOf, replyRoutes = false } = this.options;
     const address = addressOf(id);
@@ -227,7 +227,7 @@ export class Mailboxes extends Resource {
     return group.add(id, address);
   }
 
-  private newGroup(channelOptions: ChannelOptions, skipsDisk?: () => boolean): MailboxesElsewhere {
+  private newGroup(channelOptions: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {
     const { hub } = this.options;
     const open: OpenWay = (id, address) => {
       const hubId = this.hubIdOf(id);
@@ -237,7 +237,7 @@ export class Mailboxes extends Resource {
         : hub.openReliable(address, hubId, channelOptions);
     };
     const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;
-    return new MailboxesElsewhere(hub, open, { readsClocks, skipsDisk });
+    return new RemoteMailboxes(hub, open, { readsClocks, skipsDisk });
   }
 
   /** The id of a mailbox on its hub. */

@@ -11,7 +11,7 @@ const routedLimit = 4096;
 export type OpenWay = (id: Value, address: string | undefined) => OutgoingChannel;
 
 /** The remote mailboxes that one mailbox set writes to. */
-export class MailboxesElsewhere {
+export class RemoteMailboxes {
   private readonly hub: Hub;
   private readonly open: OpenWay;
   private readonly rules: SendingRules;

@@ -1,4 +1,4 @@
-/** `codec.ts` for browsers. The codec needs Node's Buffer, and a check in memory never encodes a value. */
+/** `index.ts` for browsers. The codec needs Node's Buffer, and a check in memory never encodes a value. */
 export { TlaCodecError } from './format.ts';
 export { refuse as decodeValue, refuse as encodeValue };
 

@@ -20,10 +20,10 @@ export function randomSubset(size: Value, set: Value, at?: Site): TlaSet {
   // itself.
   const places = new Set<number>();
   for (let last = count - wanted; last < count; last++) {
-    const place = Math.floor(random() * (last + 1));
-    places.add(places.has(place) ? last : place);
+    const index = Math.floor(random() * (last + 1));
+    places.add(places.has(index) ? last : index);
   }
-  return EnumeratedSet.ofSorted([...places].map((place) => elementAt(set, place, at)).sort(compare));
+  return EnumeratedSet.ofSorted([...places].map((index) => elementAt(set, index, at)).sort(compare));
 }
 
 /** `RandomSetOfSubsets(k, n, S)`: at most k subsets of S, drawn with an expected size of n elements. */

@@ -13,7 +13,7 @@ const recognitionMilliseconds = 400;
 /** A server that was just upgraded is dialled again within this time. */
 const redialMilliseconds = 2_000;
 
-type Place = ServerAddresses & { readonly id: number };
+type KnownServer = ServerAddresses & { readonly id: number };
 
 export interface ServerEvents {
   readonly onMoved: (server: number) => void;
@@ -30,10 +30,10 @@ export class KnownServers extends Gauge {
   private readonly events: ServerEvents;
   private readonly inquirer: Inquirer;
   private readonly unsubscribe: () => void;
-  private readonly listed: readonly Place[];
-  private learned: readonly Place[] = [];
+  private readonly listed: readonly KnownServer[];
+  private learned: readonly KnownServer[] = [];
   /** The members according to servers that cannot describe themselves. */
-  private hinted: readonly Place[] = [];
+  private hinted: readonly KnownServer[] = [];
   private readonly routes = new Map<number, Contact>();
   private readonly startMilliseconds: number;
   private firstNameMilliseconds = Infinity;
@@ -149,7 +149,7 @@ export class KnownServers extends Gauge {
       .filter((contact) => indexOf(contact) >= latest)
       .flatMap(({ description }) => description?.members ?? []);
     const found = [...best.values()].filter(isMember);
-    const isFound = ({ id }: Place): boolean =>
+    const isFound = ({ id }: KnownServer): boolean =>
       found.some((contact) => contact.id === id && contact.version === 3);
     const wanted = [...found, ...[...reported, ...this.hinted].filter((place) => !isFound(place))];
     const places = new Map(wanted.map((place) => [place.mailboxAddr, place]));
@@ -197,7 +197,7 @@ export class KnownServers extends Gauge {
   }
 }
 
-function placesOf(servers: ReadonlyMap<number, ServerAddresses>): readonly Place[] {
+function placesOf(servers: ReadonlyMap<number, ServerAddresses>): readonly KnownServer[] {
   return [...servers].map(([id, addresses]) => ({ id, ...addresses }));
 }
 

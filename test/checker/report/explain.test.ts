@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkModel, prepareModel } from '../../../checker/check.ts';
+import { checkModel } from '../../../checker/check.ts';
+import { prepareModel } from '../../../checker/prepare.ts';
 import { explained as explainedReport } from '../../../checker/report/explain.ts';
 import type { ExplainedPart, Explanation } from '../../../checker/report/explain.ts';
 import { Source } from '../../../compiler/index.ts';

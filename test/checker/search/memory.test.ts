@@ -15,7 +15,7 @@ describe('running out of memory', () => {
       workers: 1,
       recipe: toyRecipe('greedy', 5, 1),
       workerSpill: undefined,
-      crew: undefined,
+      pool: undefined,
       keepGraph: true,
       signal: undefined,
       onProgress: undefined,

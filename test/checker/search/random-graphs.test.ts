@@ -22,8 +22,8 @@ function checkedPath(graph: RandomGraph, outcome: SearchOutcome): number[] {
   const { states, steps } = outcome.verdict.path;
   const nodes = states.map((state) => state[0] as number);
   expect(graph.initial).toContain(nodes[0]);
-  for (const [place, step] of steps.entries())
-    expect(graph.edges[nodes[place] ?? -1]?.[step]).toContain(nodes[place + 1]);
+  for (const [index, step] of steps.entries())
+    expect(graph.edges[nodes[index] ?? -1]?.[step]).toContain(nodes[index + 1]);
   expect(nodes).toHaveLength(steps.length + 1);
   return nodes;
 }
@@ -109,9 +109,9 @@ describe('a search of a random graph', () => {
         );
         for (const [id, node] of nodes.entries()) {
           const first = recorded.firstEdge[id] ?? 0;
-          const edges = Array.from({ length: recorded.edgeCount[id] ?? 0 }, (_, place) => {
-            const target = recorded.edgeTargets[first + place] ?? 0;
-            return `${recorded.edgeSteps[first + place] ?? ''}:${target === OUTSIDE ? 'outside' : nodeOf(target)}`;
+          const edges = Array.from({ length: recorded.edgeCount[id] ?? 0 }, (_, index) => {
+            const target = recorded.edgeTargets[first + index] ?? 0;
+            return `${recorded.edgeSteps[first + index] ?? ''}:${target === OUTSIDE ? 'outside' : nodeOf(target)}`;
           });
           const expected = (graph.edges[node] ?? []).flatMap((targets, step) =>
             targets.map((to) =>
@@ -123,8 +123,8 @@ describe('a search of a random graph', () => {
           expect([...edges].sort()).toEqual([...new Set(expected)].sort());
           const path = pathOfIds(recorded, id).map(nodeOf);
           expect(path.at(-1)).toBe(node);
-          for (const [place, from] of path.slice(0, -1).entries())
-            expect(graph.edges[from]?.flat()).toContain(path[place + 1]);
+          for (const [index, from] of path.slice(0, -1).entries())
+            expect(graph.edges[from]?.flat()).toContain(path[index + 1]);
         }
       }),
       RUNS,

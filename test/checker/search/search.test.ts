@@ -30,10 +30,10 @@ describe('a breadth-first search', () => {
     const { states, steps } = verdict.path;
     expect(steps).toHaveLength(states.length - 1);
     const model = toyModel(dieHard);
-    for (const [place, step] of steps.entries()) {
+    for (const [index, step] of steps.entries()) {
       const successors: unknown[] = [];
-      model.successorsOf(states[place] ?? [], step, (next) => successors.push([...next]));
-      expect(successors).toContainEqual(states[place + 1]);
+      model.successorsOf(states[index] ?? [], step, (next) => successors.push([...next]));
+      expect(successors).toContainEqual(states[index + 1]);
     }
   });
 

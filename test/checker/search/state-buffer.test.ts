@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { State } from '../../../checker/model/index.ts';
-import { PackedStates } from '../../../checker/search/state-buffer.ts';
+import { StateBuffer } from '../../../checker/search/state-buffer.ts';
 import { seededRandom } from '../../seeded-random.ts';
 
 const parts = [0, 1, -1, 2 ** 31 - 1, -(2 ** 31), 12345];
@@ -9,7 +9,7 @@ const misfits = ['text', 2 ** 40, false];
 it.each([3, 40, 64, 97])('a list of states with %i parts behaves like an array', (width) => {
   const random = seededRandom(width);
   const below = (limit: number): number => Math.floor(random() * limit);
-  const states = new PackedStates(30, 'sequential');
+  const states = new StateBuffer(30, 'sequential');
   const reference: State[] = [];
   let last: State = Array.from({ length: width }, () => 0);
   for (let round = 0; round < 2000; round++) {
@@ -27,7 +27,7 @@ it.each([3, 40, 64, 97])('a list of states with %i parts behaves like an array',
     const state = misfit === undefined ? last : last.with(below(width), misfit);
     states.push(state);
     reference.push(state);
-    const place = below(reference.length);
-    expect(states.at(place).join()).toBe(reference[place]?.join());
+    const index = below(reference.length);
+    expect(states.at(index).join()).toBe(reference[index]?.join());
   }
 });

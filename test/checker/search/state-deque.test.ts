@@ -7,7 +7,7 @@ import { StateDeque } from '../../../checker/search/state-deque.ts';
 import type { State } from '../../../checker/model/index.ts';
 import { makeSet, makeTuple, modelValue } from '../../../runtime/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
-import { toyCourier } from '../toy-transfer.ts';
+import { toyTransfer } from '../toy-transfer.ts';
 import { lattice, toyModel } from '../toy-models.ts';
 
 class MemoryStore implements BlockStore {
@@ -46,7 +46,11 @@ describe('StateDeque', () => {
       fc.property(fc.integer(), fc.boolean(), fc.boolean(), (seed, isStack, isShort) => {
         const random = seededRandom(seed);
         const store = new MemoryStore();
-        const deque = new StateDeque(toyCourier(2), { store, memoryIsShort: () => isShort, blockLength: 50 });
+        const deque = new StateDeque(toyTransfer(2), {
+          store,
+          memoryIsShort: () => isShort,
+          blockLength: 50,
+        });
         const reference: number[] = [];
         let next = 0;
         for (let round = 0; round < 12; round++) {

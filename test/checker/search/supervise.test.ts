@@ -21,9 +21,9 @@ describe('a supervised search', () => {
     });
     expect(outcome).toEqual(search(toyModel(lattice(4, 5))));
     expect(reports.length).toBeGreaterThan(2);
-    for (const [place, report] of reports.slice(1).entries()) {
-      expect(report.generated).toBeGreaterThan(reports[place]?.generated ?? Infinity);
-      expect(report.elapsedMilliseconds - (reports[place]?.elapsedMilliseconds ?? 0)).toBeGreaterThanOrEqual(
+    for (const [index, report] of reports.slice(1).entries()) {
+      expect(report.generated).toBeGreaterThan(reports[index]?.generated ?? Infinity);
+      expect(report.elapsedMilliseconds - (reports[index]?.elapsedMilliseconds ?? 0)).toBeGreaterThanOrEqual(
         100,
       );
       expect(report.generatedPerSecond).toBeGreaterThan(0);

@@ -27,10 +27,10 @@ describe('a simulation', () => {
     expect(states[0]).toEqual([0, 0]);
     expect(states.at(-1)?.[1]).toBe(4);
     const model = toyModel(dieHard);
-    for (const [place, step] of steps.entries()) {
+    for (const [index, step] of steps.entries()) {
       const successors: unknown[] = [];
-      model.successorsOf(states[place] ?? [], step, (next) => successors.push([...next]));
-      expect(successors).toContainEqual(states[place + 1]);
+      model.successorsOf(states[index] ?? [], step, (next) => successors.push([...next]));
+      expect(successors).toContainEqual(states[index + 1]);
     }
   });
 

@@ -154,8 +154,8 @@ describe('a trace as JSON', () => {
     { fields: [undefined, ['a']], shown: ['x', 'y'] },
     { fields: [['a'], ['b']], shown: ['x', 'y'] },
   ])('has the same names in every ITF state with an ALIAS of $fields', ({ fields, shown }) => {
-    const states = trace.states.slice(0, 2).map((state, place) => {
-      const names = fields[place];
+    const states = trace.states.slice(0, 2).map((state, index) => {
+      const names = fields[index];
       if (names === undefined) return { ...state, alias: { error: 'no value' } };
       return { ...state, alias: { values: new Map(names.map((name) => [name, 7])), changes: [] } };
     });

@@ -82,8 +82,8 @@ describe('replaying a trace', () => {
 
   it('a trace is rejected if a later state omits a variable', () => {
     const trace = traceToJson(traceOf(counter(), path, { result: 'deadlock', violated: undefined }));
-    const states = trace.states.map((state, place) =>
-      place === 2 ? { ...state, values: { x: '2' } } : state,
+    const states = trace.states.map((state, index) =>
+      index === 2 ? { ...state, values: { x: '2' } } : state,
     );
     expect(replay(counter(), readTrace(JSON.stringify({ ...trace, states })))).toMatchObject({
       kind: 'notABehaviour',

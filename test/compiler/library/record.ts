@@ -16,7 +16,7 @@ const classPath = jars.map((jar) => resolve(jar)).join(delimiter);
 /** TLC's value of each call, or `!error`. AssertError keeps TLC going after an error. */
 function answersOf(module: string, calls: readonly string[], folder: string): readonly string[] {
   const assumptions = calls.map(
-    (call, place) => `ASSUME AssertError("", PrintT(<<"answer", ${place}, ${call}, "end">>)) \\in BOOLEAN`,
+    (call, index) => `ASSUME AssertError("", PrintT(<<"answer", ${index}, ${call}, "end">>)) \\in BOOLEAN`,
   );
   writeFileSync(join(folder, 'Calls.tla'), moduleAround(module, assumptions.join('\n')));
   writeFileSync(join(folder, 'Calls.cfg'), '');
@@ -28,7 +28,7 @@ function answersOf(module: string, calls: readonly string[], folder: string): re
   if (status !== 0) throw error ?? new Error(`TLC failed on the calls of ${module}:\n${stdout.slice(-3000)}`);
   const printed = stdout.replace(/\s*\n\s*/g, ' ').matchAll(/"answer", (\d+), (.*?), "end" ?>>/g);
   const answers = new Map([...printed].map(([, place, value]) => [Number(place), value]));
-  return calls.map((_, place) => answers.get(place) ?? '!error');
+  return calls.map((_, index) => answers.get(index) ?? '!error');
 }
 
 const count = Number(process.env['COUNT'] ?? 8);
@@ -36,7 +36,7 @@ const seed = Number(process.env['SEED'] ?? 1);
 const folder = mkdtempSync(join(tmpdir(), 'library-'));
 try {
   const lines = [...generatedCalls(count, seed)].flatMap(([module, calls]) =>
-    answersOf(module, calls, folder).map((answer, place) => `${module}\t${calls[place]}\t${answer}\n`),
+    answersOf(module, calls, folder).map((answer, index) => `${module}\t${calls[index]}\t${answer}\n`),
   );
   const heading = `# module, call and TLC's answer. Written by record.ts with COUNT=${count} SEED=${seed}.\n`;
   writeFileSync(new URL('tlc-answers.tsv', import.meta.url), heading + lines.join(''));

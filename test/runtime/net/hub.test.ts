@@ -464,7 +464,7 @@ describe('a hub', () => {
 
 /** The number of reliable sessions that a hub keeps. */
 function sessionsOf(hub: Hub): number {
-  return (hub as unknown as { reception: { sessions: Map<string, unknown> } }).reception.sessions.size;
+  return (hub as unknown as { acceptor: { sessions: Map<string, unknown> } }).acceptor.sessions.size;
 }
 
 /** Closes a hub, advancing simulated time until it is done. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatAddress, parseAddress } from '../../../runtime/net/address.ts';
-import { Deque } from '../../../runtime/net/deque.ts';
+import { Deque } from '../../../runtime/deque.ts';
 import { newCounters } from '../../../runtime/net/counters.ts';
 import { Directory } from '../../../runtime/net/directory.ts';
 import { NetworkError } from '../../../runtime/net/errors.ts';
@@ -36,6 +36,7 @@ describe('a deque', () => {
     const operation = fc.oneof(
       fc.record({ kind: fc.constant('push' as const), item: fc.nat() }),
       fc.record({ kind: fc.constant('shift' as const), item: fc.nat() }),
+      fc.record({ kind: fc.constant('drop' as const), item: fc.nat({ max: 3 }) }),
       fc.record({ kind: fc.constant('get' as const), item: fc.nat({ max: 40 }) }),
     );
     fc.assert(
@@ -47,14 +48,17 @@ describe('a deque', () => {
             model.push(item);
           } else if (kind === 'shift') {
             expect(deque.shift()).toBe(model.shift());
+          } else if (kind === 'drop') {
+            deque.drop(item);
+            model.splice(0, item);
           } else {
-            expect(deque.get(item)).toBe(model[item]);
+            expect(deque.at(item)).toBe(model[item]);
           }
           expect(deque.length).toBe(model.length);
         }
         deque.clear();
         expect(deque.length).toBe(0);
-        expect(deque.get(0)).toBeUndefined();
+        expect(deque.at(0)).toBeUndefined();
       }),
       { seed: 4 },
     );
@@ -74,15 +78,15 @@ describe('the directory of a hub', () => {
   it('keeps an id only while it has a mailbox, a sender or an unread message', () => {
     const directory = new Directory(newCounters(), new SimulatedTime(1).environment);
     const deliverer = { inboxChanged: () => undefined };
-    const place = directory.register('a', new TextInbox());
+    const slot = directory.register('a', new TextInbox());
     directory.attach('a', deliverer);
     const other = directory.attach(makeTuple('b'), deliverer);
     expect(directory.size).toBe(2);
     directory.detach(other, deliverer);
-    place.change(undefined);
+    slot.change(undefined);
     expect([directory.size, directory.has('a')]).toEqual([1, false]);
-    place.deliver(Buffer.from('letter'), { consumed: () => undefined });
-    directory.detach(place, deliverer);
+    slot.deliver(Buffer.from('letter'), { consumed: () => undefined });
+    directory.detach(slot, deliverer);
     expect(directory.size).toBe(1);
     const inbox = new TextInbox();
     directory.register('a', inbox).change(undefined);
@@ -94,9 +98,9 @@ describe('the directory of a hub', () => {
     const letter = new Uint8Array(1_000);
     let consumed = 0;
     for (const id of [1, 2, 3]) {
-      const place = directory.attach(id, { inboxChanged: () => undefined });
+      const slot = directory.attach(id, { inboxChanged: () => undefined });
       for (let count = 0; count < 30; count += 1) {
-        place.deliver(letter, { consumed: () => (consumed += 1) });
+        slot.deliver(letter, { consumed: () => (consumed += 1) });
       }
     }
     const sizes = [1, 2, 3].map((id) => {

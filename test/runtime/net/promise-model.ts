@@ -84,8 +84,8 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
 
   for (let step = 0; step < steps; step += 1) {
     const id = boxes[below(boxes.length)] as number;
-    const place = below(senders);
-    const sender = living[place] as Sender;
+    const slot = below(senders);
+    const sender = living[slot] as Sender;
     const event = below(200);
     if (event < 90) write(sender, id);
     else if (event < 170) read(id, 1 + below(4));
@@ -96,7 +96,7 @@ export async function runSchedule(seed: number, steps: number): Promise<void> {
     else if (event < 191) closeBox(id);
     else if (event < 192) {
       sender.die(sender.name);
-      living[place] = await start();
+      living[slot] = await start();
     }
     if (event % 7 === 0) network.unblock(B);
     if (event % 5 === 0) openBox(id);

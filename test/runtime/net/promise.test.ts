@@ -2,8 +2,8 @@ import { describe, it } from 'vitest';
 import { runSchedule } from './promise-model.ts';
 
 /** `make mailbox-schedules` runs many more. */
-const schedules = Number(process.env['MPCAL_MAILBOX_SCHEDULES'] ?? 25);
-const firstSeed = Number(process.env['MPCAL_MAILBOX_SEED'] ?? 1);
+const schedules = Number(process.env['COUNT'] ?? 25);
+const firstSeed = Number(process.env['SEED'] ?? 1);
 
 describe('reliable mailboxes', () => {
   it(

@@ -45,9 +45,9 @@ export class SimulatedTime {
 
   at(delayMilliseconds: number, action: () => void): NetTimer {
     const event = { dueMilliseconds: this.now + Math.max(0, delayMilliseconds), action };
-    let place = this.events.length;
-    while (place > 0 && (this.events[place - 1] as Event).dueMilliseconds > event.dueMilliseconds) place -= 1;
-    this.events.splice(place, 0, event);
+    let slot = this.events.length;
+    while (slot > 0 && (this.events[slot - 1] as Event).dueMilliseconds > event.dueMilliseconds) slot -= 1;
+    this.events.splice(slot, 0, event);
     return { cancel: () => (this.events = this.events.filter((other) => other !== event)) };
   }
 
@@ -280,8 +280,8 @@ class SimulatedConnection implements Connection {
       const chunk = Buffer.from(this.outgoing.subarray(0, count));
       this.outgoing = this.outgoing.subarray(count);
       if (time.random() < (faults.garble ?? 0)) {
-        const place = Math.floor(time.random() * count);
-        chunk.writeUInt8(chunk.readUInt8(place) ^ (1 + Math.floor(time.random() * 255)), place);
+        const slot = Math.floor(time.random() * count);
+        chunk.writeUInt8(chunk.readUInt8(slot) ^ (1 + Math.floor(time.random() * 255)), slot);
       }
       const isCut = time.random() < (faults.cut ?? 0);
       if (network.distanceMilliseconds === 0) other.handler?.onData(chunk);

@@ -45,7 +45,7 @@ describe('a logged value', () => {
   });
 
   it('is a digest if it is long, except at the first read of an input', () => {
-    const long = makeTupleFrom(Array.from({ length: 500 }, (_, place) => place));
+    const long = makeTupleFrom(Array.from({ length: 500 }, (_, index) => index));
     const input = new VariableText('A.x');
     expect([logged(input, long, true), logged(input, long, true)]).toEqual([
       toTlaString(long),

@@ -88,9 +88,9 @@ function placeOfRead(
     if (answeredAt(operation) < read.invoked) low = Math.max(low, Math.floor(position) + 0.5);
     if (operation.invoked > answeredAt(read)) high = Math.min(high, position);
   }
-  for (let place = low; place < high; place += 1) {
-    const found = states[place + 0.5]?.filter(([key]) => key.startsWith(read.key));
-    if (found?.join() === read.answered?.found) return place;
+  for (let index = low; index < high; index += 1) {
+    const found = states[index + 0.5]?.filter(([key]) => key.startsWith(read.key));
+    if (found?.join() === read.answered?.found) return index;
   }
   return undefined;
 }

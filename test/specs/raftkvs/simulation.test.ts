@@ -15,9 +15,9 @@ import {
 } from './profiles.ts';
 import { Simulation } from './simulation.ts';
 
-/** A longer campaign: SIMULATION_SEEDS=500 SIMULATION_FIRST_SEED=1000 npx vitest run test/specs/raftkvs/simulation.test.ts */
-const firstSeed = Number(process.env['SIMULATION_FIRST_SEED'] ?? 1);
-const seeds = Number(process.env['SIMULATION_SEEDS'] ?? 4);
+/** A longer campaign: COUNT=500 SEED=1000 npx vitest run test/specs/raftkvs/simulation.test.ts */
+const firstSeed = Number(process.env['SEED'] ?? 1);
+const seeds = Number(process.env['COUNT'] ?? 4);
 
 describe('compiled servers under a random schedule keep the properties of Raft and answer every request', () => {
   const cases = [

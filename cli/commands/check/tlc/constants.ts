@@ -65,7 +65,7 @@ function modelValuesIn(value: Value): readonly string[] {
   if (value instanceof ModelValue) return [value.name];
   if (value instanceof TlaSet) return value.size < mostListed ? [...value].flatMap(modelValuesIn) : [];
   if (!(value instanceof TlaFunctionLike)) return [];
-  return Array.from({ length: value.size }, (_, place) => [value.keyAt(place), value.valueAt(place)])
+  return Array.from({ length: value.size }, (_, index) => [value.keyAt(index), value.valueAt(index)])
     .flat()
     .flatMap(modelValuesIn);
 }

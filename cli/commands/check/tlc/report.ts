@@ -7,7 +7,7 @@ import type {
   RecordedTrace,
   ReplayOutcome,
 } from '../../../../checker/index.ts';
-import { drawsWhereAllCount, established } from '../../../../checker/report/limits-of-verdict.ts';
+import { randomnessErrors, qualifyVerdict } from '../../../../checker/report/limits-of-verdict.ts';
 import { withPossible } from '../../../../checker/report/postcondition.ts';
 import { findingOf } from '../../../../checker/report/report.ts';
 import type { Finding } from '../../../../checker/report/report.ts';
@@ -33,7 +33,7 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
       : replayReport(model, followed.trace, { kind: 'reproduced', path: outcome.path }, expressions);
   const report = shown?.kind === 'reproduced' ? shown.report : undefined;
   const reproduced = outcome?.kind === 'reproduced' ? report : undefined;
-  const { finding, notes } = established(model, findingIn(model, output, reproduced), output);
+  const { finding, notes } = qualifyVerdict(model, findingIn(model, output, reproduced), output);
   const { distinct, generated, depth, initial } = output;
   return {
     spec: model.name,
@@ -92,7 +92,7 @@ function findingIn(model: Model, output: TlcOutput, reproduced: CheckReport | un
         message: 'TLC was interrupted; it had found no violation so far',
       };
     case 'ok':
-      return drawsWhereAllCount(model).length === 0
+      return randomnessErrors(model).length === 0
         ? { ...base, result, message: 'TLC found nothing wrong' }
         : {
             ...base,

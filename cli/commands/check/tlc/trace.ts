@@ -49,8 +49,8 @@ function sameLabels(told: Value | undefined, own: Value): boolean {
   if (typeof told === 'string' && typeof own === 'string') return told === own || told.startsWith(`${own}_`);
   if (!(told instanceof TlaFunctionLike) || !(own instanceof TlaFunctionLike) || told.size !== own.size)
     return false;
-  for (let place = 0; place < own.size; place += 1)
-    if (!sameLabels(told.get(own.keyAt(place)), own.valueAt(place))) return false;
+  for (let index = 0; index < own.size; index += 1)
+    if (!sameLabels(told.get(own.keyAt(index)), own.valueAt(index))) return false;
   return true;
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { emptyConfig } from '../../../../checker/config/index.ts';
 import { bindLogs } from '../../../../checker/conformance/search/bind-logs.ts';
 import type { BoundEvent } from '../../../../checker/conformance/search/bound-event.ts';
-import { Impasses } from '../../../../checker/conformance/search/furthest-prefixes.ts';
+import { FurthestPrefixes } from '../../../../checker/conformance/search/furthest-prefixes.ts';
 import { compileSpec } from '../../../../checker/conformance/index.ts';
 import type { LoggedSpec } from '../../../../checker/conformance/index.ts';
 import { Search } from '../../../../checker/conformance/search/search.ts';
@@ -89,11 +89,11 @@ it('the search of interleavings agrees with brute force on random logs', { timeo
   const runner = new StepRunner(spec);
   const [initial = []] = runner.initialStates();
   const verdicts = new Set<boolean>();
-  for (let seed = 1; seed <= Number(process.env['MPCAL_SEARCH_SEEDS'] ?? 400); seed += 1) {
+  for (let seed = 1; seed <= Number(process.env['COUNT'] ?? 400); seed += 1) {
     const { events, parts } = bindLogs(parsed(logsOf(randomRun(seededRandom(seed)))), spec, runner, {});
     runner.begin(initial);
     const expected = bruteForce(runner, events, [0, 0, 0], new Set());
-    const { kind } = new Search(runner, events, parts, new Impasses()).run({ attempts: Infinity });
+    const { kind } = new Search(runner, events, parts, new FurthestPrefixes()).run({ attempts: Infinity });
     expect(kind, `seed ${seed}`).toBe(expected ? 'explained' : 'unexplained');
     verdicts.add(expected);
   }

@@ -7,10 +7,10 @@ import { walkBoth } from '../rows/same-walk.ts';
 import { modelOf } from '../specs.ts';
 import { randomActions } from './random-actions.ts';
 
-/** `make random-specs` sets RANDOM_SPECS, to try that many seeds from RANDOM_SEED on. */
+/** `make random-specs` sets COUNT, to try that many seeds from SEED on. */
 const more = Array.from(
-  { length: Number(process.env['RANDOM_SPECS'] ?? 0) },
-  (_, index) => Number(process.env['RANDOM_SEED'] ?? 100) + index,
+  { length: Number(process.env['COUNT'] ?? 0) },
+  (_, index) => Number(process.env['SEED'] ?? 100) + index,
 );
 
 /** Makes packed code bail out at random statements, also between successors and while it builds a value. */

@@ -13,7 +13,7 @@ export const heapOf = (largestCollection: number): Heap =>
   new Heap({ largestCollection, cellsBetweenCollections: () => 0 });
 
 export const functionOn = (keys: readonly Value[], values: readonly Value[]): Value =>
-  makeFunctionFromEntries(keys.map((key, place) => [key, values[place] as Value] as const));
+  makeFunctionFromEntries(keys.map((key, index) => [key, values[index] as Value] as const));
 
 const leaf: fc.Arbitrary<Value> = fc.oneof(
   fc.boolean(),

@@ -285,12 +285,12 @@ ${body}
 end process
 end algorithm;`;
   isInside = false;
-  const invariants = Array.from({ length: 4 }, (_, place) => `Inv${String(place)} == ${truth(2)}`);
+  const invariants = Array.from({ length: 4 }, (_, index) => `Inv${String(index)} == ${truth(2)}`);
   const view = `View == <<${whole(1)}, ${number(1)}, pc, own, nest>>`;
   const constraint = `Con == ${truth(1)}`;
   isAction = true;
-  const actions = Array.from({ length: 3 }, (_, place) => `Act${String(place)} == ${truth(2)}`);
-  const properties = actions.map((_, place) => `Prop${String(place)} == [][Act${String(place)}]_<<f, own>>`);
+  const actions = Array.from({ length: 3 }, (_, index) => `Act${String(index)} == ${truth(2)}`);
+  const properties = actions.map((_, index) => `Prop${String(index)} == [][Act${String(index)}]_<<f, own>>`);
   const spec = `---- MODULE Spec ----
 EXTENDS Integers, Sequences, FiniteSets, TLC
 CONSTANTS m1, m2

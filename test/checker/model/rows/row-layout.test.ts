@@ -24,7 +24,7 @@ describe('a row', () => {
       fc.property(states, states, (a, b) => {
         const equal = a.every((each, slot) => sameValue(each, b[slot] as Value));
         const [left, right] = [rows.rowOf(a), rows.rowOf(b)];
-        expect(left.every((part, place) => part === right[place])).toBe(equal);
+        expect(left.every((part, index) => part === right[index])).toBe(equal);
       }),
       { seed: 12, numRuns: 400 },
     );
@@ -55,7 +55,7 @@ describe('a row', () => {
     const rows = new RowLayout(1, new Map([[0, keys]]));
     const f = functionOn(keys, ['x', 'y', 'z']);
     const [row, next] = [rows.rowOf([f]), rows.rowOf([except(f, 4, 'other')])];
-    expect(row.slice(0, rows.size).filter((part, place) => part !== next[place])).toHaveLength(1);
+    expect(row.slice(0, rows.size).filter((part, index) => part !== next[index])).toHaveLength(1);
     expect(rows.partAt(0, 4)).toBe(2);
     expect(rows.partAt(0, 5)).toBe(-1);
     expect(rows.isSplitIn(row, 0)).toBe(true);

@@ -24,7 +24,7 @@ const arrangements: readonly (readonly Value[])[] = [
 /** Slots: a shared value, a function of the three, and one slot of each of three processes. */
 const images: readonly SymmetricImage[] = arrangements.map((arrangement) => ({
   permutation: new Permutation(
-    new Map<Value, Value>(names.map((name, place) => [name, arrangement[place] as Value])),
+    new Map<Value, Value>(names.map((name, index) => [name, arrangement[index] as Value])),
   ),
   sources: [0, 1, ...names.map((name) => 2 + arrangement.indexOf(name))],
 }));

@@ -95,9 +95,9 @@ export function walkBoth(model: Model, plain: Model, limit: number): Walk {
       ['again', again],
       ['plain', expected],
     ] as const)
-      others.forEach((line, place) => {
-        if (line !== lines[place])
-          throw new Error(`in ${valueKey(model, state)}\n${what}: ${line}\nmodel: ${lines[place] ?? ''}`);
+      others.forEach((line, index) => {
+        if (line !== lines[index])
+          throw new Error(`in ${valueKey(model, state)}\n${what}: ${line}\nmodel: ${lines[index] ?? ''}`);
       });
     if (again.length !== lines.length || expected.length !== lines.length)
       throw new Error(`in ${valueKey(model, state)}: not as many steps`);

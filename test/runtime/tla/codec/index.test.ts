@@ -183,7 +183,7 @@ describe('decoding untrusted bytes', () => {
     fc.assert(
       fc.property(anyValue, changes, (value, places) => {
         const bytes = Uint8Array.from(encodeValue(value));
-        for (const [place, byte] of places) bytes[place % bytes.length] = byte;
+        for (const [index, byte] of places) bytes[index % bytes.length] = byte;
         outcomes.add(decodeAnything(bytes));
       }),
       { ...parameters, numRuns: 5000 },

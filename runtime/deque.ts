@@ -31,8 +31,13 @@ export class Deque<T> {
     return item;
   }
 
+  /** Removes up to `count` items from the front. */
+  drop(count: number): void {
+    for (let left = Math.min(count, this.count); left > 0; left -= 1) this.shift();
+  }
+
   /** The item at an offset from the front, or undefined if it is out of range. */
-  get(position: number): T | undefined {
+  at(position: number): T | undefined {
     if (position < 0 || position >= this.count) return undefined;
     return this.ring[(this.first + position) & (this.ring.length - 1)];
   }
@@ -46,7 +51,7 @@ export class Deque<T> {
   /** `size` is a power of two and at least `count`. */
   private resize(size: number): void {
     const ring = new Array<T | undefined>(size);
-    for (let position = 0; position < this.count; position += 1) ring[position] = this.get(position);
+    for (let position = 0; position < this.count; position += 1) ring[position] = this.at(position);
     this.ring = ring;
     this.first = 0;
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Source } from '../../../compiler/index.ts';
 import type { SpecTexts } from '../../../checker/index.ts';
-import { checkModel, prepareModel, startCrew } from '../../../checker/index.ts';
+import { checkModel, prepareModel, startWorkers } from '../../../checker/index.ts';
 import { pluscal } from '../model/specs.ts';
 
 const algorithm = `
@@ -24,29 +24,29 @@ function textsOf(algorithmText: string, modules: Readonly<Record<string, string>
 
 const bounds = { Bounds: '---- MODULE Bounds ----\nMost == 4\n====' };
 
-describe('a crew of threads started before the model is built', () => {
-  it('the crew joins the search', async () => {
+describe('a pool of threads started before the model is built', () => {
+  it('the pool joins the search', async () => {
     const texts = textsOf(algorithm, bounds);
-    const crew = startCrew(texts, 2);
+    const pool = startWorkers(texts, 2);
     try {
       const { value } = prepareModel(texts);
       if (value === undefined) throw new Error('no model');
-      const { report } = await checkModel(value, { workers: 2, crew });
+      const { report } = await checkModel(value, { workers: 2, pool });
       expect(report).toMatchObject({ result: 'ok', distinct: 36, workers: 2 });
       // The search has taken the threads.
-      expect(crew?.take(2)).toBeUndefined();
+      expect(pool?.isFreeFor(2)).toBe(false);
     } finally {
-      await crew?.end();
+      await pool?.end();
     }
   });
 
-  it('the crew is not used for a search by more workers', async () => {
-    const crew = startCrew(textsOf(algorithm, bounds), 2);
-    expect(crew?.take(3)).toBeUndefined();
-    await crew?.end();
+  it('the pool is not used for a search by more workers', async () => {
+    const pool = startWorkers(textsOf(algorithm, bounds), 2);
+    expect(pool?.isFreeFor(3)).toBe(false);
+    await pool?.end();
   });
 
-  it('no crew starts for one worker', () => {
-    expect(startCrew(textsOf(algorithm, bounds), 1)).toBeUndefined();
+  it('no pool starts for one worker', () => {
+    expect(startWorkers(textsOf(algorithm, bounds), 1)).toBeUndefined();
   });
 });

@@ -1,0 +1,109 @@
+import { hasErrors, renderDiagnostics } from '../compiler/internals.ts';
+import type { Diagnostic, FindModule, PhaseResult, Source } from '../compiler/internals.ts';
+import { EvaluationContext } from '../runtime/tla/hooks.ts';
+import type { Surroundings } from '../runtime/tla/index.ts';
+import type { Config } from './config/index.ts';
+import { emptyConfig, parseConfig } from './config/index.ts';
+import { identityOf } from './host.ts';
+import { buildModel } from './model/index.ts';
+import type { BuiltModel, ModelOverrides } from './model/index.ts';
+import type { SpecRecipe } from './parallel/index.ts';
+import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
+import { surroundingsOfRun } from './run.ts';
+import { withTranslationHints, withoutAlgorithm } from './translation.ts';
+
+/** The source text of a spec and its configuration. */
+export interface SpecTexts {
+  readonly source: Source;
+  readonly findModule: FindModule;
+  /** Undefined if there is no configuration file. */
+  readonly config: Source | undefined;
+  /** Added to the configuration: names (or expressions) of invariants and properties, and `N = 3` or `N <- M`. */
+  readonly invariants?: readonly string[];
+  readonly properties?: readonly string[];
+  readonly constants?: readonly string[];
+  /** `false` has the effect of `CHECK_DEADLOCK FALSE` in the configuration. */
+  readonly deadlock?: boolean;
+  /** Gives a plain TLA+ spec 53-bit integers instead of TLC's 32-bit ones. Algorithms always have 53 bits. */
+  readonly bigIntegers?: boolean | undefined;
+  /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
+  readonly optimize?: boolean | undefined;
+  /** Checks the TLA+ translation in the file instead of the algorithm, as TLC does. */
+  readonly translation?: boolean | undefined;
+  /** Seeds the constant definitions that draw at random. Default: 0. */
+  readonly seed?: number | undefined;
+  /**
+   * The files, environment and clock that the spec sees. Default: those of the process. Threads cannot share them, so
+   * setting this limits the search to one thread.
+   */
+  readonly surroundings?: Surroundings | undefined;
+}
+
+/** A compiled model, together with its configuration. */
+export interface PreparedModel {
+  readonly model: BuiltModel;
+  readonly config: Config;
+  /** Identifies the source text: the spec, the modules it extends, the configuration and its overrides. */
+  readonly identity: string;
+  /** Lets other threads build the same model. */
+  readonly recipe: SpecRecipe;
+  readonly surroundings?: Surroundings | undefined;
+}
+
+const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouched: false };
+
+/** Compiles a spec under its configuration. `value` is undefined if either has errors. */
+export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
+  const { deadlock, surroundings } = texts;
+  const parsed =
+    texts.config === undefined ? { value: emptyConfig, diagnostics: [] } : parseConfig(texts.config);
+  if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
+  const config = deadlock === false ? { ...parsed.value, checkDeadlock: false } : parsed.value;
+  const overrides = overridesOf(texts);
+  const read = (file: Source): Source => (texts.translation === true ? withoutAlgorithm(file) : file);
+  const source = read(texts.source);
+  const recorder = new ModuleRecorder((name) => {
+    const file = texts.findModule(name);
+    return file && read(file);
+  });
+  const { value: model, diagnostics } = buildModel({
+    source,
+    findModule: recorder.findModule,
+    config,
+    overrides,
+    context: new EvaluationContext({ surroundings: surroundingsOfRun(surroundings) }),
+    ...(texts.optimize === false ? { tuning: unoptimized } : {}),
+  });
+  const all = [...parsed.diagnostics, ...diagnostics];
+  const modules = recorder.found;
+  if (model === undefined)
+    return {
+      value: undefined,
+      diagnostics:
+        texts.translation === true ? all : withTranslationHints(all, [source, ...modules.values()]),
+    };
+  const recipe = specRecipe({ lowered: model.lowered, modules, config: texts.config, deadlock, overrides });
+  const identity = identityOf(JSON.stringify(recipe.spec));
+  return { value: { model, config, identity, recipe, surroundings }, diagnostics: all };
+}
+
+function overridesOf({ invariants, properties, constants, bigIntegers, seed }: SpecTexts): ModelOverrides {
+  return {
+    invariants: invariants ?? [],
+    properties: properties ?? [],
+    constants: constants ?? [],
+    ...(bigIntegers === true ? { bigIntegers } : {}),
+    ...(seed === undefined ? {} : { seed }),
+  };
+}
+
+/** A spec or its configuration is invalid. The message holds the rendered diagnostics. */
+export class SpecProblem extends Error {
+  readonly diagnostics: readonly Diagnostic[];
+
+  constructor(diagnostics: readonly Diagnostic[]) {
+    super(renderDiagnostics(diagnostics, { color: false }));
+    this.name = 'SpecProblem';
+    this.diagnostics = diagnostics;
+  }
+}
