@@ -21,6 +21,8 @@ interface Node<K extends string> {
   readonly span: Span;
   /** Marks a set or function that is only tested or applied, and so need not be built. See on-demand.ts. */
   readonly onDemand?: boolean;
+  /** Marks a part of such a set that is evaluated only if the test reaches it. */
+  readonly isSkippable?: boolean;
 }
 
 /** A value computed by an earlier step. Temporaries are compared by identity, and `hint` is only a readable name. */

@@ -5,7 +5,8 @@
  *     f[x \in S] == e  ...  f[a]       f_at(x) == IF x \in S THEN e ELSE f[x]  ...  f_at(a)
  *     a \in {x \in S : P} \cup T        the same, with the filter and the union marked `onDemand`
  *
- * A constant function is cheaper as a table, so it is only marked. Constant sets are built once, and stay as they are.
+ * Parts that the test may not reach, such as T, are also marked `isSkippable`. No emitter evaluates them in advance.
+ * A constant function is cheaper as a table, so it is only marked. Constant sets without a filter stay as they are.
  */
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../resolve/index.ts';
 import type {
@@ -108,7 +109,9 @@ class Rewriter {
       return this.application(mapChildren(node, this.replace) as CoreFunctionApplication);
     if (node.kind !== 'primitive' || !tests.has(node.operator)) return undefined;
     const [element, set] = node.args.map((operand) => mapCore(operand, this.replace)) as [Core, Core];
-    return { ...node, args: [element, this.tested(set, node.operator === '\\subseteq')] };
+    const isRepeated = node.operator === '\\subseteq';
+    const tested = this.tested(set, isRepeated);
+    return { ...node, args: [element, isRepeated && tested !== set ? skippable(tested) : tested] };
   };
 
   private define(original: CoreDefinition, isConstant: boolean, isShared: boolean): CoreDefinition {
@@ -161,7 +164,7 @@ class Rewriter {
    * so that plain operands are better merged once.
    */
   private tested(set: Core, isRepeated: boolean): Core {
-    if (this.isConstant(set)) return set;
+    if (this.isConstant(set) && !anyCore(set, ({ kind }) => kind === 'setFilter')) return set;
     let hasMark = false;
     const inside = (part: Core, isMany = isRepeated): Core => {
       const marked = this.tested(part, isMany);
@@ -187,7 +190,7 @@ class Rewriter {
       case 'setFilter':
         return { ...set, set: inside(set.set) };
       case 'functionSet':
-        return { ...set, range: inside(set.range, true) };
+        return { ...set, range: skippable(inside(set.range, true)) };
       case 'recordSet':
         return {
           ...set,
@@ -200,17 +203,19 @@ class Rewriter {
       case 'let':
         return { ...set, body: inside(set.body) };
       case 'primitive': {
-        const [first] = set.args as readonly [Core];
+        const [first, second] = set.args as readonly [Core, Core];
         if (setOperators.has(set.operator))
-          return { ...set, args: set.args.map((operand) => inside(operand)) };
-        if (set.operator === 'SUBSET') return { ...set, args: [inside(first, true)] };
+          return { ...set, args: [inside(first), skippable(inside(second))] };
+        if (set.operator === 'SUBSET') return { ...set, args: [skippable(inside(first, true))] };
         return set.operator === 'UNION' && first.kind === 'setMap'
-          ? { ...set, args: [{ ...first, body: inside(first.body) }] }
+          ? { ...set, args: [{ ...first, body: skippable(inside(first.body)) }] }
           : set;
       }
       case 'apply':
         if (set.operator.kind !== 'standard') return this.testedDefinition(set, isRepeated);
-        return set.operator.name === 'Seq' ? { ...set, args: [inside(set.args[0] as Core, true)] } : set;
+        return set.operator.name === 'Seq'
+          ? { ...set, args: [skippable(inside(set.args[0] as Core, true))] }
+          : set;
       default:
         return set;
     }
@@ -222,18 +227,11 @@ class Rewriter {
     const { symbol, params, body } = known.definition;
     if (symbol.recursive || symbol.isVariableOfInstance === true) return set;
     const operator = this.variant(known, isRepeated ? 'superset' : 'tested', () => {
-      const marked = this.tested(body, isRepeated);
       const own = params.map((parameter) => ({ ...parameter }));
-      return marked === body
-        ? undefined
-        : {
-            params: own,
-            body: substituted(
-              marked,
-              params,
-              own.map((parameter) => argumentFor(parameter, body)),
-            ),
-          };
+      const args = own.map((parameter) => argumentFor(parameter, body));
+      const copy = substituted(body, params, args);
+      const marked = this.tested(copy, isRepeated);
+      return marked === copy ? undefined : { params: own, body: marked };
     });
     return operator === undefined ? set : { ...set, operator };
   }
@@ -287,6 +285,10 @@ class Rewriter {
 }
 
 type Variant = Pick<CoreOperatorDefinition, 'params' | 'body'>;
+
+function skippable(set: Core): Core {
+  return { ...set, isSkippable: true };
+}
 
 function paramsOf(definition: CoreDefinition): readonly OperatorParameterSymbol[] {
   return definition.kind === 'operator' ? definition.params : [];

@@ -96,6 +96,7 @@ export {
   memberOf,
   notMemberOf,
   setFilter,
+  setOnDemand,
   setMap,
   setMapMany,
   subsetOf,

@@ -215,6 +215,27 @@ Next == \E i \in {1, 2} : Move[i]`,
     counter(tla`Valid == {p \in (0..9) \X {0} : 12 \div (p[1] - n) # 0}
 Inv == <<n + 1, 0>> \in Valid /\ <<(<<n + 2, 0>>)>> \in [1..1 -> Valid]`),
 
+  'a membership test does not look at operands that it does not reach': counter(tla`No == n > 9
+Either(S, T) == S \cup T
+Inv == /\ n \in {n} \cup {x \in No : TRUE}
+       /\ n \in {n} \cup No
+       /\ n \in Either({n}, No)
+       /\ n \in {n} \cup SUBSET No
+       /\ {} \subseteq {x \in No : TRUE}
+       /\ {} \in SUBSET {x \in No : TRUE}
+       /\ <<>> \in Seq({x \in No : TRUE})`),
+  'a constant filter is not built for a membership test': holds(
+    tla`ASSUME 0 \in {0} \cup {x \in TRUE : TRUE}`,
+  ),
+  'a set is finite although its size overflows': holds(tla`EXTENDS Naturals, FiniteSets, Sequences
+Huge == SUBSET SUBSET (1..36)
+ASSUME IsFiniteSet(Huge) /\ IsFiniteSet([a : Huge]) /\ ~IsFiniteSet(SUBSET Nat) /\ ~IsFiniteSet(Seq({1}))`),
+  'a membership test fails on an operand that it reaches': counter(
+    tla`Inv == n \in {0} \cup {x \in (n > 9) : TRUE}`,
+    '',
+    'error',
+  ),
+
   'a filter of a large set is shown by its elements': holds(tla`EXTENDS Integers, TLC
 Few == {n \in 1..100000 : n % 50000 = 0}
 ASSUME ToString(Few) = "{50000, 100000}"

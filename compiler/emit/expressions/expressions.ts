@@ -115,6 +115,10 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
   // --- one case per kind ---
 
   private dispatch(core: Core, block: Block): Emitted {
+    if (core.isSkippable === true && !(core.kind === 'set' && isLiteral(core))) {
+      const set = this.closure([], { ...core, isSkippable: false }, block);
+      return atom(this.call('setOnDemand', [set, this.module.site(core.span)]));
+    }
     const special = literalOf(core, this.module) ?? fusedEnvironment(core, this, block);
     if (special !== undefined) return special;
     const { module } = this;
@@ -518,7 +522,8 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       emitLast(inner);
       block.add([head, ' else ', blockOf(inner.statements)]);
     };
-    if (core.kind === 'let') {
+    if (core.isSkippable === true) leaf(core, block);
+    else if (core.kind === 'let') {
       this.lets.around(core, block, () => {
         this.emitTo(core.body, block, leaf, options);
       });

@@ -57,6 +57,17 @@ export function subsetOf(a: Value, b: Value, at?: Site): boolean {
 
 // ---- combination. With `onDemand`, the result is enumerated only if more than a membership test needs it.
 
+/** An operand of a tested set, such as T in `x \in S \cup T`. It is evaluated at most once, if a test reaches it. */
+export function setOnDemand(evaluate: () => Value, at?: Site): TlaSet {
+  let value: TlaSet | undefined;
+  const set = (): TlaSet => (value ??= operand(evaluate(), 'a membership test', at));
+  return new DeferredSet({
+    has: (x, place) => set().has(x, place),
+    list: () => enumerated(set(), at),
+    describe: () => set().toString(),
+  });
+}
+
 /** `S \cup T`, in O(log n) per element of a small operand. As in TLC, if one operand is empty the other is not checked. */
 export function union(a: Value, b: Value, at?: Site, onDemand = false): Value {
   if (
@@ -193,9 +204,15 @@ export function cardinality(set: Value, at?: Site): number {
 /** `IsFiniteSet(S)`. */
 export function isFiniteSet(set: Value, at?: Site): boolean {
   const tested = operand(set, 'IsFiniteSet(S)', at);
-  if (tested.size !== Infinity) return true;
+  if (isKnownFinite(tested)) return true;
   if (!mayBeFinite(tested)) return false;
   return fail('not-enumerable', 'Attempted to check if the set {0} is finite', [tested], at);
+}
+
+/** The size of `SUBSET SUBSET (1..36)` overflows to Infinity, so a set's parts count too. */
+function isKnownFinite(set: Value): boolean {
+  if (!(set instanceof TlaSet) || set.size !== Infinity) return true;
+  return set.constructedBy !== 'Seq' && set.parts.length > 0 && set.parts.every(isKnownFinite);
 }
 
 /** A filter, intersection or difference of infinite sets counts as infinite here, although it may not be. */
