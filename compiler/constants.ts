@@ -192,6 +192,7 @@ class ConstantBinder<V> {
     if (other === undefined) this.reportUnknown(by, undefined, true);
     if (target === undefined || other === undefined) return;
     const [wanted, found] = [arityOf(target), typeof other === 'function' ? undefined : arityOf(other)];
+    if (target.kind === 'constant' && wanted === 0) this.reportState(name, by, other);
     // A parameterised instance passes its arguments before a definition's own.
     if (found === undefined || wanted === found || (target.name.includes('!') && wanted > found))
       this.overrides.unshift({ name, target, module: module?.text, by: other });
@@ -247,6 +248,15 @@ class ConstantBinder<V> {
 
   private error(span: Span, message: string, hint: string): void {
     this.diagnostics.push(errorAt('MP110', span, message, { hint }));
+  }
+
+  private reportState(constant: NameAt, by: NameAt, definition: Override['by']): void {
+    if (this.spec.operators.find(({ symbol }) => symbol === definition)?.dependsOn === undefined) return;
+    this.diagnostics.push(
+      warningAt('MP110', by.span, `${by.text} is not constant, so TLC rejects it for ${constant.text}.`, {
+        hint: `Use a definition without variables, or make ${constant.text} a definition.`,
+      }),
+    );
   }
 
   /** `settings` are in the order in which they take effect. */

@@ -299,8 +299,8 @@ const warnings: Readonly<Record<LivenessWarning, string>> = {
   constraint:
     'The constraints truncate behaviours, so liveness violations that need excluded states are missed',
   symmetry:
-    'With SYMMETRY the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious',
-  view: 'With VIEW the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious',
+    'With SYMMETRY the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious or missed',
+  view: 'With VIEW the verdict on liveness properties may be wrong: states are merged, so a cycle may be spurious or missed',
   incomplete: 'Not all states were explored, so liveness violations may have been missed',
   'no-behaviour': 'Nothing was checked: no behaviour satisfies the fairness conditions of the specification',
 };

@@ -48,6 +48,16 @@ describe('statements of a configuration', () => {
       'error: Inv cannot be checked, because the module has no variables.',
     ],
     [
+      'CONSTANT S\nASSUME S # {}',
+      'CONSTANT S = {a, [f_1 |-> "s_1"], T_1, T_2}',
+      'warning: T_1 is a typed model value in TLC, but its type is not checked here.',
+    ],
+    [
+      "CONSTANT C\nVARIABLE n\nNow == n\nInit == n = 0\nNext == n' = C",
+      'CONSTANT C <- Now',
+      'warning: Now is not constant, so TLC rejects it for C.',
+    ],
+    [
       'A == 1\nB == <<A>>\nASSUME A = A',
       'CONSTANT A <- B',
       'error: B uses A, so it would be defined by itself.',
@@ -84,6 +94,19 @@ describe('statements of a configuration', () => {
     expect(report?.trace?.states[0]?.alias).toEqual({
       error: expect.stringContaining('IOSerialize') as string,
     });
+  });
+});
+
+describe.each([true, false])('sets that are too large for TLC, with optimize: %s', (optimize) => {
+  it.each([
+    ['[1..30 -> {0, 1, 5}]', '[1..30 -> {0, 2, 5}]', 2],
+    [tla`{0, 1, 5} \X (1..100000000)`, tla`{0, 2, 5} \X (1..100000000)`, 2],
+    ['[a : {0, 1, 5}, b : 1..100000000]', '[a : {0, 2, 5}, b : 1..100000000]', 2],
+    ['1..100000000', '2..100000001', 2],
+    ['SUBSET (1..30)', tla`SUBSET ((0..30) \ {0})`, 1],
+  ])('the states %s and %s count as %i', async (first, second, distinct) => {
+    const files = root(`EXTENDS Naturals\nVARIABLE s\nInit == s = ${first}\nNext == s' = ${second}`);
+    expect(outcomeOf((await checkFiles(files, { optimize })).report)).toEqual({ result: 'ok', distinct });
   });
 });
 

@@ -9,9 +9,15 @@ import type {
   PhaseResult,
   Source,
 } from '../../../compiler/internals.ts';
-import { bindConstants, checkWithUnits, hasErrors, spanText } from '../../../compiler/internals.ts';
+import {
+  bindConstants,
+  checkWithUnits,
+  hasErrors,
+  spanText,
+  warningAt,
+} from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { defaultInitValue } from '../../../runtime/tla/index.ts';
+import { defaultInitValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Config } from '../../config/index.ts';
 import { misspeltKeyword } from '../../config/index.ts';
 import { writtenExpression } from './names.ts';
@@ -63,14 +69,26 @@ export class FrontEnd {
     added: readonly LoweredOperator[],
   ): PhaseResult<BoundSpec | undefined> {
     const { config } = this;
-    return bindConstants(spec, added, config, {
+    const bound = bindConstants(spec, added, config, {
       defaultInitValue,
       askFor: (missing) => (config.source === undefined ? hintWithoutFile(missing) : hintForFile(missing)),
       namedElsewhere: ['Spec', 'Init', 'Next', config.alias?.text ?? ''],
       // A file may serve several specs, but a command-line setting is meant for this one.
       isStrict: (span) => span.source !== config.source,
     });
+    return joined(typedValueWarnings(config.values), bound);
   }
+}
+
+/** TLC gives `A_1` the type A, and fails if it is compared with `B_1` or 0. Here they are only unequal. */
+function typedValueWarnings(values: Config['values']): readonly Diagnostic[] {
+  for (const { value, span } of values) {
+    const [typed] = /\b\w_\w+/.exec(toTlaString(value).replace(/"(?:[^"\\]|\\.)*"|\w+ \|->/g, '')) ?? [];
+    if (typed === undefined) continue;
+    const message = `${typed} is a typed model value in TLC, but its type is not checked here.`;
+    return [warningAt('MP110', span, message, { hint: 'Remove the underscore, or use --engine tlc.' })];
+  }
+  return [];
 }
 
 function hintForFile(missing: readonly ConstantSymbol[]): string {

@@ -83,6 +83,10 @@ class FunctionSet extends TlaSet {
     return this.#domain.size;
   }
 
+  protected override get factors(): readonly Value[] {
+    return this.#domain.toArray().map(() => this.#range);
+  }
+
   override get constructedBy(): string {
     return '->';
   }

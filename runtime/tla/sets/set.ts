@@ -6,7 +6,7 @@ import type { Site } from '../site.ts';
 import type { Lane, Value } from '../value.ts';
 import { TlaObject, compare, toTlaString } from '../value.ts';
 
-/** A set with more elements is never turned into an array, and is hashed by its size, first and last element. */
+/** A set with more elements is never turned into an array, and is hashed by its size, first element and `factors`. */
 const ENUMERATION_LIMIT = 1 << 26;
 /** Size estimates: the minimum for a structured value, and the cost of each component. */
 const BYTES_PER_OBJECT = 100;
@@ -42,6 +42,11 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
   /** The number of components of each element; 0 for numbers and for elements that exist already. */
   protected get componentsOfElements(): number {
     return 0;
+  }
+
+  /** The sets from which the components of the elements come. With the first element, they determine a lazy set. */
+  protected get factors(): readonly Value[] {
+    return this.parts.filter((part) => part instanceof TlaSet);
   }
 
   /** Prints the expression that built the set, for sets too large to list. */
@@ -157,7 +162,7 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
     return mix(h ^ Math.imul((size % 0x7fffffff) | 0, 0x2c1b3c6d));
   }
 
-  /** The sum of the elements' hashes, or for large sets a combination of the first and the last. */
+  /** The sum of the elements' hashes, unless there are too many. */
   protected computeHash(lane: Lane): number {
     const size = this.size;
     if (size === Infinity) {
@@ -165,9 +170,11 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
       for (const part of this.parts) construction = combine(construction, hashInLane(part, lane), lane);
       return construction;
     }
-    if (size > ENUMERATION_LIMIT) {
-      return combine(hashInLane(this.elementAt(0), lane), hashInLane(this.elementAt(size - 1), lane), lane);
-    }
+    if (size > ENUMERATION_LIMIT)
+      return [this.elementAt(0), ...this.factors].reduce<number>(
+        (h, part) => combine(h, hashInLane(part, lane), lane),
+        0,
+      );
     let h = 0;
     const { listed } = this;
     if (listed !== null) for (let i = 0; i < size; i++) h = (h + hashElement(listed[i] as Value, lane)) | 0;
