@@ -28,6 +28,8 @@ export interface ArchetypeInterface {
   readonly constantOperators: readonly ((...args: Value[]) => Value)[];
   /** One cache slot per constant-level definition without parameters, so that a context evaluates each at most once. */
   readonly memo: (Value | undefined)[];
+  /** Generated code says `recall() ?? keep(e)`, so that the set of a `with` is not built again for each element. */
+  readonly choices: { recall(): Value | undefined; keep(value: Value): Value };
 
   read(resource: Resource): Value | undefined;
   readAt(resource: Resource, index: Value): Value | undefined;

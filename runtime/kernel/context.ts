@@ -12,6 +12,7 @@ import type { ConstantOperator, ContextSettings } from './config.ts';
 import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
+import { KeptValues } from './kept-values.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { PendingEffects } from './pending-effects.ts';
@@ -59,6 +60,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   readonly constants: readonly Value[];
   readonly constantOperators: readonly ConstantOperator[];
   readonly memo: (Value | undefined)[];
+  readonly choices = new KeptValues();
   protected readonly scheduler: Scheduler;
   /** The store of the context's durable changes. */
   private store: DurableStore | undefined;
@@ -220,6 +222,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     } catch (error) {
       this.breakOff(error);
     }
+    this.choices.forget();
   }
 
   private evaluate(): void {
@@ -253,6 +256,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.touchMark = lastTouchMark;
     this.nextFrame = undefined;
     this.chooser.beginAttempt();
+    this.choices.beginAttempt();
     try {
       return section.body(this, this.frame as never);
     } catch (error) {
@@ -490,17 +494,20 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   read(resource: Resource): Value | undefined {
     const value = resource.read(this);
-    return value === undefined || isValue(value) ? value : this.refuseRead(resource, [], value);
+    if (value === undefined) return undefined;
+    return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, [], value);
   }
 
   readAt(resource: Resource, index: Value): Value | undefined {
     const value = resource.readAt(this, index);
-    return value === undefined || isValue(value) ? value : this.refuseRead(resource, [index], value);
+    if (value === undefined) return undefined;
+    return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, [index], value);
   }
 
   readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
     const value = resource.readPath(this, indices);
-    return value === undefined || isValue(value) ? value : this.refuseRead(resource, indices, value);
+    if (value === undefined) return undefined;
+    return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, indices, value);
   }
 
   private refuseRead(resource: Resource, indices: readonly Value[], given: unknown): never {
@@ -530,11 +537,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
           ? resource.readAt(this, indices[0] as Value)
           : resource.readPath(this, indices);
     if (value === undefined) throw blockedSignal;
-    return isValue(value) ? value : this.refuseRead(resource, indices, value);
+    return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, indices, value);
   }
 
   choose(site: number, ceiling: number): number {
-    return this.chooser.choose(site, ceiling);
+    return this.choices.note(this.chooser.choose(site, ceiling));
   }
 
   localRef(frame: Frame, name: string): Resource {

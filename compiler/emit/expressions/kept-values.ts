@@ -9,14 +9,13 @@ import { callOf } from '../text/layout.ts';
 const builders: ReadonlySet<string> = new Set(['setFilter', 'setMap', 'function', 'primitive']);
 
 /**
- * Emits a value that comes before a choice. A model runs its code once for each combination of choices, so it keeps a
+ * Emits a value that comes before a choice. Code runs once for each combination of choices that is tried, so it keeps a
  * costly value from one run to the next.
  */
 export function keptValue(core: Core, emitter: ExpressionEmitting, block: Block): Doc {
   const isCostly = anyCore(core, (node) => builders.has(node.kind) || definitionUsedBy(node) !== undefined);
   // A nested read may go through a mapping macro that makes choices.
-  if (emitter.module.state === undefined || !isCostly || anyCore(core, ({ kind }) => kind === 'nestedRead'))
-    return emitter.value(core, block);
+  if (!isCostly || anyCore(core, ({ kind }) => kind === 'nestedRead')) return emitter.value(core, block);
   const choices = `${block.use('iface')}.choices`;
   const value = atLeast(emitter.emitApart(core, block), level.conditional);
   return [`${choices}.recall() ?? `, callOf(`${choices}.keep`, [value])];

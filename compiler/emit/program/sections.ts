@@ -85,6 +85,7 @@ class SectionEmitter implements Caller {
   /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
   private mapped = { variable: '', result: '' };
   private mappedChanges = false;
+  private keepsValues: boolean | undefined;
 
   constructor(section: Section, name: string, context: BodyContext, emitter: ExpressionEmitting) {
     this.section = section;
@@ -436,7 +437,7 @@ class SectionEmitter implements Caller {
     const { module } = this;
     const site = module.site(step.set.span);
     const set = inner.declare(`${step.symbol.name}_set`);
-    inner.add([`const ${set} = `, keptValue(step.set, this.emitter, inner), ';']);
+    inner.add([`const ${set} = `, this.kept(step.set, inner), ';']);
     const count = inner.declare(`${step.symbol.name}_count`);
     inner.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
     inner.add([`if (${count} === 0) `, this.waiting('with', step.set, inner)]);
@@ -459,6 +460,17 @@ class SectionEmitter implements Caller {
     inner.statements.push(...body);
   }
 
+  /** In a program, a section that prints or draws at random keeps nothing, because its attempts may differ. */
+  private kept(core: Core, block: Block): Doc {
+    const { emitter, module } = this;
+    this.keepsValues ??=
+      module.state !== undefined ||
+      !stepsWithin(this.section.body).some((step) =>
+        stepExpressions(step).some((each) => module.hasEffects(each)),
+      );
+    return this.keepsValues ? keptValue(core, emitter, block) : emitter.value(core, block);
+  }
+
   /** Emits `with (x = e)`. Like a LET it is lazy, unless it cannot fail or the body always evaluates it first. */
   private bind(step: Extract<Step, { kind: 'bind' }>, inner: Block, assigned: Set<StateSymbol>): void {
     const { emitter, module } = this;
@@ -474,9 +486,7 @@ class SectionEmitter implements Caller {
     const name = inner.declare(symbol.name);
     const before = inner.capture(() =>
       isEager
-        ? this.settled(value, inner, () =>
-            chooses ? keptValue(value, emitter, inner) : emitter.value(value, inner),
-          )
+        ? this.settled(value, inner, () => (chooses ? this.kept(value, inner) : emitter.value(value, inner)))
         : this.settled(
             value,
             inner,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { SourceMap } from 'node:module';
-import { Resource } from '../../../../runtime/kernel/index.ts';
+import { FairChooser, Resource } from '../../../../runtime/kernel/index.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { TlaAssertionError } from '../../../../runtime/tla/index.ts';
 import { compileText, load, outcome, run, show, spec } from '../harness.ts';
@@ -309,5 +309,52 @@ describe('the source map', () => {
     const entry = map.findEntry(line, column);
     expect(entry).toMatchObject({ originalSource: 'Spec.tla' });
     expect(text.split('\n')[(entry as { originalLine: number }).originalLine]).toBe('x := x + 1; }');
+  });
+});
+
+describe('the set of a with', () => {
+  /** Runs a section whose choices start at 0. `Seen` counts its calls, and each read of `clock` is one more. */
+  async function attempts(statements: string): Promise<{ out: Value | undefined; calls: number }> {
+    let calls = 0;
+    let time = 0;
+    class Clock extends Recorder {
+      protected override readValue(): Value {
+        return ++time;
+      }
+    }
+    const text = spec(`archetype A(ref out, ref clock) variables v = 0; { l: ${statements} }`, {
+      before: 'CONSTANT Seen(_)',
+    });
+    const { refs, error } = await run(load(text), 'A', {
+      refs: { out: 0, clock: new Clock([], 'clock') },
+      constantOperators: { Seen: (value) => (calls++, value) },
+      chooser: new FairChooser(() => 0),
+    });
+    expect(error).toBeUndefined();
+    return { out: refs['out'], calls };
+  }
+
+  it.each([
+    ['with (x \\in {Seen(i) : i \\in 1..100}) { await x = 100; out := x }', 100, 200],
+    ['v := out; with (S = {Seen(i) + v : i \\in 1..100}, x \\in S) { await x = 100; out := x }', 100, 200],
+    ['with (y \\in 1..3, x \\in {Seen(i) * y : i \\in 1..100}) { await x = 300; out := x }', 300, 400],
+  ])('is not built for each element: %s', async (statements, out, mostCalls) => {
+    const result = await attempts(statements);
+    expect(result.out).toBe(out);
+    expect(result.calls).toBeLessThanOrEqual(mostCalls);
+  });
+
+  it('is built again if a read gives another value', async () => {
+    const { out } = await attempts(
+      'v := clock; with (x \\in {100 * v + i : i \\in 1..9}) { await v = 5; out := x }',
+    );
+    expect(out).toBe(505);
+  });
+
+  it('is built again after a random draw', async () => {
+    const { out } = await attempts(
+      'v := RandomElement(1..1000000); with (x \\in {v + i : i \\in 1..9}) { await x = v + 9; out := x - v }',
+    );
+    expect(out).toBe(9);
   });
 });
