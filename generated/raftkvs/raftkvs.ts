@@ -7,8 +7,8 @@ import {
   elementAt, elementCount, emptySet, emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam,
   equals, exists, fail, failAssertion, fieldOf, forAll, greaterOrEqual, greaterThan, head, inDomain,
   inInterval, intersection, lazy, len, lessOrEqual, lessThan, memberOf, mergeFunctions, multiply,
-  negate, newMPCalContext, notEquals, notMemberOf, recordShape, selectSeq, setFilter, site, subSeq,
-  subsetOf, subtract, tail, toStringOf, unchecked, union,
+  negate, newMPCalContext, notEquals, notMemberOf, recordShape, selectSeq, setFilter, setOnDemand,
+  site, subSeq, subsetOf, subtract, tail, toStringOf, unchecked, union,
 } from 'mpcal-ts/runtime';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
@@ -1262,7 +1262,10 @@ export function everybody(iface: ArchetypeInterface, members_2: Value): Value {
 function everybody_2(iface: ArchetypeInterface, members_2: Value): Value {
   return union(
     fieldOf(members_2, 'voters', $318_23),
-    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $318_43, true),
+    setOnDemand(
+      () => setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $318_43, true),
+      $318_43
+    ),
     $318_23b,
     true
   );
@@ -4217,7 +4220,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
-        const hint_set = hints(iface, srvId, leader_2, config);
+        const hint_set = iface.choices.recall() ?? iface.choices.keep(hints(iface, srvId, leader_2, config));
         const hint_count = elementCount(hint_set, $1381_57);
         if (hint_count === 0) return BLOCKED;
         const hint = elementAt(hint_set, iface.choose(4, hint_count), $1381_57);
@@ -4615,7 +4618,12 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
         srvId,
         notMemberOf(
           srvId,
-          union(fieldOf(config, 'voters', $1508_60), fieldOf(config, 'leaving', $1508_79), $1508_60b, true),
+          union(
+            fieldOf(config, 'voters', $1508_60),
+            setOnDemand(() => fieldOf(config, 'leaving', $1508_79), $1508_79),
+            $1508_60b,
+            true
+          ),
           $1508_47
         )
           ? fieldOf(config, 'voters', $1508_99)
@@ -5892,7 +5900,7 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
           // raftkvs.tla:1817
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = domain(joining, $1817_37);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $1817_37));
           const j_count = elementCount(j_set, $1817_37);
           if (j_count === 0) return BLOCKED;
           const j = elementAt(j_set, iface.choose(1, j_count), $1817_37);
@@ -6004,14 +6012,16 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
         }
         default: {
           // raftkvs.tla:1831
-          const j_set = setFilter(
-            difference(
-              domain(fieldOf(config(), 'servers', $1831_51), $1831_44),
-              fieldOf(config(), 'voters', $1831_68),
-              $1831_44b
-            ),
-            (k) => isMember(iface, config(), k),
-            $1831_37
+          const j_set = iface.choices.recall() ?? iface.choices.keep(
+            setFilter(
+              difference(
+                domain(fieldOf(config(), 'servers', $1831_51), $1831_44),
+                fieldOf(config(), 'voters', $1831_68),
+                $1831_44b
+              ),
+              (k) => isMember(iface, config(), k),
+              $1831_37
+            )
           );
           const j_count = elementCount(j_set, $1831_37);
           if (j_count === 0) return BLOCKED;
@@ -6354,14 +6364,16 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               switch (iface.choose(2, 2)) {
                 case 0: {
                   // raftkvs.tla:1073
-                  const j_set = difference(
+                  const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
-                      everybody(iface, config),
-                      unionWith(domain(known, $1883_60), srvId, $1883_60b),
-                      $1883_39
-                    ),
-                    greeted,
-                    $1073_25
+                      difference(
+                        everybody(iface, config),
+                        unionWith(domain(known, $1883_60), srvId, $1883_60b),
+                        $1883_39
+                      ),
+                      greeted,
+                      $1073_25
+                    )
                   );
                   const j_count = elementCount(j_set, $1073_25);
                   if (j_count === 0) return BLOCKED;
@@ -6569,10 +6581,12 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               switch (iface.choose(8, 2)) {
                 case 0: {
                   // raftkvs.tla:1073
-                  const j_set = difference(
-                    difference(contacts(iface), domain(known, $1907_50), $1907_39),
-                    greeted,
-                    $1073_25
+                  const j_set = iface.choices.recall() ?? iface.choices.keep(
+                    difference(
+                      difference(contacts(iface), domain(known, $1907_50), $1907_39),
+                      greeted,
+                      $1073_25
+                    )
                   );
                   const j_count = elementCount(j_set, $1073_25);
                   if (j_count === 0) return BLOCKED;
@@ -6931,10 +6945,12 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
     // raftkvs.tla:1991
     if (equals(leader_2, nil(iface), $1991_25)) {
       // raftkvs.tla:1992
-      const i_set = setFilter(
-        domain(known, $1992_44),
-        (j) => fieldOf(applyFunction(known, j, $1992_59), 'isMember', $1992_59b),
-        $1992_37
+      const i_set = iface.choices.recall() ?? iface.choices.keep(
+        setFilter(
+          domain(known, $1992_44),
+          (j) => fieldOf(applyFunction(known, j, $1992_59), 'isMember', $1992_59b),
+          $1992_37
+        )
       );
       const i_count = elementCount(i_set, $1992_37);
       if (i_count === 0) return BLOCKED;

@@ -2878,7 +2878,7 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   // raftkvs1.tla:938
   if (equals(leader_2, nil(iface), $938_17)) {
     // raftkvs1.tla:939
-    const i_set = serverSet(iface);
+    const i_set = iface.choices.recall() ?? iface.choices.keep(serverSet(iface));
     const i_count = elementCount(i_set, $939_29);
     if (i_count === 0) return BLOCKED;
     const i = elementAt(i_set, iface.choose(0, i_count), $939_29);

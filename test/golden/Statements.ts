@@ -245,7 +245,9 @@ function Loops_after(iface: ArchetypeInterface, frame: LoopsFrame): number {
   if (!asBoolean(timer, $54_13)) return BLOCKED;
   // Statements.tla:55
   {
-    const j_set = differenceWith(nodes(iface), iface.self, $55_19);
+    const j_set = iface.choices.recall() ?? iface.choices.keep(
+      differenceWith(nodes(iface), iface.self, $55_19)
+    );
     const j_count = elementCount(j_set, $55_19);
     if (j_count === 0) return BLOCKED;
     const j = elementAt(j_set, iface.choose(0, j_count), $55_19);
