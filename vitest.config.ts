@@ -12,6 +12,8 @@ const groups = {
 };
 
 export default defineConfig({
+  // Not in node_modules, which several checkouts may share.
+  cacheDir: 'tmp/vite',
   resolve: {
     alias: [
       { find: 'mpcal-ts/runtime', replacement: at('./runtime/index.ts') },
@@ -25,10 +27,18 @@ export default defineConfig({
     maxWorkers: '100%',
     testTimeout: 30_000,
     hookTimeout: 30_000,
+    globalSetup: 'test/global-setup.ts',
+    // chevrotain has some 700 small files, which take half a second to load.
+    deps: { optimizer: { ssr: { enabled: true, include: ['chevrotain'] } } },
     projects: [
       ...Object.entries(groups).map(([name, include]) => ({
         extends: true as const,
-        test: { name, include, isolate: false, setupFiles: ['test/fresh-registers.ts'] },
+        test: {
+          name,
+          include,
+          isolate: false,
+          setupFiles: ['test/fresh-registers.ts', 'test/bundled-threads.ts'],
+        },
       })),
       {
         extends: true,

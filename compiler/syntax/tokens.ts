@@ -236,7 +236,6 @@ const LineComment = createToken({ name: 'LineComment', pattern: /\\\*[^\n\r]*/, 
 const BlockComment = createToken({
   name: 'BlockComment',
   pattern: matchBlockComment,
-  start_chars_hint: ['('],
   line_breaks: true,
   group: 'comments',
 });
@@ -258,7 +257,6 @@ function matchBackslashWord(text: string, offset: number): CustomPatternMatcherR
 const BackslashWord = createToken({
   name: 'BackslashWord',
   pattern: matchBackslashWord,
-  start_chars_hint: ['\\'],
   line_breaks: false,
 });
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
@@ -273,28 +271,32 @@ const SymbolText = createToken({
   ),
 });
 
-const commonTypes = [WhiteSpace, LineComment, BlockComment, StringText, UnterminatedString, FairnessPrefix];
-const textTypes = [
-  NumberSet,
-  DecimalNumber,
-  Identifier,
-  Underscore,
-  WholeNumber,
-  Dashes,
-  ModuleEnd,
-  BackslashWord,
+/** The lexer tries the types in this order, so frequent ones come early. */
+const commonTypes = [
+  ...[
+    WhiteSpace,
+    FairnessPrefix,
+    DecimalNumber,
+    Identifier,
+    Underscore,
+    LineComment,
+    WholeNumber,
+    BlockComment,
+  ],
+  ...[StringText, UnterminatedString, NumberSet, Dashes, ModuleEnd, BackslashWord],
 ];
 
 /** Splits text into tokens; keywords come as identifiers, symbols as `SymbolText` or `BackslashWord`. */
 export const tokenLexer = new Lexer(
   {
     modes: {
-      module: [...commonTypes, ...textTypes, SymbolText],
-      algorithm: [...commonTypes, ...textTypes, SpecialVariable, SymbolText],
+      module: [...commonTypes, SymbolText],
+      algorithm: [...commonTypes, SpecialVariable, SymbolText],
     },
     defaultMode: 'module',
   },
-  { positionTracking: 'onlyOffset', skipValidations: true },
+  // `safeMode` omits the index of first characters, which takes longer to build than most specs take to read.
+  { positionTracking: 'onlyOffset', skipValidations: true, safeMode: true },
 );
 
 export { BackslashWord, BlockComment, EOF, SymbolText };

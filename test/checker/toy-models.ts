@@ -354,10 +354,3 @@ export function namedToyModel(argument: unknown): Model {
       throw new Error(`there is no toy ${name}`);
   }
 }
-
-export const toyRecipe = (...argument: readonly [string, ...number[]]) => ({
-  kind: 'export' as const,
-  module: import.meta.url,
-  name: 'namedToyModel',
-  argument,
-});

@@ -5,9 +5,7 @@ import type { SearchOutcome } from '../../../checker/search/index.ts';
 import { search } from '../../../checker/search/index.ts';
 import { referenceSearch } from '../search/reference-search.ts';
 import { namedToyModel, randomGraph } from '../toy-models.ts';
-import { useBundledThreads } from './bundled-threads.ts';
-
-const toyRecipe = useBundledThreads();
+import { toyRecipe } from './toy-recipe.ts';
 
 const supervision = { now: () => performance.now(), pause: () => sleep(2) };
 

@@ -3,9 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { WorkerFailure, parallelSimulation } from '../../../checker/parallel/index.ts';
 import { simulate } from '../../../checker/simulate/index.ts';
 import { namedToyModel } from '../toy-models.ts';
-import { useBundledThreads } from './bundled-threads.ts';
-
-const toyRecipe = useBundledThreads();
+import { toyRecipe } from './toy-recipe.ts';
 
 const supervision = { now: () => performance.now(), pause: () => sleep(2) };
 

@@ -24,9 +24,7 @@ import {
 import type { BlockStore, SearchOutcome } from '../../../checker/search/index.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { namedToyModel } from '../toy-models.ts';
-import { useBundledThreads } from './bundled-threads.ts';
-
-const toyRecipe = useBundledThreads();
+import { toyRecipe } from './toy-recipe.ts';
 
 type ToyName = readonly [string, ...number[]];
 type Pieces = readonly Uint8Array[];

@@ -4,7 +4,8 @@ import { IntList } from '../../../checker/liveness/int-list.ts';
 import { OutOfMemory } from '../../../checker/search/index.ts';
 import { GraphBuilder } from '../../../checker/search/graph-builder.ts';
 import { tellingMemory } from '../../../checker/search/memory.ts';
-import { namedToyModel, toyRecipe } from '../toy-models.ts';
+import { toyRecipe } from '../parallel/toy-recipe.ts';
+import { namedToyModel } from '../toy-models.ts';
 
 describe('running out of memory', () => {
   it('a failed allocation ends a search with OutOfMemory', async () => {
