@@ -6,8 +6,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 MODULES := node_modules/.package-lock.json
-# The build holds bytecode for one version of Node.
-DIST := dist/.built-$(shell node --version)
+DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
 SYSTEMS := $(notdir $(wildcard specs/*))
 

@@ -177,7 +177,7 @@ const doorConfigs = [...new Set(allFolders)].map((folder) => ({
 }));
 
 export default tseslint.config(
-  { ignores: ['dist/', 'site/', 'generated/', 'node_modules/', 'test/golden/'] },
+  { ignores: ['dist/', 'site/', 'tmp/', 'generated/', 'node_modules/', 'test/golden/'] },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   ...tseslint.configs.strict.map((config) => ({ ...config, files: ['**/*.ts'] })),
   {
@@ -206,7 +206,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['vitest.config.ts', 'vitest.*.config.ts'],
+    files: ['vitest.config.ts', 'vitest.*.config.ts', 'bundling/string-width.ts'],
     rules: { 'import-x/no-default-export': 'off' },
   },
   {

@@ -18,7 +18,7 @@ function newestChange(directory: string): number {
  * is missing or stale.
  */
 export function builtProgram(name: 'server' | 'client' | 'demo'): readonly string[] | undefined {
-  const stamp = join(root, 'dist', `.built-${process.version}`);
+  const stamp = join(root, 'dist', '.built');
   const script = join(root, 'dist', 'systems', 'raftkvs', `${name}.js`);
   if (!existsSync(stamp) || !existsSync(script)) return undefined;
   const built = statSync(stamp).mtimeMs;

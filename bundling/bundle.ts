@@ -2,10 +2,9 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { dirname } from 'node:path';
 import { build } from 'esbuild';
 import { bundleForBrowsers } from './browser.ts';
-import { includeChevrotain } from './chevrotain.ts';
 import { withClassNames } from './class-names.ts';
 import { withConstantBindings } from './constants.ts';
-import { bundleProgram, licencesOf } from './program.ts';
+import { bundleLauncher, bundleProgram, licencesOf } from './program.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
@@ -34,9 +33,10 @@ const entries = new Set(builtFiles([bin, exports, imports]));
 const browserEntry = 'checker/browser';
 entries.delete(browserEntry);
 
+entries.delete('cli/main');
+
 /** These export nothing, so they can have their own copy of every module. */
-const programs = ['cli/main', 'checker/parallel/worker'];
-for (const program of programs) entries.delete(program);
+const programs = { main: 'cli/main.ts', check: 'cli/main-check.ts', worker: 'checker/parallel/worker.ts' };
 
 rmSync('dist', { recursive: true, force: true });
 const { outputFiles, metafile } = await build({
@@ -51,7 +51,6 @@ const { outputFiles, metafile } = await build({
   target: 'es2023',
   external: Object.keys(dependencies as object).filter((name) => !bundled.includes(name)),
   mainFields: ['module', 'main'],
-  plugins: [includeChevrotain],
   metafile: true,
   charset: 'utf8',
   sourcemap: true,
@@ -64,6 +63,11 @@ for (const { path, text } of outputFiles) {
   writeFileSync(path, path.endsWith('.js') ? withConstantBindings(path, withClassNames(text)) : text);
 }
 writeFileSync('dist/chunks/LICENSES.txt', licencesOf(Object.keys(metafile.inputs)));
-await Promise.all(programs.map(bundleProgram));
+const inputs = await Promise.all(Object.entries(programs).map(([name, entry]) => bundleProgram(name, entry)));
+writeFileSync('dist/programs/LICENSES.txt', licencesOf(inputs.flat()));
+await bundleLauncher('dist/checker/parallel/worker.cjs', true);
+await bundleLauncher('dist/cli/main.js', false);
+// Node starts CommonJS 10 ms sooner than an ES module.
+writeFileSync('dist/cli/package.json', '{ "type": "commonjs" }\n');
 for (const name of builtFiles(bin)) chmodSync(`dist/${name}.js`, 0o755);
 await bundleForBrowsers(`${browserEntry}.ts`, `dist/${browserEntry}.js`);

@@ -60,7 +60,7 @@ export function checkModel(prepared: PreparedModel, options: CheckOptions = {}):
 
 async function checked(prepared: PreparedModel, options: CheckOptions, threads: number): Promise<Checked> {
   const begin = performance.now();
-  const { model, config, identity, recipe } = prepared;
+  const { model, config, recipe } = prepared;
   const draws = randomnessErrors(model);
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
@@ -76,7 +76,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     keepGraph: options.keepGraph ?? false,
     signal: options.signal,
     onProgress: options.onProgress,
-    checkpoint: options.checkpoint === undefined ? undefined : { identity, ...options.checkpoint },
+    checkpoint: options.checkpoint && { identity: prepared.identity, ...options.checkpoint },
   });
   const limited = qualifyVerdict(model, finding, outcome.statistics);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);

@@ -83,8 +83,17 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
         texts.translation === true ? all : withTranslationHints(all, [source, ...modules.values()]),
     };
   const recipe = specRecipe({ lowered: model.lowered, modules, config: texts.config, deadlock, overrides });
-  const identity = identityOf(JSON.stringify(recipe.spec));
-  return { value: { model, config, identity, recipe, surroundings }, diagnostics: all };
+  const value = {
+    model,
+    config,
+    recipe,
+    surroundings,
+    // Only checkpoints need the hash, and Node's crypto is slow to load.
+    get identity() {
+      return identityOf(JSON.stringify(recipe.spec));
+    },
+  };
+  return { value, diagnostics: all };
 }
 
 function overridesOf({ invariants, properties, constants, bigIntegers, seed }: SpecTexts): ModelOverrides {

@@ -10,7 +10,7 @@ export interface Command<Arguments> {
   /** Declares options, positionals and examples. */
   readonly options: (yargs: Argv) => Argv<Arguments>;
   /** Throws InputProblem or UsageError for mistakes that the user can fix. Any other error is a bug. */
-  readonly run: (args: ArgumentsCamelCase<Arguments>, terminal: Terminal) => Promise<ExitCode>;
+  readonly run: (args: ArgumentsCamelCase<Arguments>, terminal: Terminal) => ExitCode | Promise<ExitCode>;
 }
 
 /** The syntax of a verb. */

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { renderDiagnostics } from '../compiler/diagnostics/index.ts';
 import { closest } from '../compiler/diagnostics/suggest.ts';
 import type { Diagnostic } from '../compiler/index.ts';
 import { InputProblem, UsageError } from './failures.ts';
@@ -71,11 +72,7 @@ export function wantedOf(diagnostics: readonly Diagnostic[], warnings: boolean):
 }
 
 /** Prints diagnostics with code frames. */
-export async function printDiagnostics(
-  diagnostics: readonly Diagnostic[],
-  terminal: Terminal,
-): Promise<void> {
+export function printDiagnostics(diagnostics: readonly Diagnostic[], terminal: Terminal): void {
   if (diagnostics.length === 0) return;
-  const { renderDiagnostics } = await import('../compiler/diagnostics/index.ts');
   terminal.error(renderDiagnostics(diagnostics, { color: terminal.color }));
 }

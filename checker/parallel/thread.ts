@@ -21,7 +21,7 @@ export class WorkerFailure extends Error {
  */
 export function newThread(name: 'worker' | 'simulation-worker', options: WorkerOptions): Worker {
   if (!import.meta.url.endsWith('.ts')) {
-    const entry = new URL(import.meta.resolve(`#checker/${name}`));
+    const entry = createRequire(import.meta.url).resolve(`#checker/${name}`);
     return new Worker(entry, { ...nodeOptions(), ...options });
   }
   const entry = new URL(`./${name}.ts`, import.meta.url);

@@ -67,6 +67,8 @@ function work(model: Model, task: WorkerTask, control: Control): void {
   });
   control.join();
   while (!searcher.advance(Infinity, SLICE_GENERATED, Infinity));
+  // The launcher of the built thread caches the bytecode now.
+  (process as NodeJS.EventEmitter).emit('searched');
   say(searcher.result());
 }
 

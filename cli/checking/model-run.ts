@@ -1,9 +1,13 @@
+import { SpecProblem, listenToWarnings, prepareModel, reportToJson } from '../../checker/index.ts';
 import type { CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
+import { diagnosticsToJson } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
+import { setOutputHook } from '../../runtime/tla/index.ts';
 import { printDiagnostics, wantedOf } from '../inputs.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress.ts';
+import { reportText } from './report-text.ts';
 import { readSpec } from './spec-files.ts';
 import type { SpecArguments } from './spec-files.ts';
 import { refuseTraceFiles, writeTraceFiles } from './trace-files.ts';
@@ -27,57 +31,50 @@ export async function reportingProblems(
   terminal: Terminal,
   action: () => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  const { SpecProblem } = await import('../../checker/index.ts');
   try {
     return await action();
   } catch (error) {
     if (!(error instanceof SpecProblem)) throw error;
-    await printProblems(error.diagnostics, json, terminal);
+    printProblems(error.diagnostics, json, terminal);
     return exitCode.inputProblem;
   }
 }
 
 /** Compiles the spec. Prints its errors and returns undefined if it is invalid. */
-export async function prepare(request: ModelRequest, terminal: Terminal): Promise<PreparedModel | undefined> {
-  return prepareTexts(await textsOf(request, terminal), request, terminal);
+export function prepare(request: ModelRequest, terminal: Terminal): PreparedModel | undefined {
+  return prepareTexts(textsOf(request, terminal), request, terminal);
 }
 
-export async function textsOf(request: ModelRequest, terminal: Terminal): Promise<SpecTexts> {
-  await refuseTraceFiles(request, terminal);
+export function textsOf(request: ModelRequest, terminal: Terminal): SpecTexts {
+  refuseTraceFiles(request, terminal);
   return readSpec(request, terminal);
 }
 
-export async function prepareTexts(
+export function prepareTexts(
   texts: SpecTexts,
   request: ModelRequest,
   terminal: Terminal,
-): Promise<PreparedModel | undefined> {
-  const { prepareModel } = await import('../../checker/index.ts');
+): PreparedModel | undefined {
   const { value, diagnostics } = prepareModel(texts);
   if (value === undefined && request.json) {
-    await printProblems(wantedOf(diagnostics, request.warnings !== false), true, terminal);
+    printProblems(wantedOf(diagnostics, request.warnings !== false), true, terminal);
     return undefined;
   }
   const isError = ({ severity }: Diagnostic): boolean => severity === 'error';
-  await printWarnings(
+  printWarnings(
     diagnostics.filter((diagnostic) => !isError(diagnostic)),
     request.warnings,
     terminal,
   );
-  await printProblems(diagnostics.filter(isError), false, terminal);
+  printProblems(diagnostics.filter(isError), false, terminal);
   return value;
 }
 
 /** Prints diagnostics as text, or as the single JSON object of a failed run. */
-export async function printProblems(
-  diagnostics: readonly Diagnostic[],
-  json: boolean,
-  terminal: Terminal,
-): Promise<void> {
+export function printProblems(diagnostics: readonly Diagnostic[], json: boolean, terminal: Terminal): void {
   if (json) {
-    const { diagnosticsToJson } = await import('../../compiler/index.ts');
     terminal.out(`${JSON.stringify({ diagnostics: diagnosticsToJson(diagnostics) }, undefined, 2)}\n`);
-  } else await printDiagnostics(diagnostics, terminal);
+  } else printDiagnostics(diagnostics, terminal);
 }
 
 /**
@@ -96,13 +93,11 @@ export async function whileInterruptible<T>(
   const controller = new AbortController();
   const progress = new ProgressLine(terminal);
   const forget = terminal.onInterrupt?.(() => controller.abort(), checkpoint !== undefined);
-  const { setOutputHook } = await import('../../runtime/tla/index.ts');
   setOutputHook((line) => {
     progress.end();
     if (json) terminal.error(`${line}\n`);
     else terminal.out(`${line}\n`);
   });
-  const { listenToWarnings } = await import('../../checker/index.ts');
   const stopListening = listenToWarnings((message, at) => {
     if (warnings === false) return;
     progress.end();
@@ -121,17 +116,15 @@ export async function whileInterruptible<T>(
 }
 
 /** Prints the report before writing trace files, so that a failed write does not hide the result. */
-export async function printReport(
+export function printReport(
   report: CheckReport,
   request: Pick<ModelRequest, 'json' | 'coverage' | 'statistics' | keyof TraceFiles>,
   terminal: Terminal,
-): Promise<void> {
-  const { reportToJson } = await import('../../checker/index.ts');
+): void {
   if (request.json) terminal.out(`${JSON.stringify(reportToJson(report), undefined, 2)}\n`);
   else {
-    const { reportText } = await import('./report-text.ts');
     const { coverage, statistics } = request;
-    terminal.out(await reportText(report, { color: terminal.outColor ?? false, coverage, statistics }));
+    terminal.out(reportText(report, { color: terminal.outColor ?? false, coverage, statistics }));
   }
-  await writeTraceFiles(report, request, terminal);
+  writeTraceFiles(report, request, terminal);
 }

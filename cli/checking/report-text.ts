@@ -1,7 +1,9 @@
+import { nothingClaimed, renderTrace } from '../../checker/index.ts';
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
 import { columns } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
 import { explanationLines, isAction } from './explanation-text.ts';
+import { painterFor } from './painter.ts';
 
 export interface ReportTextOptions {
   readonly color: boolean;
@@ -11,11 +13,7 @@ export interface ReportTextOptions {
 }
 
 /** Formats a report as text. The verdict comes last, next to the prompt. */
-export async function reportText(report: CheckReport, options: ReportTextOptions): Promise<string> {
-  const [{ nothingClaimed, renderTrace }, { painterFor }] = await Promise.all([
-    import('../../checker/index.ts'),
-    import('./painter.ts'),
-  ]);
+export function reportText(report: CheckReport, options: ReportTextOptions): string {
   const painter = painterFor(options.color);
   const blocks: string[] = [];
   const trace = shownTrace(report);

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { hasOwnConfig } from '../../checker/index.ts';
 import type { SpecTexts } from '../../checker/index.ts';
-import type { Source } from '../../compiler/index.ts';
+import { Source } from '../../compiler/index.ts';
 import { InputProblem } from '../failures.ts';
 import { readText } from '../files.ts';
 import { findModules, missing, pathOf, shownPath } from '../inputs.ts';
@@ -26,12 +27,11 @@ export interface SpecArguments {
 }
 
 /** Reads the files the user named. Throws InputProblem. */
-export async function readSpec(args: SpecArguments, terminal: Terminal): Promise<SpecTexts> {
-  const { Source } = await import('../../compiler/index.ts');
+export function readSpec(args: SpecArguments, terminal: Terminal): SpecTexts {
   const read = (path: string): Source => new Source(shownPath(path, terminal), readText(path));
   const specPath = pathOf(args.spec, terminal);
   const source = read(specPath);
-  const configPath = await configOf(source, specPath, args.config, terminal);
+  const configPath = configOf(source, specPath, args.config, terminal);
   const folders = [...args.modulePath, ...(args.engine === 'tlc' ? moduleFolders(terminal) : [])];
   return {
     source,
@@ -52,12 +52,12 @@ export async function readSpec(args: SpecArguments, terminal: Terminal): Promise
  * Finds the configuration. Unless the user named one, tries <name>.cfg beside the spec, a CONFIG <name> block after the
  * module, models/<name>.cfg and models/MC.cfg.
  */
-async function configOf(
+function configOf(
   spec: Source,
   specPath: string,
   given: string | undefined,
   terminal: Terminal,
-): Promise<string | undefined> {
+): string | undefined {
   if (given !== undefined) {
     const path = pathOf(given, terminal);
     const withEnding = `${path}.cfg`;
@@ -65,7 +65,6 @@ async function configOf(
     if (existsSync(withEnding)) return withEnding;
     throw new InputProblem(`cannot read ${given}: ${missing(given, '.cfg', terminal)}`);
   }
-  const { hasOwnConfig } = await import('../../checker/index.ts');
   const [beside, ...others] = configCandidates(specPath);
   if (beside !== undefined && existsSync(beside)) return beside;
   return hasOwnConfig(spec) ? specPath : others.find((path) => existsSync(path));

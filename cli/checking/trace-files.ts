@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { diagramOfTrace, traceToItf, traceToModule, writtenBy } from '../../checker/index.ts';
 import type { CheckReport } from '../../checker/index.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { probeOutput, readText, refuseOutput, writeAtomically, writing } from '../files.ts';
 import { shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
+import { refusePageFile, writePage } from './page-file.ts';
 
 /** Output files for a trace. */
 export interface TraceFiles {
@@ -14,14 +16,10 @@ export interface TraceFiles {
 }
 
 /** Rejects output files that cannot or must not be written, before the search starts. Throws InputProblem and UsageError. */
-export async function refuseTraceFiles(
-  { itf, traceTla, html }: TraceFiles,
-  terminal: Terminal,
-): Promise<void> {
+export function refuseTraceFiles({ itf, traceTla, html }: TraceFiles, terminal: Terminal): void {
   if (itf !== undefined) refuseOutput(resolve(terminal.workingDirectory, itf), itf);
-  if (html !== undefined) (await import('./page-file.ts')).refusePageFile(html, terminal);
+  if (html !== undefined) refusePageFile(html, terminal);
   if (traceTla === undefined) return;
-  const { writtenBy } = await import('../../checker/index.ts');
   const path = resolve(terminal.workingDirectory, traceTla);
   if (!/^\w*[A-Za-z]\w*\.tla$/.test(basename(path)))
     throw new UsageError(
@@ -35,15 +33,13 @@ export async function refuseTraceFiles(
 }
 
 /** Writes the trace of a report, if it has one. Throws InputProblem. */
-export async function writeTraceFiles(
+export function writeTraceFiles(
   { trace, message }: CheckReport,
   { itf, traceTla, html }: TraceFiles,
   terminal: Terminal,
-): Promise<void> {
+): void {
   if (trace === undefined) return;
-  const { diagramOfTrace, traceToItf, traceToModule } = await import('../../checker/index.ts');
   if (html !== undefined) {
-    const { writePage } = await import('./page-file.ts');
     writePage(html, diagramOfTrace(trace, message), terminal);
   }
   if (itf !== undefined) {

@@ -1,3 +1,4 @@
+import { renderBriefly } from '../../compiler/diagnostics/index.ts';
 import type { Diagnostic, DiagnosticCode } from '../../compiler/index.ts';
 import { printDiagnostics } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
@@ -9,19 +10,18 @@ const leftovers: ReadonlySet<DiagnosticCode> = new Set(['MP901', 'MP902', 'MP903
  * Prints all warnings in full if `wanted` is true, and none if it is false. By default, prints one line per warning
  * about misleading code and a single line for all unused code.
  */
-export async function printWarnings(
+export function printWarnings(
   warnings: readonly Diagnostic[],
   wanted: boolean | undefined,
   terminal: Terminal,
-): Promise<void> {
+): void {
   if (wanted === true) {
-    await printDiagnostics(warnings, terminal);
+    printDiagnostics(warnings, terminal);
     return;
   }
   // An unrecognised algorithm causes errors that make no sense without this warning.
   const serious = warnings.filter(({ code }) => (wanted === false ? code === 'MP103' : !leftovers.has(code)));
   if (serious.length > 0) {
-    const { renderBriefly } = await import('../../compiler/diagnostics/index.ts');
     terminal.error(renderBriefly(serious, { color: terminal.color }));
   }
   const count = warnings.length - serious.length;

@@ -1,7 +1,11 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { compile } from '../../compiler/compile.ts';
+import { diagnosticsToJson } from '../../compiler/diagnostics/index.ts';
+import { generatedMarker } from '../../compiler/emit/program/module.ts';
 import type { Diagnostic, Source as SourceText } from '../../compiler/index.ts';
+import { Source } from '../../compiler/source/index.ts';
 import type { Command } from '../command.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { isFolder, readText, isStream, readTextIfThere, writeAtomically, writing } from '../files.ts';
@@ -54,12 +58,8 @@ export const compileCommand: Command<CompileArguments> = {
   run,
 };
 
-async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): Promise<ExitCode> {
+function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): ExitCode {
   // The compiler is slow to load, so import it on demand, and only the parts that compiling needs.
-  const [{ compile }, { Source }] = await Promise.all([
-    import('../../compiler/compile.ts'),
-    import('../../compiler/source/index.ts'),
-  ]);
   const specPath = pathOf(args.spec, terminal);
   const output = outputOf(args.output, specPath, terminal);
   const makeSource = (name: string, text: string): SourceText => new Source(name, text);
@@ -74,14 +74,14 @@ async function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Termina
   });
   const wanted = wantedOf(diagnostics, args.warnings);
   if (value !== undefined) {
-    await refuseToOverwrite(output, specPath, args.force);
+    refuseToOverwrite(output, specPath, args.force);
     const isNewMap = replaceIfDifferent(`${output}.map`, value.sourceMap);
     const isNew = replaceIfDifferent(output, value.typescript) || isNewMap;
     const file = shownPath(output, terminal);
-    await report(wanted, { file, isNew }, args.json, terminal);
+    report(wanted, { file, isNew }, args.json, terminal);
     return exitCode.ok;
   }
-  await report(wanted, undefined, args.json, terminal);
+  report(wanted, undefined, args.json, terminal);
   return exitCode.inputProblem;
 }
 
@@ -107,8 +107,7 @@ function urlPath(path: string): string {
 }
 
 /** Without `force`, only generated files may be overwritten. The spec is never overwritten. */
-async function refuseToOverwrite(output: string, specPath: string, force: boolean): Promise<void> {
-  const { generatedMarker } = await import('../../compiler/emit/program/module.ts');
+function refuseToOverwrite(output: string, specPath: string, force: boolean): void {
   const old = readTextIfThere(output);
   if (old !== undefined && realpathSync(output) === realpathSync(specPath))
     throw new InputProblem(`will not overwrite the spec ${specPath}`);
@@ -128,21 +127,20 @@ function isMapOf(text: string, file: string): boolean {
   }
 }
 
-async function report(
+function report(
   diagnostics: readonly Diagnostic[],
   output: { readonly file: string; readonly isNew: boolean } | undefined,
   json: boolean,
   terminal: Terminal,
-): Promise<void> {
+): void {
   if (json) {
-    const { diagnosticsToJson } = await import('../../compiler/diagnostics/index.ts');
     const problems = diagnosticsToJson(diagnostics);
     terminal.out(
       `${JSON.stringify({ output: output?.file ?? null, diagnostics: problems }, undefined, 2)}\n`,
     );
     return;
   }
-  await printDiagnostics(diagnostics, terminal);
+  printDiagnostics(diagnostics, terminal);
   if (output !== undefined)
     terminal.out(output.isNew ? `wrote ${output.file}\n` : `${output.file} is up to date\n`);
 }

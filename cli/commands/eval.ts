@@ -44,11 +44,11 @@ export const evalCommand: Command<EvalArguments> = {
 };
 
 async function run(args: ArgumentsCamelCase<EvalArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { session, problems } = await openSession(args, terminal);
+  const { session, problems } = openSession(args, terminal);
   const outcome =
     problems ?? session.evaluate(session.source('expression', await textOf(args.expression, terminal)));
-  if (args.json) terminal.out(`${JSON.stringify(await outcomeToJson(outcome), undefined, 2)}\n`);
-  else await renderOutcome(outcome, terminal);
+  if (args.json) terminal.out(`${JSON.stringify(outcomeToJson(outcome), undefined, 2)}\n`);
+  else renderOutcome(outcome, terminal);
   return outcome.kind === 'value' ? exitCode.ok : exitCode.inputProblem;
 }
 

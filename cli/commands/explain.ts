@@ -1,4 +1,5 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { diagnosticTitles, explanations } from '../../compiler/index.ts';
 import type { DiagnosticCode, Explanation } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../failures.ts';
@@ -28,8 +29,7 @@ export const explainCommand: Command<ExplainArguments> = {
   run,
 };
 
-async function run(args: ArgumentsCamelCase<ExplainArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { diagnosticTitles, explanations } = await import('../../compiler/index.ts');
+function run(args: ArgumentsCamelCase<ExplainArguments>, terminal: Terminal): ExitCode {
   const codes = Object.keys(diagnosticTitles) as DiagnosticCode[];
   const shown = (code: DiagnosticCode): object => ({
     code,

@@ -1,4 +1,5 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { Source, formatSpec } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../failures.ts';
 import { readForRewriting, rewrite } from '../files.ts';
@@ -38,14 +39,13 @@ export const formatCommand: Command<FormatArguments> = {
   run,
 };
 
-async function run(args: ArgumentsCamelCase<FormatArguments>, terminal: Terminal): Promise<ExitCode> {
+function run(args: ArgumentsCamelCase<FormatArguments>, terminal: Terminal): ExitCode {
   if (args.check && args.stdout) throw new UsageError('--check and --stdout cannot be used together.');
-  const { formatSpec, Source } = await import('../../compiler/index.ts');
   const path = pathOf(args.spec, terminal);
   const shown = shownPath(path, terminal);
   const spec = readForRewriting(path);
   const { value, diagnostics } = formatSpec(new Source(shown, spec.text));
-  await printDiagnostics(diagnostics, terminal);
+  printDiagnostics(diagnostics, terminal);
   if (value === undefined) return exitCode.inputProblem;
   if (args.stdout) {
     terminal.out(value);

@@ -1,4 +1,12 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import {
+  Source,
+  diagnosticsToJson,
+  hasErrors,
+  parseModule,
+  treeDepthProblem,
+  treeToJson,
+} from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { readText } from '../files.ts';
 import { pathOf, printDiagnostics, shownPath } from '../inputs.ts';
@@ -30,9 +38,7 @@ export const parseCommand: Command<ParseArguments> = {
   run,
 };
 
-async function run(args: ArgumentsCamelCase<ParseArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { diagnosticsToJson, hasErrors, parseModule, Source, treeDepthProblem, treeToJson } =
-    await import('../../compiler/index.ts');
+function run(args: ArgumentsCamelCase<ParseArguments>, terminal: Terminal): ExitCode {
   const path = pathOf(args.spec, terminal);
   const shown = shownPath(path, terminal);
   const parsed = parseModule(new Source(shown, readText(path)));
@@ -46,7 +52,7 @@ async function run(args: ArgumentsCamelCase<ParseArguments>, terminal: Terminal)
       `${JSON.stringify({ schema: 1, spec: shown, module, diagnostics: problems }, undefined, 2)}\n`,
     );
   } else {
-    await printDiagnostics(diagnostics, terminal);
+    printDiagnostics(diagnostics, terminal);
     if (!hasErrors(diagnostics)) {
       const { units } = value;
       const algorithm = units.flatMap((unit) => (unit.kind === 'algorithmUnit' ? [unit.algorithm] : []))[0];

@@ -1,4 +1,5 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { Source, pluscalOf } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { readForRewriting, rewrite } from '../files.ts';
 import { findModules, pathOf, printDiagnostics, shownPath, wantedOf } from '../inputs.ts';
@@ -30,15 +31,14 @@ export const pluscalCommand: Command<PlusCalArguments> = {
   run,
 };
 
-async function run(args: ArgumentsCamelCase<PlusCalArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { pluscalOf, Source } = await import('../../compiler/index.ts');
+function run(args: ArgumentsCamelCase<PlusCalArguments>, terminal: Terminal): ExitCode {
   const path = pathOf(args.spec, terminal);
   const shown = shownPath(path, terminal);
   const spec = readForRewriting(path);
   const { value, diagnostics } = pluscalOf(new Source(shown, spec.text), {
     findModule: findModules(path, args.modulePath, terminal, (name, text) => new Source(name, text)),
   });
-  await printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);
+  printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);
   if (value === undefined) return exitCode.inputProblem;
   if (args.stdout) {
     terminal.out(`${value.algorithm}\n`);

@@ -1,3 +1,5 @@
+import { parseConfig } from '../../checker/config/index.ts';
+import { Source } from '../../compiler/index.ts';
 import type { Diagnostic, GivenConstants } from '../../compiler/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { UsageError } from '../failures.ts';
@@ -9,17 +11,13 @@ import type { Terminal } from '../terminal.ts';
  * Reads the values and replacements from an optional configuration file. Throws InputProblem if the file cannot be
  * read.
  */
-export async function readConstants(
+export function readConstants(
   config: string | undefined,
   spec: string | undefined,
   terminal: Terminal,
-): Promise<{ readonly constants: GivenConstants<Value>; readonly diagnostics: readonly Diagnostic[] }> {
+): { readonly constants: GivenConstants<Value>; readonly diagnostics: readonly Diagnostic[] } {
   if (config === undefined) return { constants: { values: [], replacements: [] }, diagnostics: [] };
   if (spec === undefined) throw new UsageError('a configuration needs a spec: name one with -s');
-  const [{ parseConfig }, { Source }] = await Promise.all([
-    import('../../checker/config/index.ts'),
-    import('../../compiler/index.ts'),
-  ]);
   const path = pathOf(config, terminal);
   const source = new Source(shownPath(path, terminal), readText(path));
   const { value: constants, diagnostics } = parseConfig(source);

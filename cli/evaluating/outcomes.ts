@@ -1,15 +1,15 @@
+import { diagnosticsToJson, renderDiagnostics, renderExcerpt } from '../../compiler/index.ts';
+import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Outcome } from './session.ts';
 
 /** Prints a value in TLC's notation, or an error with a code frame. */
-export async function renderOutcome(outcome: Outcome, terminal: Terminal): Promise<void> {
+export function renderOutcome(outcome: Outcome, terminal: Terminal): void {
   const { color } = terminal;
   if (outcome.kind === 'value') {
-    const { toTlaString } = await import('../../runtime/tla/index.ts');
     terminal.out(`${toTlaString(outcome.value)}\n`);
     return;
   }
-  const { renderDiagnostics, renderExcerpt } = await import('../../compiler/index.ts');
   if (outcome.kind === 'problems') {
     terminal.error(renderDiagnostics(outcome.diagnostics, { color }));
     return;
@@ -37,14 +37,12 @@ export interface JsonOutcome {
   readonly diagnostics: readonly object[];
 }
 
-export async function outcomeToJson(outcome: Outcome): Promise<JsonOutcome> {
+export function outcomeToJson(outcome: Outcome): JsonOutcome {
   const nothing = { value: null, failure: null, diagnostics: [] };
   if (outcome.kind === 'value') {
-    const { toTlaString } = await import('../../runtime/tla/index.ts');
     return { ...nothing, value: toTlaString(outcome.value) };
   }
   if (outcome.kind === 'problems') {
-    const { diagnosticsToJson } = await import('../../compiler/index.ts');
     return { ...nothing, diagnostics: diagnosticsToJson(outcome.diagnostics) };
   }
   const { code, message, span } = outcome.failure;

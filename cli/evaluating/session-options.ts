@@ -37,12 +37,12 @@ export function sessionOptions<T>(yargs: Argv<T>): Argv<T & SessionArguments> {
 }
 
 /** Opens a session. `problems` is set if the spec or its configuration is invalid. */
-export async function openSession(
+export function openSession(
   args: ArgumentsCamelCase<SessionArguments>,
   terminal: Terminal,
-): Promise<{ readonly session: ExpressionSession; readonly problems: Outcome | undefined }> {
-  const { constants, diagnostics } = await readConstants(args.config, args.spec, terminal);
-  const session = await ExpressionSession.open(
+): { readonly session: ExpressionSession; readonly problems: Outcome | undefined } {
+  const { constants, diagnostics } = readConstants(args.config, args.spec, terminal);
+  const session = new ExpressionSession(
     { spec: args.spec, extends: args.extends, modulePath: args.modulePath, constants },
     terminal,
   );

@@ -1,21 +1,26 @@
 import { getHeapStatistics } from 'node:v8';
-import type * as compilerModule from '../../compiler/index.ts';
+import { processSurroundings } from '../../checker/parallel/process-surroundings.ts';
+import {
+  check,
+  checkDefinitions,
+  compileExpression,
+  definedNames,
+  parseUnits,
+  renderBriefly,
+  Source,
+} from '../../compiler/index.ts';
 import type {
   Diagnostic,
   ExpressionScope,
   GivenConstants,
   ScopedExpression,
-  Source,
   Span,
 } from '../../compiler/index.ts';
-import type * as runtimeModule from '../../runtime/tla/index.ts';
+import * as runtime from '../../runtime/tla/index.ts';
 import type { Site, TlaEvaluationError, Value } from '../../runtime/tla/index.ts';
 import { readText } from '../files.ts';
 import { findModules, pathOf, shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
-
-type Compiler = typeof compilerModule;
-type Runtime = typeof runtimeModule;
 
 /** The scope in which expressions are evaluated. */
 export interface SessionOptions {
@@ -54,8 +59,6 @@ interface Definitions {
 
 /** Evaluates expressions in the scope of a spec and of the definitions added so far. */
 export class ExpressionSession {
-  private readonly compiler: Compiler;
-  private readonly runtime: Runtime;
   private readonly options: SessionOptions;
   private readonly terminal: Terminal;
   private readonly spec: Source | undefined;
@@ -65,24 +68,13 @@ export class ExpressionSession {
   private definitions: readonly Definitions[] = [];
   private readonly findModule: (name: string) => Source | undefined;
 
-  /** Loads the compiler and the spec. Throws InputProblem if the spec cannot be read. */
-  static async open(options: SessionOptions, terminal: Terminal): Promise<ExpressionSession> {
-    const [compiler, runtime] = await Promise.all([
-      import('../../compiler/index.ts'),
-      import('../../runtime/tla/index.ts'),
-    ]);
-    const { processSurroundings } = await import('../../checker/parallel/process-surroundings.ts');
-    runtime.setSurroundings(processSurroundings());
-    return new ExpressionSession(options, terminal, compiler, runtime);
-  }
-
-  private constructor(options: SessionOptions, terminal: Terminal, compiler: Compiler, runtime: Runtime) {
+  /** Reads the spec. Throws InputProblem if it cannot. */
+  constructor(options: SessionOptions, terminal: Terminal) {
     this.options = options;
     this.terminal = terminal;
-    this.compiler = compiler;
-    this.runtime = runtime;
+    runtime.setSurroundings(processSurroundings());
     runtime.setHeapLimit(getHeapStatistics().heap_size_limit);
-    const make = (name: string, text: string): Source => this.remember(new compiler.Source(name, text));
+    const make = (name: string, text: string): Source => this.remember(new Source(name, text));
     const specPath = options.spec === undefined ? undefined : pathOf(options.spec, terminal);
     this.findModule = findModules(specPath, options.modulePath, terminal, make);
     this.spec = specPath === undefined ? undefined : make(shownPath(specPath, terminal), readText(specPath));
@@ -91,17 +83,17 @@ export class ExpressionSession {
   /** Returns the spec's errors. Any error prevents evaluation. */
   problemsOfSpec(): readonly Diagnostic[] {
     if (this.spec === undefined) return [];
-    const { diagnostics } = this.compiler.check(this.spec, { findModule: this.findModule });
+    const { diagnostics } = check(this.spec, { findModule: this.findModule });
     return diagnostics.filter(({ severity }) => severity === 'error');
   }
 
   /** Registers a text for evaluation. Messages refer to it by `name`. */
   source(name: string, text: string): Source {
-    return this.remember(new this.compiler.Source(name, text));
+    return this.remember(new Source(name, text));
   }
 
   evaluate(source: Source): Outcome {
-    const compiled = this.compiler.compileExpression(source, this.scope(this.definitions));
+    const compiled = compileExpression(source, this.scope(this.definitions));
     if (compiled.value === undefined) return { kind: 'problems', diagnostics: compiled.diagnostics };
     this.warnOnce(compiled.diagnostics);
     const missing = this.constantsWithoutValue(compiled.value);
@@ -118,9 +110,7 @@ export class ExpressionSession {
    * definitions. If others depend on it, it keeps the position of the definition it replaces.
    */
   define(source: Source): Defined {
-    const names = this.compiler
-      .parseUnits(source)
-      .value.flatMap((unit) => this.compiler.definedNames(unit) ?? []);
+    const names = parseUnits(source).value.flatMap((unit) => definedNames(unit) ?? []);
     const isReplaced = (other: Definitions): boolean => other.names.some((name) => names.includes(name));
     const entry = { source, names };
     const place = this.definitions.findIndex(isReplaced);
@@ -151,13 +141,13 @@ export class ExpressionSession {
     const last = definitions.at(-1);
     if (last === undefined) return [];
     const scope = this.scope(definitions.slice(0, -1));
-    return this.compiler.checkDefinitions(last.source, scope).diagnostics;
+    return checkDefinitions(last.source, scope).diagnostics;
   }
 
   /** The configuration is bound for every expression, so a REPL would otherwise repeat its warnings. */
   private warnOnce(warnings: readonly Diagnostic[]): void {
     for (const warning of warnings) {
-      const text = this.compiler.renderBriefly([warning], { color: this.terminal.color });
+      const text = renderBriefly([warning], { color: this.terminal.color });
       if (!this.shownWarnings.has(text)) this.terminal.error(text);
       this.shownWarnings.add(text);
     }
@@ -170,7 +160,7 @@ export class ExpressionSession {
       definitions: definitions.map(({ source }) => source),
       findModule: this.findModule,
       constants: this.options.constants,
-      defaultInitValue: this.runtime.defaultInitValue,
+      defaultInitValue: runtime.defaultInitValue,
     };
   }
 
@@ -185,7 +175,6 @@ export class ExpressionSession {
   }
 
   private attempt(compiled: ScopedExpression<Value>): Outcome {
-    const { runtime } = this;
     runtime.setOutputHook((line) => {
       this.terminal.out(`${line}\n`);
     });
@@ -211,11 +200,11 @@ export class ExpressionSession {
       iface.constants[place] = compiled.values.get(symbol) as Value;
     // The cast is safe, because the runtime and the compiler come from the same package.
     const evaluation = new Function('runtime', compiled.source) as (
-      runtime: Runtime,
+      operators: typeof runtime,
     ) => (iface: object) => Value;
-    const value = evaluation(this.runtime)(iface);
+    const value = evaluation(runtime)(iface);
     // Force lazy values here, where failures are caught.
-    this.runtime.toTlaString(value);
+    runtime.toTlaString(value);
     return value;
   }
 

@@ -1,7 +1,8 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { manifest, named } from './manifest.ts';
 
@@ -14,8 +15,6 @@ const run = (command: string, ...args: readonly string[]): string =>
 const built = readdirSync(join(root, 'dist'), { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile() && entry.name.endsWith('.js'))
   .map((entry) => relative(root, join(entry.parentPath, entry.name)));
-
-const programs = ['dist/cli/main.js', 'dist/checker/parallel/worker.js'];
 
 interface Loaded {
   readonly files: readonly string[];
@@ -113,7 +112,7 @@ describe('the build', () => {
 
   it('has every module in one file only, apart from the self-contained bundles', () => {
     const modules = built
-      .filter((file) => ![...programs, 'dist/checker/browser.js'].includes(file))
+      .filter((file) => !['dist/cli/main.js', 'dist/checker/browser.js'].includes(file))
       .flatMap(modulesIn);
     expect(modules).toContain('runtime/tla/functions/tuple.ts');
     expect(modules.filter((module, index) => modules.indexOf(module) !== index)).toEqual([]);
@@ -136,35 +135,40 @@ describe('the build', () => {
     expect(lines.filter((line) => !/^(\w+) \1$/u.test(line))).toEqual([]);
   });
 
-  it.each(programs)('%s has bytecode that Node accepts, and the licences of its libraries', (program) => {
-    const script = program.replace(/js$/u, 'cjs');
-    const bytecode = `${script}.${process.version}-${process.platform}-${process.arch}`;
-    const load = `new vm.Script(fs.readFileSync('${script}', 'latin1'), { cachedData: fs.readFileSync('${bytecode}') })`;
-    expect(run(process.execPath, '--print', `String(${load}.cachedDataRejected)`)).toBe('false\n');
-    expect(readFileSync(join(root, `${script}.LICENSES.txt`), 'utf8')).toContain('===== immutable =====');
+  it.each(['programs', 'chunks'])('dist/%s has the licences of its libraries', (folder) => {
+    expect(readFileSync(join(root, 'dist', folder, 'LICENSES.txt'), 'utf8')).toContain(
+      '===== chevrotain =====',
+    );
   });
 
-  it.each(['dist/cli/main.cjs.LICENSES.txt', 'dist/chunks/LICENSES.txt'])(
-    '%s has the licence of the parser',
-    (path) => {
-      expect(readFileSync(join(root, path), 'utf8')).toContain('===== chevrotain =====');
-    },
-  );
-
   it('a search thread does not load the parser', () => {
-    expect(readFileSync(join(root, 'dist/checker/parallel/worker.cjs.LICENSES.txt'), 'utf8')).not.toContain(
-      'chevrotain',
+    const hasParser = (name: string): boolean =>
+      readFileSync(join(root, `dist/programs/${name}.cjs`), 'utf8').includes('performSelfAnalysis');
+    expect(['check', 'worker'].map(hasParser)).toEqual([true, false]);
+  });
+
+  it('concurrent first runs fill the code cache, with one file for each set of flags', async () => {
+    const folder = join(process.env['MPCAL_TEST_FOLDER'] as string, 'first-runs');
+    const options = { cwd: root, env: { ...process.env, MPCAL_CODE_CACHE: folder } };
+    const evaluate = async (...flags: readonly string[]): Promise<string> =>
+      (await promisify(execFile)(process.execPath, [...flags, 'dist/cli/main.js', 'eval', '2 ∈ ℕ'], options))
+        .stdout;
+    expect(await Promise.all([evaluate(), evaluate(), evaluate('--no-opt')])).toEqual(
+      Array(3).fill('TRUE\n'),
     );
+    const written = (): readonly number[] =>
+      readdirSync(folder).map((name) => statSync(join(folder, name)).mtimeMs);
+    const before = written();
+    expect(before).toHaveLength(2);
+    // A run that could not use the bytecode would replace it.
+    expect(await evaluate()).toBe('TRUE\n');
+    expect(written()).toEqual(before);
   });
 
   it('threads start when Node has options for the whole process', () => {
     const command = ['simulate', 'bench/checker/Counters.tla', '--num', '4', '--workers', '2', '--json'];
     const report = run(process.execPath, '--max-old-space-size=1000', 'dist/cli/main.js', ...command);
     expect(JSON.parse(report)).toMatchObject({ workers: 2 });
-  });
-
-  it('the command line works when V8 rejects the bytecode', () => {
-    expect(run(process.execPath, '--no-opt', 'dist/cli/main.js', 'eval', '2 ∈ ℕ')).toBe('TRUE\n');
   });
 
   it('loads the checker without resources or networking', () => {

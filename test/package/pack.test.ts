@@ -105,7 +105,7 @@ describe('the npm package, in an empty folder', () => {
   it('contains every entry point, and so does the copy that init makes', () => {
     const paths = filesIn(tarball);
     expect(named.filter((path) => !paths.includes(`package/${path}`))).toEqual([]);
-    expect(named).toContain('dist/checker/parallel/worker.js');
+    expect(named).toContain('dist/checker/parallel/worker.cjs');
     expect(named).toContain('dist/compiler/index.d.ts');
     expect(filesIn(`tickets/vendor/${tarball}`)).toEqual(paths);
   });

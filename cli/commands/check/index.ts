@@ -7,6 +7,7 @@ import type { Command } from '../../command.ts';
 import { UsageError } from '../../failures.ts';
 import { withExamples, withSwitchOff } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import { runCheck } from './run-check.ts';
 import type { TlcArguments } from './tlc/options.ts';
 import { distributedOf, withTlcOptions } from './tlc/options.ts';
 
@@ -120,7 +121,6 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--dump-to needs --dump dot or --dump json');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
-  const { runCheck } = await import('./run-check.ts');
   return runCheck(
     {
       ...args,

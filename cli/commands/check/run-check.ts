@@ -1,5 +1,23 @@
 import { basename, dirname, resolve } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
+import {
+  BlockStoreFailure,
+  CheckpointMismatch,
+  DamagedCheckpoint,
+  NotSaveable,
+  OutOfMemory,
+  TraceFormatError,
+  WorkerFailure,
+  checkModel,
+  hasSpareProcessors,
+  initialConfigText,
+  readTrace,
+  replay,
+  replayReport,
+  requirementsOf,
+  startWorkers,
+  traceExpressions,
+} from '../../../checker/index.ts';
 import type {
   CheckOptions,
   Checked,
@@ -7,6 +25,8 @@ import type {
   SpecTexts,
   TimedProgress,
 } from '../../../checker/index.ts';
+import { MemoryGuard, spillPlanFor } from '../../../checker/parallel/index.ts';
+import { setHeapLimit } from '../../../runtime/tla/index.ts';
 import { grouped } from '../../checking/amounts.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
 import {
@@ -25,7 +45,10 @@ import { pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readCheckpoint, refuseCheckpointFile, writeCheckpoint } from './checkpoint-file.ts';
+import { graphToDot, graphToJson, mostDumped } from './graph-dump.ts';
 import type { DistributedRequest } from './tlc/distributed.ts';
+import { checkByTlc } from './tlc/run-tlc.ts';
+import { agreementsWith } from './tlc/trace.ts';
 
 export interface CheckRequest extends ModelRequest {
   readonly workers: number;
@@ -53,8 +76,7 @@ async function checkAsAsked(request: CheckRequest, terminal: Terminal): Promise<
   const { checkpoint, dump } = request;
   if (checkpoint !== undefined) refuseCheckpointFile(pathOf(checkpoint, terminal), checkpoint);
   if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
-  const texts = await textsOf(request, terminal);
-  const { hasSpareProcessors, startWorkers } = await import('../../../checker/index.ts');
+  const texts = textsOf(request, terminal);
   const pool =
     mayUseThreads(request) && hasSpareProcessors() ? startWorkers(texts, request.workers) : undefined;
   try {
@@ -73,21 +95,20 @@ function mayUseThreads({ engine, replay, depthFirst, dump }: CheckRequest): bool
 type PooledRequest = CheckRequest & Pick<CheckOptions, 'pool'>;
 
 async function checkTexts(texts: SpecTexts, request: PooledRequest, terminal: Terminal): Promise<ExitCode> {
-  const prepared = await prepareTexts(texts, request, terminal);
+  const prepared = prepareTexts(texts, request, terminal);
   if (prepared === undefined) return exitCode.inputProblem;
   if (request.replay !== undefined) return followTrace(prepared, request, request.replay, terminal);
   if (request.engine === 'tlc') {
-    const { checkByTlc } = await import('./tlc/run-tlc.ts');
     const { report, wasInterrupted } = await checkByTlc(prepared, request, terminal);
-    await printReport(report, request, terminal);
+    printReport(report, request, terminal);
     return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
   }
   // The figures are printed even if the search cannot be saved.
   let saveFailure: InputProblem | undefined;
   const checkpoint = checkpointOf(request, terminal, (failure) => (saveFailure = failure));
   const { checked, wasInterrupted } = await search(prepared, request, checkpoint, terminal);
-  await printReport(checked.report, request, terminal);
-  if (request.dump !== undefined) await dumpGraph(prepared, checked, request, terminal);
+  printReport(checked.report, request, terminal);
+  if (request.dump !== undefined) dumpGraph(prepared, checked, request, terminal);
   if (saveFailure !== undefined) throw saveFailure;
   return wasInterrupted ? exitCode.interrupted : exitCodeOf(checked.report);
 }
@@ -98,19 +119,6 @@ async function search(
   checkpoint: Pick<CheckOptions, 'checkpoint'>,
   terminal: Terminal,
 ): Promise<{ readonly checked: Checked; readonly wasInterrupted: boolean }> {
-  const {
-    BlockStoreFailure,
-    CheckpointMismatch,
-    DamagedCheckpoint,
-    NotSaveable,
-    OutOfMemory,
-    WorkerFailure,
-    checkModel,
-  } = await import('../../../checker/index.ts');
-  const [{ MemoryGuard, spillPlanFor }, { setHeapLimit }] = await Promise.all([
-    import('../../../checker/parallel/index.ts'),
-    import('../../../runtime/tla/index.ts'),
-  ]);
   setHeapLimit(getHeapStatistics().heap_size_limit);
   const { depth } = request;
   const workerSpill = spillPlanFor(
@@ -186,13 +194,12 @@ function dumpName({ spec, dump = '', dumpTo }: CheckRequest): string {
   return dumpTo ?? `${basename(spec).replace(/\.tla$/, '')}.${dump}`;
 }
 
-async function dumpGraph(
+function dumpGraph(
   { model }: PreparedModel,
   { graph }: Checked,
   request: CheckRequest,
   terminal: Terminal,
-): Promise<void> {
-  const { graphToDot, graphToJson, mostDumped } = await import('./graph-dump.ts');
+): void {
   if (graph === undefined) return;
   if (graph.stateCount > mostDumped) {
     const count = grouped(graph.stateCount);
@@ -205,13 +212,12 @@ async function dumpGraph(
   terminal.error(`wrote ${shownPath(path, terminal)}\n`);
 }
 
-async function writeConfig(request: CheckRequest, terminal: Terminal): Promise<ExitCode> {
+function writeConfig(request: CheckRequest, terminal: Terminal): ExitCode {
   const path = newConfigPath(resolve(terminal.workingDirectory, request.spec), request.config, terminal);
-  const texts = await readSpec({ ...request, config: undefined }, terminal);
-  const { initialConfigText, requirementsOf } = await import('../../../checker/index.ts');
+  const texts = readSpec({ ...request, config: undefined }, terminal);
   const { value, diagnostics } = requirementsOf(texts.source, texts.findModule);
   if (value === undefined) {
-    await printProblems(diagnostics, request.json, terminal);
+    printProblems(diagnostics, request.json, terminal);
     return exitCode.inputProblem;
   }
   writeAtomically(path, initialConfigText(value));
@@ -219,14 +225,12 @@ async function writeConfig(request: CheckRequest, terminal: Terminal): Promise<E
   return exitCode.ok;
 }
 
-async function followTrace(
+function followTrace(
   { model, config }: PreparedModel,
   request: CheckRequest,
   file: string,
   terminal: Terminal,
-): Promise<ExitCode> {
-  const [{ TraceFormatError, readTrace, replay, replayReport, traceExpressions }, { agreementsWith }] =
-    await Promise.all([import('../../../checker/index.ts'), import('./tlc/trace.ts')]);
+): ExitCode {
   const text = readText(resolve(terminal.workingDirectory, file));
   try {
     const recorded = readTrace(text);
@@ -239,7 +243,7 @@ async function followTrace(
     const outcome = renamed.kind === 'notABehaviour' ? strict : renamed;
     const report = replayReport(model, recorded, outcome, expressions);
     if (report.kind === 'reproduced') {
-      await printReport(report.report, request, terminal);
+      printReport(report.report, request, terminal);
       return exitCodeOf(report.report);
     }
     const refuted = { result: 'incomplete', reproduced: false, message: report.message };

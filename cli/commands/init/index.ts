@@ -2,6 +2,7 @@ import type { Command } from '../../command.ts';
 import { pathOf } from '../../inputs.ts';
 import { withExamples } from '../../options.ts';
 import { exitCode } from '../../terminal.ts';
+import { createProject } from './project.ts';
 
 /** `mpcal-ts init [DIR]` creates the project of docs/tutorial.md. Its sources are in template/. */
 export const initCommand: Command<{ readonly dir: string }> = {
@@ -17,7 +18,6 @@ export const initCommand: Command<{ readonly dir: string }> = {
       [['$0 init tickets', 'Create a spec, two programs that talk over TCP, and a test']],
     ),
   run: async ({ dir }, terminal) => {
-    const { createProject } = await import('./project.ts');
     const folder = pathOf(dir, terminal);
     const lines = [
       'Created:',

@@ -8,6 +8,7 @@ import { readTextIfThere, writeAtomically } from '../../files.ts';
 import { withExamples } from '../../options.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import { Repl } from './repl.ts';
 import type { History } from './repl.ts';
 
 interface ReplArguments extends SessionArguments {
@@ -35,13 +36,12 @@ export const replCommand: Command<ReplArguments> = {
 };
 
 async function run(args: ArgumentsCamelCase<ReplArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { session, problems } = await openSession(args, terminal);
+  const { session, problems } = openSession(args, terminal);
   if (problems !== undefined) {
-    await renderOutcome(problems, terminal);
+    renderOutcome(problems, terminal);
     return exitCode.inputProblem;
   }
   // Imported on demand, because it loads the compiler.
-  const { Repl } = await import('./repl.ts');
   const repl = new Repl(
     session,
     terminal,

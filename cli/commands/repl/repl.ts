@@ -126,13 +126,13 @@ export class Repl {
       const defined = this.session.define(source);
       if (defined.kind === 'problems') {
         this.failures += 1;
-        await renderOutcome(defined, this.terminal);
+        renderOutcome(defined, this.terminal);
       }
       return;
     }
     const outcome = this.session.evaluate(source);
     if (outcome.kind !== 'value') this.failures += 1;
-    await renderOutcome(outcome, this.terminal);
+    renderOutcome(outcome, this.terminal);
   }
 }
 

@@ -6,6 +6,7 @@ import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
 import { withExamples } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import { runSimulate } from './run-simulate.ts';
 
 interface SimulateArguments extends ModelArguments {
   readonly num: number;
@@ -58,7 +59,6 @@ export const simulateCommand: Command<SimulateArguments> = {
 };
 
 async function run(args: ArgumentsCamelCase<SimulateArguments>, terminal: Terminal): Promise<ExitCode> {
-  const { runSimulate } = await import('./run-simulate.ts');
   return runSimulate(
     {
       ...args,

@@ -1,3 +1,4 @@
+import { simulateModel } from '../../../checker/index.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
 import type { ModelRequest } from '../../checking/model-run.ts';
 import { prepare, printReport, reportingProblems, whileInterruptible } from '../../checking/model-run.ts';
@@ -18,9 +19,8 @@ export async function runSimulate(request: SimulateRequest, terminal: Terminal):
 
 async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Promise<ExitCode> {
   const seed = request.seed ?? Math.floor(Math.random() * 2 ** 32);
-  const prepared = await prepare({ ...request, seed }, terminal);
+  const prepared = prepare({ ...request, seed }, terminal);
   if (prepared === undefined) return exitCode.inputProblem;
-  const { simulateModel } = await import('../../../checker/index.ts');
   const { checked: report, wasInterrupted } = await whileInterruptible(
     request,
     terminal,
@@ -38,6 +38,6 @@ async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Pr
         },
       }),
   );
-  await printReport(report, request, terminal);
+  printReport(report, request, terminal);
   return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
 }

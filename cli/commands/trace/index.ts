@@ -1,4 +1,5 @@
 import type { ArgumentsCamelCase } from 'yargs';
+import { LogProblem, SpecProblem } from '../../../checker/index.ts';
 import { countOf, seedOf } from '../../checking/amounts.ts';
 import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
@@ -8,6 +9,9 @@ import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { optionsOfAction, withTraceOptions } from './options.ts';
 import type { TraceArguments } from './options.ts';
+import { runHarvest } from './run-harvest.ts';
+import { runShow } from './run-show.ts';
+import { runValidate } from './run-validate.ts';
 
 type Arguments = ArgumentsCamelCase<TraceArguments>;
 
@@ -28,18 +32,17 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   for (const option of Object.values(optionsOfAction).flat())
     if ([args[option] ?? []].flat().length > 0 && !optionsOfAction[action].includes(option))
       throw new UsageError(`--${option} is not an option of trace ${action}.`);
-  const { LogProblem, SpecProblem } = await import('../../../checker/index.ts');
   try {
     return await { validate, show, harvest }[action](args, terminal);
   } catch (error) {
     if (error instanceof LogProblem) throw new InputProblem(error.message, { cause: error });
     if (!(error instanceof SpecProblem)) throw error;
-    await printDiagnostics(error.diagnostics, terminal);
+    printDiagnostics(error.diagnostics, terminal);
     return exitCode.inputProblem;
   }
 }
 
-async function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+function validate(args: Arguments, terminal: Terminal): ExitCode {
   const [spec, ...logs] = args.files;
   if (spec === undefined || logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
     throw new UsageError('name the spec, then its logs: mpcal-ts trace validate queue.tla logs/');
@@ -48,19 +51,14 @@ async function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> 
     throw new UsageError('--max-unlogged: expected a non-negative integer');
   const maxAttempts = countOf('--max-attempts', args.maxAttempts);
   const maxMegabytes = countOf('--max-megabytes', args.maxMegabytes);
-  const { runValidate } = await import('./run-validate.ts');
   return runValidate({ ...args, spec, logs, inputs: args.input, maxAttempts, maxMegabytes }, terminal);
 }
 
-async function show(
-  { files: logs, output, html, maxMegabytes }: Arguments,
-  terminal: Terminal,
-): Promise<ExitCode> {
+function show({ files: logs, output, html, maxMegabytes }: Arguments, terminal: Terminal): ExitCode {
   if (logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
     throw new UsageError('show needs logs and no spec: mpcal-ts trace show logs/');
   if (output !== undefined && html !== undefined)
     throw new UsageError('-o and --html both name the page. Give one of them.');
-  const { runShow } = await import('./run-show.ts');
   return runShow(
     { logs, output: output ?? html ?? 'trace.html', maxMegabytes: countOf('--max-megabytes', maxMegabytes) },
     terminal,
@@ -74,7 +72,6 @@ async function harvest(
   if ((files[0] ?? '') === '')
     throw new UsageError('harvest needs a command: mpcal-ts trace harvest -- node main.js');
   if (!(timeout > 0)) throw new UsageError('--timeout: expected a positive number of seconds');
-  const { runHarvest } = await import('./run-harvest.ts');
   const command = files.map(withoutProtection);
   return runHarvest(
     {

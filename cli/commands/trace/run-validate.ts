@@ -29,10 +29,10 @@ export interface ValidateRequest extends ValidationOptions {
 }
 
 /** `trace validate`. Throws InputProblem, SpecProblem and LogProblem. */
-export async function runValidate(request: ValidateRequest, terminal: Terminal): Promise<ExitCode> {
+export function runValidate(request: ValidateRequest, terminal: Terminal): ExitCode {
   const { assumptions, html, coverage = false, json = false } = request;
   if (html !== undefined) refusePageFile(html, terminal);
-  const texts = await readSpec(
+  const texts = readSpec(
     { ...request, spec: findSpec(request.spec, terminal), inv: [], prop: [], deadlock: true },
     terminal,
   );

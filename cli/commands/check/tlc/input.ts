@@ -24,13 +24,13 @@ export interface TlcInput {
 }
 
 /** Writes TLC's input to a folder: the spec, its modules and the configuration. Modular PlusCal becomes PlusCal. */
-export async function writeTlcInput(
+export function writeTlcInput(
   folder: string,
   prepared: PreparedModel,
   request: CheckRequest,
   terminal: Terminal,
-): Promise<TlcInput> {
-  const texts = await readSpec(request, terminal);
+): TlcInput {
+  const texts = readSpec(request, terminal);
   const path = resolve(terminal.workingDirectory, request.spec);
   const others = request.modulePath.map((each) => resolve(terminal.workingDirectory, each));
   const write = (name: string, text: string): void => writeAtomically(join(folder, name), text);

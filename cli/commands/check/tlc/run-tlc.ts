@@ -36,7 +36,7 @@ export async function checkByTlc(
   }, true);
   try {
     const begin = performance.now();
-    const { module, withAlgorithm } = await writeTlcInput(folder, prepared, request, terminal);
+    const { module, withAlgorithm } = writeTlcInput(folder, prepared, request, terminal);
     const translated =
       withAlgorithm === undefined
         ? undefined

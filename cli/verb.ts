@@ -1,0 +1,47 @@
+import type { Argv, ArgumentsCamelCase } from 'yargs';
+import type { Command, CommandShape } from './command.ts';
+import { UsageError } from './failures.ts';
+import { findSpec } from './inputs.ts';
+import type { ExitCode, Terminal } from './terminal.ts';
+import { optionsKnownTo } from './usage.ts';
+
+/** A command with the type of its arguments hidden, so that all commands fit in one list. */
+export interface Verb extends CommandShape {
+  /** Registers the verb. `finished` receives its exit code. */
+  readonly addTo: (yargs: Argv, terminal: Terminal, finished: (code: ExitCode) => void) => Argv;
+}
+
+export function verb<Arguments>(command: Command<Arguments>): Verb {
+  return { ...command, addTo: (yargs, terminal, finished) => add(yargs, command, terminal, finished) };
+}
+
+function add<Arguments>(
+  yargs: Argv,
+  command: Command<Arguments>,
+  terminal: Terminal,
+  finished: (code: ExitCode) => void,
+): Argv {
+  let single: readonly string[] = [];
+  return yargs.command(
+    command.usage,
+    command.summary,
+    (parser) => {
+      const built = command.options(parser);
+      const { key, array } = optionsKnownTo(built);
+      single = Object.keys(key).filter((name) => name.length > 1 && !array.includes(name));
+      return built;
+    },
+    async (args) => {
+      refuseRepetitions(args, single);
+      const { spec } = args as { readonly spec?: unknown };
+      const found = typeof spec === 'string' ? { spec: findSpec(spec, terminal) } : {};
+      finished(await command.run({ ...args, ...found } as ArgumentsCamelCase<Arguments>, terminal));
+    },
+  );
+}
+
+/** Rejects a repeated single-valued option instead of silently dropping a value. */
+function refuseRepetitions(args: Readonly<Record<string, unknown>>, single: readonly string[]): void {
+  const repeated = single.find((name) => Array.isArray(args[name]));
+  if (repeated !== undefined) throw new UsageError(`--${repeated} is given more than once.`);
+}
