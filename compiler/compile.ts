@@ -1,4 +1,4 @@
-import { analyze } from './analyze/index.ts';
+import { analyze, withoutAllowed } from './analyze/index.ts';
 import { withoutConsequences, withoutHiddenLocals } from './consequences.ts';
 import { depthProblem } from './depth.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
@@ -55,7 +55,8 @@ function checkParsed(
   const found = withoutHiddenLocals([...resolved.diagnostics, ...rules]);
   const isWhole = !hasErrors(parsed.diagnostics);
   const own = isWhole ? found : withoutConsequences(found, parsed);
-  const diagnostics = inSourceOrder([...parsed.diagnostics, ...own]);
+  const allowances = [...parsed.allowances, ...resolved.allowances];
+  const diagnostics = inSourceOrder(withoutAllowed([...parsed.diagnostics, ...own], allowances));
   return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
 }
 

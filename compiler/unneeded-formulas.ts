@@ -52,7 +52,7 @@ function withoutUnitsAt(errors: readonly Diagnostic[], parsed: ParsedModule): Pa
     return [{ ...unit, algorithm: { ...unit.algorithm, define: unit.algorithm.define.filter(isRight) } }];
   });
   const diagnostics = parsed.diagnostics.filter(({ severity }) => severity !== 'error');
-  return { value: { ...parsed.value, units }, diagnostics, broken: [] };
+  return { ...parsed, value: { ...parsed.value, units }, diagnostics, broken: [] };
 }
 
 /** The number of units, those of the define section included. */

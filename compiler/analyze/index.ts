@@ -9,6 +9,7 @@ import { analysisOf } from './analysis.ts';
 import type { AnalyzeOptions } from './analysis.ts';
 import { moduleRules, rules } from './rules.ts';
 
+export { withoutAllowed } from './allowances.ts';
 export type { AnalyzeOptions } from './analysis.ts';
 
 /** Returns the errors and warnings of a resolved spec, in source order. */

@@ -61,6 +61,7 @@ export const diagnosticTitles = {
   MP908: 'not accepted by pcal.trans',
   MP909: 'ambiguous local name',
   MP910: 'parameters that TLC rejects',
+  MP911: 'mpcal-ts-allow comment without effect',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

@@ -1,4 +1,4 @@
-import { analyze } from '../analyze/index.ts';
+import { analyze, withoutAllowed } from '../analyze/index.ts';
 import { depthProblem } from '../depth.ts';
 import { errorAt, failed, hasErrors, inSourceOrder, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
@@ -129,7 +129,8 @@ function checkAlgorithm(
     if (hasErrors(parsed.diagnostics)) return failed(parsed.diagnostics);
     const resolved = resolveSpec(parsed.value, options);
     const rules = analyze(resolved.value, { multipleWrites });
-    const diagnostics = [...parsed.diagnostics, ...resolved.diagnostics, ...rules];
+    const found = [...parsed.diagnostics, ...resolved.diagnostics, ...rules];
+    const diagnostics = withoutAllowed(found, [...parsed.allowances, ...resolved.allowances]);
     return hasErrors(diagnostics) ? failed(diagnostics) : { value: resolved.value, diagnostics };
   };
   // The PlusCal form has the define section, too.

@@ -5,7 +5,7 @@
  */
 import { inSourceOrder } from '../diagnostics/index.ts';
 import type { PhaseResult } from '../diagnostics/index.ts';
-import type { Algorithm, Expression, Module, Name } from '../syntax/index.ts';
+import type { Algorithm, Allowance, Expression, Module, Name } from '../syntax/index.ts';
 import { errorAt } from '../diagnostics/index.ts';
 import { resolveAlgorithm } from './algorithms.ts';
 import { DefinitionResolver } from './definitions.ts';
@@ -45,7 +45,7 @@ export function resolveSpec(
     /** Standard modules that are in scope without EXTENDS. Definitions may shadow their operators. */
     readonly implicitModules?: readonly string[];
   },
-): PhaseResult<ResolvedSpec> {
+): PhaseResult<ResolvedSpec> & { readonly allowances: readonly Allowance[] } {
   const findings = new Findings();
   const definitions = new DefinitionResolver(findings);
   let resolved: Algorithm | undefined;
@@ -81,6 +81,7 @@ export function resolveSpec(
       algorithm: resolved,
       outline: elaborator.outline,
     },
+    allowances: findings.allowances,
     diagnostics: inSourceOrder(findings.diagnostics),
   };
 }

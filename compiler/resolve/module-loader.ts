@@ -148,6 +148,7 @@ export class ModuleLoader {
     const result = file === undefined ? main && parseFurtherModule(main, name.text) : parseModule(file);
     if (result !== undefined) {
       this.findings.report(...result.diagnostics);
+      this.findings.allowances.push(...result.allowances);
       this.checkName(name, result.value);
       if (hasErrors(result.diagnostics)) this.incomplete.add(name.text);
     }

@@ -1,7 +1,7 @@
 import { errorAt, fewSearches, nameHint, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
-import type { InstanceDefinition, Name } from '../syntax/index.ts';
+import type { Allowance, InstanceDefinition, Name } from '../syntax/index.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
 import { catalogueRow, modulesThatDefine, standardModule } from './standard-modules.ts';
 import type {
@@ -20,6 +20,8 @@ export class Findings {
   readonly derived = new Map<DefinitionSymbol['definition'], OperatorDefinitionSymbol[]>();
   readonly substitutions: InstanceSubstitution[] = [];
   readonly diagnostics: Diagnostic[] = [];
+  /** Those of the loaded modules, without the root's. */
+  readonly allowances: Allowance[] = [];
   /** The candidate that a misspelt word most likely means. */
   readonly closest = fewSearches();
 

@@ -1,6 +1,7 @@
-import type { Source } from '../source/index.ts';
+import type { Source, Span } from '../source/index.ts';
 import { readTokens } from './lexer.ts';
 import type { Comment, TokenText } from './lexer.ts';
+import type { Module } from './modules.ts';
 
 /** The tokens and comments of an algorithm, in order. */
 export interface AlgorithmText {
@@ -17,6 +18,25 @@ export function algorithmText(source: Source, start: number, end: number): Algor
   };
 }
 
+/** A comment `\* mpcal-ts-allow MP901, MP902: reason`, which acknowledges warnings. */
+export interface Allowance {
+  readonly span: Span;
+  /** The words before the colon, as written. */
+  readonly codes: readonly string[];
+  readonly module: Module;
+}
+
+const allowancePattern = /^[\\(]\*+\s*mpcal-ts-allow\b([^:*]*)/;
+
+export function allowancesIn(module: Module, comments: readonly Comment[]): readonly Allowance[] {
+  const { source } = module.span;
+  return comments.flatMap(({ start, end }) => {
+    const words = allowancePattern.exec(source.text.slice(start, end))?.[1];
+    if (words === undefined) return [];
+    return [{ span: { source, start, end }, codes: words.match(/[^\s,]+/g) ?? [], module }];
+  });
+}
+
 /**
  * The comment directly above an offset, without its delimiters. It must be on lines of its own, with no blank line
  * after it. Comments on consecutive lines are joined.
@@ -31,7 +51,7 @@ export function commentBefore(text: TokenText, offset: number): string | undefin
     const lineStart = source.lastIndexOf('\n', comment.start - 1) + 1;
     if (source.slice(lineStart, comment.start).trim() !== '') break;
     if (isStructure(source.slice(comment.start, comment.end))) break;
-    parts.push(comment);
+    if (!allowancePattern.test(source.slice(comment.start, comment.end))) parts.push(comment);
     next = comment.start;
   }
   // The parts were collected backwards, because prepending each would take quadratic time.

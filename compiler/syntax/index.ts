@@ -9,7 +9,7 @@ export type * from './modules.ts';
 export { parseExpression, parseFurtherModule, parseModule, parseTranslated, parseUnits } from './parse.ts';
 export type { ParsedModule } from './parse.ts';
 export { algorithmText } from './comments.ts';
-export type { AlgorithmText } from './comments.ts';
+export type { AlgorithmText, Allowance } from './comments.ts';
 export type { Comment } from './lexer.ts';
 export { anyStatement, innerStatements, isJumpOrLabelled, leavesStep } from './inner-statements.ts';
 export { numberLiteral } from './literals.ts';

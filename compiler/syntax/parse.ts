@@ -3,11 +3,13 @@ import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { AlgorithmGrammar } from './algorithm-grammar.ts';
 import type { Algorithm } from './algorithms.ts';
+import { allowancesIn } from './comments.ts';
+import type { Allowance } from './comments.ts';
 import { SyntaxFailure } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import type { Expression } from './expressions.ts';
 import { readTokens } from './lexer.ts';
-import type { TokenText } from './lexer.ts';
+import type { Comment, TokenText } from './lexer.ts';
 import { ModuleReader } from './module-units.ts';
 import type { PlacedAlgorithm } from './module-units.ts';
 import type { Module, Unit } from './modules.ts';
@@ -29,6 +31,13 @@ let algorithmParser: AlgorithmGrammar | undefined;
 export interface ParsedModule extends PhaseResult<Module> {
   /** The spans that failed to parse and have been reported. Their declarations are unknown. */
   readonly broken: readonly Span[];
+  readonly allowances: readonly Allowance[];
+}
+
+interface ParsedAlgorithm {
+  readonly algorithm: Algorithm;
+  readonly broken: readonly Span[];
+  readonly comments: readonly Comment[];
 }
 
 /** Parses the first module of a `.tla` file, and its algorithm. Text before the module is ignored. */
@@ -41,7 +50,7 @@ export function parseModule(source: Source): ParsedModule {
     const name = { kind: 'name' as const, text: '', span };
     const none = { translation: undefined, pluscalTranslation: undefined };
     const value: Module = { kind: 'module', name, extends: [], units: [], span, ...none };
-    return { value, diagnostics: [diagnostic], broken: [wholeOf(source)] };
+    return { value, diagnostics: [diagnostic], broken: [wholeOf(source)], allowances: [] };
   }
   return moduleAt(source, start);
 }
@@ -67,7 +76,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   const ofAlgorithm: Diagnostic[] = [];
   const moduleEnd = endOfModule(text);
   const translation = isBefore(moduleEnd, regions.translation) ? regions.translation : undefined;
-  let algorithm: (PlacedAlgorithm & { readonly broken: readonly Span[] }) | undefined;
+  let algorithm: (PlacedAlgorithm & ParsedAlgorithm) | undefined;
   if (!translated) {
     const comments = text.comments.filter((comment) => comment.start < moduleEnd);
     const inside = findAlgorithm(source, regions.text, comments, diagnostics);
@@ -95,12 +104,15 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   ];
   // These errors swallow or hide other text, so the rest of the module is unknown.
   const isObscure = own.some(({ code }) => code === 'MP102' || code === 'MP107');
+  const value = {
+    ...module,
+    translation: regions.translation,
+    pluscalTranslation: regions.pluscalTranslation,
+  };
+  const comments = [...text.comments.filter((one) => one.start < end), ...(algorithm?.comments ?? [])];
   return {
-    value: {
-      ...module,
-      translation: regions.translation,
-      pluscalTranslation: regions.pluscalTranslation,
-    },
+    value,
+    allowances: allowancesIn(value, comments),
     diagnostics: withoutEchoes(own),
     broken: isObscure ? [wholeOf(source)] : [...reader.broken, ...(algorithm?.broken ?? [])],
   };
@@ -142,7 +154,7 @@ function parseAlgorithm(
   text: string,
   start: AlgorithmStart,
   diagnostics: Diagnostic[],
-): { readonly algorithm: Algorithm; readonly broken: readonly Span[] } {
+): ParsedAlgorithm {
   const options = translationOptions(source, diagnostics);
   const vocabulary = start.dialect === 'mpcal' ? 'mpcal' : 'pluscal';
   const tokens = readTokens(source, { text, start: start.bodyStart, end: start.end }, vocabulary);
@@ -151,7 +163,7 @@ function parseAlgorithm(
   const { diagnostics: found, broken, end } = algorithmParser.result;
   // Text after the algorithm, in the same comment, is just a comment.
   diagnostics.push(...found, ...tokens.diagnostics.filter((diagnostic) => diagnostic.span.start < end));
-  return { algorithm, broken };
+  return { algorithm, broken, comments: tokens.comments.filter((comment) => comment.start < end) };
 }
 
 /** Parses a single expression. */

@@ -35,13 +35,14 @@ function unused(
   if (first === undefined) return [];
   const what =
     rest.length === 0 ? `${one} ${first.text}` : `${several} ${names.map(({ text }) => text).join(', ')}`;
+  const allow = 'or write `\\* mpcal-ts-allow MP901` above the declaration.';
   return [
     warningAt('MP901', first.span, `${what}${owner} ${rest.length === 0 ? 'is' : 'are'} never used.`, {
       related: rest.map(({ span, text }) => ({ span, message: `${text} is not used either` })),
       hint:
         names.length === 1
-          ? `Remove it, or rename it to _${first.text} to mark it as unused.`
-          : 'Remove them, or start their names with _ to mark them as unused.',
+          ? `Remove it, rename it to _${first.text}, ${allow}`
+          : `Remove them, start their names with _, ${allow}`,
     }),
   ];
 }

@@ -3,7 +3,8 @@ import type { Explanation } from './explanation.ts';
 /** MP9xx: legal but probably unintended code. */
 export const warningExplanations = {
   MP901: {
-    meaning: 'A variable or parameter is never used. Start its name with `_` if that is intentional.',
+    meaning:
+      'A variable or parameter is never used. If that is intentional, start its name with `_`. To keep the name, write the comment `\\* mpcal-ts-allow MP901` above the declaration.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref n, limit) { a: n := 1 }',
@@ -104,6 +105,15 @@ Few == cooked <= 5 /\\ washed <= 1
       kind: 'module',
       wrong: '---- MODULE Example ----\nEXTENDS Functions\nSums == Pointwise(+, <<1>>, <<2>>)\n====',
       right: '---- MODULE Example ----\nEXTENDS Functions\nSums == Pointwise(<<1>>, <<2>>, +)\n====',
+    },
+  },
+  MP911: {
+    meaning:
+      'The comment `\\* mpcal-ts-allow MP901: reason` acknowledges a warning in the declaration or statement below it, but not in those nested there. This one matches no warning, or names a code that cannot be allowed: an error, MP905, MP907 or MP911.',
+    examples: {
+      kind: 'mpcal',
+      wrong: '\\* mpcal-ts-allow MP902\narchetype Node(ref n) { a: n := 1 }',
+      right: '\\* mpcal-ts-allow MP901: the host binds limit\narchetype Node(ref n, limit) { a: n := 1 }',
     },
   },
 } as const satisfies Readonly<Record<string, Explanation>>;

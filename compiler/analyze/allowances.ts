@@ -1,0 +1,77 @@
+import { diagnosticTitles, hasErrors, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic } from '../diagnostics/index.ts';
+import type { Span } from '../source/index.ts';
+import type { Allowance, Module } from '../syntax/index.ts';
+import { walk } from './walk.ts';
+
+/** The nodes that a comment can cover: units, sections of an algorithm, variables and statements. */
+const itemKinds: ReadonlySet<string> = new Set(
+  `operatorDefinition functionDefinition instanceDefinition instance assume constants variables algorithmUnit
+   macro procedure archetype mappingMacro process archetypeInstance stateVariable
+   assign if while either with await print assert skip return goto call macroCall yield`.split(/\s+/),
+);
+
+/**
+ * Drops the warnings that `\* mpcal-ts-allow CODE` comments acknowledge, and reports the comments that have no effect. A
+ * comment covers the next item, but not the items inside it: an archetype's parameters, but not its variables or body.
+ */
+export function withoutAllowed(
+  diagnostics: readonly Diagnostic[],
+  allowances: readonly Allowance[],
+): readonly Diagnostic[] {
+  const modules = new Set(allowances.map(({ module }) => module));
+  const itemsOf = new Map([...modules].map((module) => [module, itemsIn(module)]));
+  const allowed = new Set<Diagnostic>();
+  const problems = allowances.flatMap(({ span, codes, module }) => {
+    const items = itemsOf.get(module) ?? [];
+    const next = items.find(({ start }) => start >= span.end);
+    const isCovered = (warning: Span): boolean =>
+      next !== undefined && items.findLast((item) => contains(item, warning)) === next;
+    if (codes.length === 0)
+      return problem(span, 'This comment names no warning.', 'Write `mpcal-ts-allow MP901: the reason`.');
+    return codes.flatMap((code) => {
+      if (!Object.hasOwn(diagnosticTitles, code))
+        return problem(
+          span,
+          `There is no code ${code}.`,
+          'Copy the code from the warning. Start a reason with a colon.',
+        );
+      if (!code.startsWith('MP9'))
+        return problem(span, `${code} is an error, so it cannot be allowed.`, 'Remove it from the comment.');
+      if (['MP905', 'MP907', 'MP911'].includes(code))
+        return problem(
+          span,
+          `${code} cannot be allowed.`,
+          `Fix its cause: see \`mpcal-ts explain ${code}\`.`,
+        );
+      const warnings = diagnostics.filter((one) => one.code === code && isCovered(one.span));
+      for (const warning of warnings) allowed.add(warning);
+      // An error may have hidden the warning.
+      if (warnings.length > 0 || hasErrors(diagnostics)) return [];
+      return problem(
+        span,
+        `This comment allows ${code}, but the code below it has no such warning.`,
+        'Remove it, or put it directly above the declaration or statement that has the warning.',
+      );
+    });
+  });
+  return [...diagnostics.filter((one) => !allowed.has(one)), ...problems];
+}
+
+function problem(span: Span, message: string, hint: string): readonly Diagnostic[] {
+  return [warningAt('MP911', span, message, { hint })];
+}
+
+/** In source order, each before the items inside it. */
+function itemsIn(module: Module): readonly Span[] {
+  const items: Span[] = [];
+  walk(module, (node) => {
+    if (itemKinds.has(node.kind) && 'span' in node) items.push(node.span as Span);
+    return undefined;
+  });
+  return items.sort((a, b) => a.start - b.start || b.end - a.end);
+}
+
+function contains(outer: Span, { source, start }: Span): boolean {
+  return source === outer.source && outer.start <= start && start < outer.end;
+}
